@@ -81,6 +81,10 @@ wait_for() {
     done
 }
 
+# forget FILE: before a program in the background writes to a file that another has used. Its own redirection empties the file only
+# when it has begun, and who waits for a line could find the old one.
+forget() { : >"$1"; }
+
 # write_configuration NODE=ADDRESS...: the same corosync.conf and key for each node, in its directory.
 write_configuration() {
     local pair id=0 entries="" first=""

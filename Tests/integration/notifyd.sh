@@ -18,6 +18,7 @@ for daemon in corosync lockstep; do
     if [ $daemon = corosync ]; then begin() { begin_corosync "$1"; }; else begin() { start_node "$1"; }; fi
     for node in n1 n2; do begin $node; done
     wait_for 20 "the pair on $daemon" is_quorate
+    forget "$scratch/said"
     ip netns exec "$(namespace_of n1)" stdbuf -oL corosync-notifyd -f -o -n >"$scratch/said" 2>&1 </dev/null &
     notifier=$!
     wait_for 10 "corosync-notifyd on $daemon" said "is now quorate" 1

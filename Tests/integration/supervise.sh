@@ -58,6 +58,7 @@ kill -9 $supervisor
 wait_for 5 "the end of the command" ended "$(cat "$scratch/command")"
 
 # Signals: HUP is passed on, TERM ends both with the command's status, whatever the policy. Under nohup(1) HUP would be ignored.
+forget "$said"
 env --default-signal=HUP "$bin/lockstep" supervise -- sh -c 'trap "echo reread" HUP; trap "exit 9" TERM; echo ready; while :; do sleep 0.05; done' >"$said" 2>&1 &
 supervisor=$!
 wait_for 5 "the command" grep -q ready "$said"
@@ -82,6 +83,7 @@ daemon_options=(--corosync-ipc)
 for daemon in corosync lockstep; do
     if [ $daemon = corosync ]; then begin() { begin_corosync "$1"; }; else begin() { start_node "$1"; }; fi
     # Before there is a daemon: it waits for one.
+    forget "$said"
     ip netns exec "$(namespace_of n1)" "$bin/lockstep" supervise --quorum --check true --interval 200ms -- \
         sh -c 'trap "exit 4" TERM; echo "instance $LOCKSTEP_INSTANCE"; while :; do sleep 0.05; done' >"$said" 2>&1 &
     supervisor=$!

@@ -38,6 +38,7 @@ session() {
         cat "$scratch/said"
     done
     echo "== quorum is lost and comes back"
+    forget "$scratch/said"
     in_node n1 timeout 20 "$scratch/supervised" wait quorum >"$scratch/said" 2>&1 &
     local program=$!
     wait_for 5 "the program to start" says "instance 1 starts"
