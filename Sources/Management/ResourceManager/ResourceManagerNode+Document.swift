@@ -1,10 +1,18 @@
 import CIB
 import ClusterTypes
 import Fencing
+import Scheduler
 import XMLTree
 
 // The replicated document: what the replica wants done, and the changes that this node makes.
 extension ResourceManagerNode {
+    /// The present document, as the scheduler reads it.
+    var schedulerInput: SchedulerInput {
+        var input = SchedulerInput(cib: configuration.snapshot(of: document), now: wallTime)
+        input.utcOffset = settings.utcOffset
+        return input
+    }
+
     mutating func perform(_ effects: [CIBReplica.Effect]) {
         for effect in effects {
             switch effect {

@@ -34,7 +34,7 @@ extension ResourceManagerNode {
 
     /// A device has answered the member that asked it.
     mutating func deviceChecked(_ check: DeviceCheck, _ complaint: String?) {
-        guard check.origin == settings.nodeName, let client = requests.closeAttribute(check.number) else { return }
+        guard check.origin == settings.nodeName, let client = requests.closeMessage(check.number) else { return }
         emit(.respond(client, complaint.map { .refused(ClientFailure(.failed, $0)) } ?? .done))
     }
 

@@ -151,12 +151,12 @@ extension ResourceManagerNode {
         case .attribute(let order): take(order, from: sender)
         case .fencingRegistered(let element, let number):
             register([element])
-            if sender == settings.member, let client = requests.closeAttribute(number) { emit(.respond(client, .done)) }
+            confirmMessage(number, from: sender)
         case .attributeNoted(let note, let number):
             attributeNotes.take(note)
-            if sender == settings.member, let client = requests.closeAttribute(number) { emit(.respond(client, .done)) }
+            confirmMessage(number, from: sender)
         case .secret(let secret, let number):
-            let client = sender == settings.member ? requests.closeAttribute(number) : nil
+            let client = sender == settings.member ? requests.closeMessage(number) : nil
             emit(.storeSecret(secret, isCopy: number == 0, for: client))
         case .deviceCheckWanted(let check): tellFencer(.checkRequested(check))
         case .deviceChecked(let check, let complaint): deviceChecked(check, complaint)
@@ -165,6 +165,11 @@ extension ResourceManagerNode {
         case .fencingWanted, .fencingStepRequested, .fencingStepFinished, .fencingFinished, .fencingForgotten:
             takeFencing(message)
         }
+    }
+
+    /// All members have a message: where it was sent for a client, that one is told.
+    mutating func confirmMessage(_ number: UInt64, from sender: GroupMember) {
+        if sender == settings.member, let client = requests.closeMessage(number) { emit(.respond(client, .done)) }
     }
 
     /// The controller publishes more of its transitions where it runs; the others hear of beginning and end.

@@ -50,9 +50,7 @@ extension ResourceManagerNode {
             recordAttributes()
         case .after(let delay): emit(.arm(.attribute(order.change.name), after: delay))
         }
-        if sender == settings.member, let client = requests.closeAttribute(order.number) {
-            emit(.respond(client, .done))
-        }
+        confirmMessage(order.number, from: sender)
     }
 
     /// The members know each other: what came before that counts now.

@@ -25,9 +25,9 @@ struct OpenRequests: Sendable {
     /// In the order in which they were asked for.
     private var changes: [(id: CIBRequestID, asker: Asker)] = []
     private var fencings: [(id: FencingRequest.ID, client: RequestID)] = []
-    /// Changes of attributes that not all members know yet.
-    private var attributes: [UInt64: RequestID] = [:]
-    private var lastAttribute: UInt64 = 0
+    /// Requests that are answered when a message to all members has come back, by its number.
+    private var messages: [UInt64: RequestID] = [:]
+    private var lastMessage: UInt64 = 0
     private var watches: [DocumentWatch] = []
 
     var hasWatches: Bool { !watches.isEmpty }
@@ -55,14 +55,14 @@ struct OpenRequests: Sendable {
     /// Whether the controller waits for changes of its own.
     var awaitsControllerChanges: Bool { changes.contains { $0.asker == .controller } }
 
-    /// The number under which the members get a change of an attribute.
-    mutating func openAttribute(for client: RequestID) -> UInt64 {
-        lastAttribute += 1
-        attributes[lastAttribute] = client
-        return lastAttribute
+    /// The number under which the members get what a client wants: an attribute, a secret, a fence device.
+    mutating func openMessage(for client: RequestID) -> UInt64 {
+        lastMessage += 1
+        messages[lastMessage] = client
+        return lastMessage
     }
 
-    mutating func closeAttribute(_ number: UInt64) -> RequestID? { attributes.removeValue(forKey: number) }
+    mutating func closeMessage(_ number: UInt64) -> RequestID? { messages.removeValue(forKey: number) }
 
     mutating func openFencing(_ id: FencingRequest.ID, for client: RequestID) { fencings.append((id, client)) }
 

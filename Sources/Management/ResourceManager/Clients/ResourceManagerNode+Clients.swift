@@ -37,7 +37,7 @@ extension ResourceManagerNode {
                 throw ClientFailure(
                     .invalid, "expected a fence device with an id, or a level with a target and an index of 1 to 9")
             }
-            send(.fencingRegistered(element, number: requests.openAttribute(for: id)))
+            send(.fencingRegistered(element, number: requests.openMessage(for: id)))
         case .awaitCIB(let version):
             if version != document.version {
                 emit(.respond(id, try visibleDocument(by: rules)))
@@ -65,7 +65,7 @@ extension ResourceManagerNode {
             send(
                 .attributeNoted(
                     .init(node: change.node, name: change.name, value: change.value),
-                    number: requests.openAttribute(for: id)))
+                    number: requests.openMessage(for: id)))
         case .setAttribute(let change):
             let owner = try known(change.node)
             let edits = NodeAttributeEdits(document: document)
@@ -73,7 +73,7 @@ extension ResourceManagerNode {
             if let node = node(named: change.node), isHeld(change) {
                 try edits.check(change, node: node)
                 try requireLife()
-                send(.attribute(AttributeOrder(node: node, change: change, number: requests.openAttribute(for: id))))
+                send(.attribute(AttributeOrder(node: node, change: change, number: requests.openMessage(for: id))))
                 return
             }
             let operations = try edits.operations(for: change, node: owner)
@@ -91,7 +91,7 @@ extension ResourceManagerNode {
             guard secret.isWellFormed else {
                 throw ClientFailure(.invalid, "\(secret) cannot be: resource and parameter are names of files")
             }
-            send(.secret(secret, number: requests.openAttribute(for: id)))
+            send(.secret(secret, number: requests.openMessage(for: id)))
         case .shareSecrets:
             try requireSecrecy(client)
             try requireMembership()
@@ -113,7 +113,7 @@ extension ResourceManagerNode {
                 .deviceCheckWanted(
                     DeviceCheck(
                         device: device, target: target, executor: member, origin: settings.nodeName,
-                        number: requests.openAttribute(for: id))))
+                        number: requests.openMessage(for: id))))
         case .fencingHistory: emit(.respond(id, .fencingHistory(try fencingHistory(by: rules))))
         case .forgetFencing(let node):
             try requireMembership()

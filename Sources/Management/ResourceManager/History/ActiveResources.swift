@@ -1,4 +1,3 @@
-import CIB
 import Scheduler
 
 extension ResourceManagerNode {
@@ -8,12 +7,5 @@ extension ResourceManagerNode {
             let role = resource.role == .promoted ? " promoted" : ""
             return resource.places.map { "\(resource.name)\(role) on \($0.node)" }
         }
-    }
-
-    /// The present document, as the scheduler reads it.
-    var schedulerInput: SchedulerInput {
-        var input = SchedulerInput(cib: configuration.snapshot(of: document), now: wallTime)
-        input.utcOffset = settings.utcOffset
-        return input
     }
 }
