@@ -1,4 +1,5 @@
 """Which resources have to do with each other, by a CIB: only between them the order of actions means something."""
+import itertools
 from xml.etree import ElementTree
 
 KINDS = {"primitive", "group", "clone", "master", "bundle"}
@@ -9,6 +10,8 @@ class Relations:
 
     def __init__(self, cib=None):
         self.clones, self.successors, self.one_way = set(), {}, {}
+        # (first, then) where the second waits for the promotion of the first, and so not for the start of another instance.
+        self.after_promotion = set()
         if cib is None:
             return
         members = {}
@@ -27,6 +30,8 @@ class Relations:
             sets = [[reference.get("id") for reference in group.iter("resource_ref")] for group in order.iter("resource_set")]
             steps = sets or [[order.get("first")], [order.get("then")]]
             self._chain([[member for name in step for member in members.get(name, [])] for step in steps], successors)
+            if order.get("first-action") == "promote":
+                self.after_promotion.update(itertools.product(members.get(order.get("first"), []), members.get(order.get("then"), [])))
             for step, group in zip(steps, order.iter("resource_set")):
                 if group.get("sequential", "true") == "true":
                     self._chain([members.get(name, []) for name in step], successors)
@@ -61,7 +66,8 @@ class Relations:
         """Whether it matters which of two calls came first."""
         if "fencing" in (one.resource, other.resource):
             fencing, call = (one, other) if one.resource == "fencing" else (other, one)
-            if call.operation in ("stop", "demote") and call.node not in fencing.details.split():
+            is_ending = call.operation in ("stop", "demote") or call.operation == "notify" and call.details.startswith(("pre-stop", "pre-demote"))
+            if is_ending and call.node not in fencing.details.split():
                 # What ends elsewhere waits for no fencing, and no fencing for it.
                 return False
             return one.resource != other.resource or one.details.split()[:1] == other.details.split()[:1]
@@ -87,6 +93,8 @@ class Relations:
             first, then = names if changes[0] else reversed(names)
             if not is_one_way or not self._follows(first, then, is_one_way, is_promoted=True):
                 return False
+        elif is_one_way and not changes[0] and self.after_promotion & {names, names[::-1]}:
+            return False
         elif not self._follows(*names, is_one_way) and not self._follows(*reversed(names), is_one_way):
             return False
         return one.node == other.node or not self.clones.intersection(names)
