@@ -28,6 +28,8 @@ package struct Instant: Hashable, Sendable, Comparable, CustomStringConvertible 
 extension Duration {
     /// This duration in whole nanoseconds, saturating at the range of `Int64` (292 years).
     package var nanoseconds: Int64 {
+        // Up to nine seconds, as nearly all timers are, need no division of 128 bits.
+        if let short = Int64(exactly: self.attoseconds) { return short / 1_000_000_000 }
         let (seconds, attoseconds) = components
         let (product, overflow) = seconds.multipliedReportingOverflow(by: 1_000_000_000)
         let (sum, carry) = product.addingReportingOverflow(attoseconds / 1_000_000_000)

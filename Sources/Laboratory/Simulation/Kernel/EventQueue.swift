@@ -6,6 +6,8 @@ struct EventQueue<Payload> {
         var time: Int64
         var order: UInt64
         var slot: Int
+
+        func comes(before other: Entry) -> Bool { (time, order) < (other.time, other.order) }
     }
 
     /// A binary heap of small entries; the payloads stay where they are.
@@ -25,50 +27,41 @@ struct EventQueue<Payload> {
             slots.append(payload)
             slot = slots.count - 1
         }
-        heap.append(Entry(time: time.nanoseconds, order: nextOrder, slot: slot))
+        siftUp(Entry(time: time.nanoseconds, order: nextOrder, slot: slot))
         nextOrder += 1
-        siftUp(heap.count - 1)
     }
 
     /// The next event, unless it comes after `limit`.
     mutating func pop(until limit: Instant) -> (time: Instant, payload: Payload)? {
         guard let first = heap.first, first.time <= limit.nanoseconds else { return nil }
         let last = heap.removeLast()
-        if !heap.isEmpty {
-            heap[0] = last
-            siftDown()
-        }
+        if !heap.isEmpty { siftDown(last) }
         guard let payload = slots[first.slot] else { preconditionFailure("every entry has a payload") }
         slots[first.slot] = nil
         free.append(first.slot)
         return (Instant(nanoseconds: first.time), payload)
     }
 
-    private func comes(_ left: Int, before right: Int) -> Bool {
-        let (a, b) = (heap[left], heap[right])
-        return a.time != b.time ? a.time < b.time : a.order < b.order
+    /// Moves later entries down from above the last place, until there is the right one for `entry`.
+    private mutating func siftUp(_ entry: Entry) {
+        var child = heap.count
+        heap.append(entry)
+        while child > 0, entry.comes(before: heap[(child - 1) / 2]) {
+            heap[child] = heap[(child - 1) / 2]
+            child = (child - 1) / 2
+        }
+        heap[child] = entry
     }
 
-    private mutating func siftUp(_ start: Int) {
-        var child = start
-        while child > 0 {
-            let parent = (child - 1) / 2
-            guard comes(child, before: parent) else { return }
-            heap.swapAt(child, parent)
-            child = parent
+    /// Moves earlier entries up into the first place and below, until there is the right one for `entry`.
+    private mutating func siftDown(_ entry: Entry) {
+        var (parent, child) = (0, 1)
+        while child < heap.count {
+            if child + 1 < heap.count, heap[child + 1].comes(before: heap[child]) { child += 1 }
+            guard heap[child].comes(before: entry) else { break }
+            heap[parent] = heap[child]
+            (parent, child) = (child, 2 * child + 1)
         }
-    }
-
-    private mutating func siftDown() {
-        var parent = 0
-        while true {
-            var smallest = parent
-            for child in [2 * parent + 1, 2 * parent + 2] where child < heap.count {
-                if comes(child, before: smallest) { smallest = child }
-            }
-            if smallest == parent { return }
-            heap.swapAt(parent, smallest)
-            parent = smallest
-        }
+        heap[parent] = entry
     }
 }

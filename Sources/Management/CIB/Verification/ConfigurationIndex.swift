@@ -10,9 +10,10 @@ struct ConfigurationIndex {
     private(set) var hasNodes = false
     private(set) var duplicates: [CIBProblem] = []
 
-    private static let references: Set<String> = ["resource_ref", "obj_ref", "role", "role_ref", "node", "acl_target"]
+    private static let references = ["resource_ref", "obj_ref", "role", "role_ref", "node", "acl_target"]
 
     init(_ configuration: XMLElement) {
+        elements.reserveCapacity(configuration.children.reduce(0) { $0 + 4 * $1.children.count })
         configuration.forEachDescendant { element in
             if element.name == "node", let name = element["uname"] {
                 nodeNames.insert(name)
@@ -26,13 +27,12 @@ struct ConfigurationIndex {
                 nodeNames.insert(name)
             }
             guard let id = element.id, !Self.references.contains(element.name) else { return }
-            if let first = elements[id] {
+            if let first = elements.updateValue(element.name, forKey: id) {
+                elements[id] = first
                 duplicates.append(
                     CIBProblem(
                         .error, "\(element.title) has the id of another element, a \(first)", line: Int(element.line),
                         elementID: id))
-            } else {
-                elements[id] = element.name
             }
         }
     }

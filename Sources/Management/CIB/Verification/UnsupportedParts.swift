@@ -6,6 +6,8 @@ internal import XMLTree
 /// It is stored as it is, so that a configuration can be brought along, and named whenever it is: on every load, by every check,
 /// and in the log of each node. All else that the language has is carried out: `NothingSilentTests` looks for what is neither.
 struct UnsupportedPart: Sendable {
+    /// The names of the elements that can be it.
+    var elements = ["nvpair"]
     /// What of the element is meant, when it is not all of it.
     var aspect: String?
     /// What happens instead.
@@ -24,8 +26,11 @@ struct UnsupportedPart: Sendable {
             // What Pacemaker 3 has dropped, too.
             resource("nagios", instead: "there is no such class of agents any more"),
             resource("upstart", instead: "there is no such class of agents any more"),
-            UnsupportedPart(aspect: "rkt", effect: "there are no such containers any more, and the bundle never runs") {
-                bundle, _, _ in bundle.name == "bundle" && bundle.child("rkt") != nil
+            UnsupportedPart(
+                elements: ["bundle"], aspect: "rkt",
+                effect: "there are no such containers any more, and the bundle never runs"
+            ) {
+                bundle, _, _ in bundle.child("rkt") != nil
             },
             option(
                 ["remove-after-stop"], unless: ["false", "no", "off", "n", "0"],
@@ -43,6 +48,10 @@ struct UnsupportedPart: Sendable {
             option(["cluster-ipc-limit"], instead: "the limit for slow clients is fixed"),
         ] + misplaced + unreadDates
 
+    /// Every node asks at every change, of every element of a section that changed.
+    private static let byElement = Dictionary(
+        all.flatMap { part in part.elements.map { ($0, [part]) } }, uniquingKeysWith: +)
+
     /// What the language allows in places where no cluster has ever heeded it.
     private static let misplaced: [UnsupportedPart] = [
         UnsupportedPart(effect: "it counts as an attribute of the op itself only") { pair, set, owner in
@@ -58,8 +67,9 @@ struct UnsupportedPart: Sendable {
             return isMember && pair["name"] == "resource-discovery-enabled"
                 && Bool(flagText: pair["value"] ?? "") == false
         },
-        UnsupportedPart(effect: "the levels of a node have the numbers 1 to 9") { level, _, _ in
-            level.name == "fencing-level" && !(1...9).contains(Int(level["index"] ?? "") ?? 1)
+        UnsupportedPart(elements: ["fencing-level"], effect: "the levels of a node have the numbers 1 to 9") {
+            level, _, _ in
+            !(1...9).contains(Int(level["index"] ?? "") ?? 1)
         },
     ]
 
@@ -89,7 +99,7 @@ struct UnsupportedPart: Sendable {
         from element: XMLElement, in parent: XMLElement?, of owner: XMLElement?, into problems: inout [CIBProblem]
     ) {
         if element.name == "status" { return }
-        for part in all where part.matches(element, parent, owner) {
+        for part in byElement[element.name] ?? [] where part.matches(element, parent, owner) {
             problems.append(
                 CIBProblem(.warning, part.message(element), line: Int(element.line), elementID: element.id))
         }
@@ -109,7 +119,7 @@ extension UnsupportedPart {
         _ names: [String], unless exceptions: [String] = [], unlessOn other: String? = nil, instead effect: String
     ) -> UnsupportedPart {
         UnsupportedPart(effect: effect) { pair, parent, _ in
-            guard pair.name == "nvpair", parent?.name == "cluster_property_set",
+            guard parent?.name == "cluster_property_set",
                 names.contains(pair["name"] ?? ""), let value = pair["value"]?.lowercased()
             else { return false }
             let condition = other.flatMap { name in parent?.children.first { $0["name"] == name }?["value"] }
@@ -119,8 +129,8 @@ extension UnsupportedPart {
 
     /// A resource, or a template of some, with an agent of that class.
     private static func resource(_ standard: String, instead effect: String) -> UnsupportedPart {
-        UnsupportedPart(effect: effect) { element, _, _ in
-            (element.name == "primitive" || element.name == "template") && element["class"]?.lowercased() == standard
+        UnsupportedPart(elements: ["primitive", "template"], effect: effect) { element, _, _ in
+            element["class"]?.lowercased() == standard
         }
     }
 
@@ -128,6 +138,6 @@ extension UnsupportedPart {
     private static func attribute(
         _ name: String, of owner: String = "cib", instead effect: String
     ) -> UnsupportedPart {
-        UnsupportedPart(aspect: name, effect: effect) { element, _, _ in element.name == owner && element[name] != nil }
+        UnsupportedPart(elements: [owner], aspect: name, effect: effect) { element, _, _ in element[name] != nil }
     }
 }

@@ -24,10 +24,10 @@ struct ResourceDependencies: Sendable {
         for tag in configuration.child("tags")?.children ?? [] {
             join(tag.children.compactMap(\.id) + [tag.id].compactMap { $0 })
         }
-        for constraint in configuration.child("constraints")?.children ?? [] {
+        for constraint in configuration.child("constraints")?.children ?? [] where constraint.name != "rsc_location" {
             var ends = ["rsc", "with-rsc", "first", "then"].compactMap { constraint[$0] }
             constraint.forEachDescendant { if $0.name == "resource_ref", let id = $0.id { ends.append(id) } }
-            if constraint.name != "rsc_location" { join(ends) }
+            join(ends)
         }
         for index in parents.indices { parents[index] = root(of: index) }
     }

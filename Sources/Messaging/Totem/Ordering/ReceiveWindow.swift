@@ -2,20 +2,22 @@
 ///
 /// It holds the `capacity` numbers after `base`. Everything up to `base` is known to be everywhere, and gone.
 ///
-/// - Complexity: constant for every operation but `release`, which costs one step a released number.
+/// - Complexity: amortised constant for every operation but `release`, which costs one step a released number.
 struct ReceiveWindow: Sendable, Equatable {
     static let capacity = WireLimits.windowSize
 
     /// The last number that was released.
     private(set) var base: SequenceNumber
-    /// A missing packet is an empty array.
-    private var packets: [[UInt8]]
-    private var missCounts: [UInt8]
+    /// The number that has the first slot.
+    private let origin: SequenceNumber
+    /// A missing packet is an empty array. Slots are made when they are first needed: while nodes find together, rings follow each other
+    /// that carry a handful of messages.
+    private var packets: [[UInt8]] = []
+    private var missCounts: [UInt8] = []
 
     init(after base: SequenceNumber) {
         self.base = base
-        packets = Array(repeating: [], count: Self.capacity)
-        missCounts = Array(repeating: 0, count: Self.capacity)
+        origin = base
     }
 
     func covers(_ sequence: SequenceNumber) -> Bool {
@@ -23,19 +25,17 @@ struct ReceiveWindow: Sendable, Equatable {
         return distance > 0 && distance <= Self.capacity
     }
 
-    func contains(_ sequence: SequenceNumber) -> Bool { covers(sequence) && !packets[slot(sequence)].isEmpty }
+    func contains(_ sequence: SequenceNumber) -> Bool {
+        covers(sequence) && slot(sequence) < packets.count && !packets[slot(sequence)].isEmpty
+    }
 
     /// The packet with that number; `nil` when it is missing, released or out of the window.
-    func packet(_ sequence: SequenceNumber) -> [UInt8]? {
-        guard covers(sequence) else { return nil }
-        let packet = packets[slot(sequence)]
-        return packet.isEmpty ? nil : packet
-    }
+    func packet(_ sequence: SequenceNumber) -> [UInt8]? { contains(sequence) ? packets[slot(sequence)] : nil }
 
     /// False when the packet is there already or lies outside the window.
     mutating func insert(_ packet: [UInt8], at sequence: SequenceNumber) -> Bool {
         guard !packet.isEmpty, covers(sequence) else { return false }
-        let slot = slot(sequence)
+        let slot = makeSlot(sequence)
         guard packets[slot].isEmpty else { return false }
         packets[slot] = packet
         missCounts[slot] = 0
@@ -45,7 +45,7 @@ struct ReceiveWindow: Sendable, Equatable {
     /// Counts one more token visit that found the number missing, and returns how many there were.
     mutating func countMiss(_ sequence: SequenceNumber) -> Int {
         guard covers(sequence) else { return 0 }
-        let slot = slot(sequence)
+        let slot = makeSlot(sequence)
         if missCounts[slot] < .max { missCounts[slot] += 1 }
         return Int(missCounts[slot])
     }
@@ -55,11 +55,22 @@ struct ReceiveWindow: Sendable, Equatable {
         guard covers(sequence) else { return }
         while base != sequence {
             base = base.next
-            let slot = slot(base)
+            let slot = makeSlot(base)
             packets[slot] = []
             missCounts[slot] = 0
         }
     }
 
-    private func slot(_ sequence: SequenceNumber) -> Int { Int(sequence.rawValue) & (Self.capacity - 1) }
+    private func slot(_ sequence: SequenceNumber) -> Int {
+        Int(sequence.rawValue &- origin.rawValue) & (Self.capacity - 1)
+    }
+
+    private mutating func makeSlot(_ sequence: SequenceNumber) -> Int {
+        let slot = slot(sequence)
+        while packets.count <= slot {
+            packets.append([])
+            missCounts.append(0)
+        }
+        return slot
+    }
 }

@@ -63,7 +63,9 @@ extension RingProtocol {
     private mutating func noteLateness() {
         guard state == .operational, let forwardedAt = token.forwardedAt else { return }
         let hold = token.wasHeld ? settings.timeouts.idleHold : .zero
-        if now - forwardedAt > hold + settings.timeouts.tokenRetransmit * 3 / 4 { token.lateAt = now }
+        // In nanoseconds: to multiply and divide a Duration would be a seventh of what a visit costs.
+        let patience = settings.timeouts.tokenRetransmit.nanoseconds / 4 * 3
+        if (now - forwardedAt - hold).nanoseconds > patience { token.lateAt = now }
     }
 
     private mutating func noteIdleness(of visiting: Token) {
