@@ -197,6 +197,13 @@ wait_for 3 "the reload of n2" token_is n2 2500
 second_link_is_up() { in_node n1 corosync-cfgtool -sb | grep -A 2 'LINK ID 1' | grep -q 'n3'; }
 wait_for 10 "the second link" second_link_is_up
 
+# An address that the machine lacks: who asked is told, and the link stays where it is.
+sed -i 's/10.98.0.1/10.98.0.77/' "$scratch/n1/etc/corosync.conf"
+if on n1 corosync reload >"$scratch/said" 2>&1; then fail "an address was accepted that the machine lacks"; fi
+grep -q 10.98.0.77 "$scratch/said" || fail "the address is not named: $(cat "$scratch/said")"
+sed -i 's/10.98.0.77/10.98.0.1/' "$scratch/n1/etc/corosync.conf"
+on n1 corosync reload >"$scratch/said" 2>&1 || fail "the mended file was refused: $(cat "$scratch/said")"
+
 # A broken file on one node: it keeps what it has and says where the mistake is.
 echo 'nonsense' >>"$scratch/n1/etc/corosync.conf"
 if in_node n1 corosync-cfgtool -R >/dev/null 2>&1; then fail "a broken file was accepted"; fi

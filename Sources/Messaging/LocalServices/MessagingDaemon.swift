@@ -21,7 +21,8 @@ package struct MessagingDaemon: Sendable {
         /// What `DaemonRequest.observeTransport` asked for.
         case transportObserved(TransportObservation)
         /// The configuration was read again; `nil` when it was not usable and nothing has changed.
-        case reloaded(Reloaded?, requester: UInt64)
+        /// `complaint`: why not, or what of it does not hold, for whoever asked.
+        case reloaded(Reloaded?, requester: UInt64, complaint: String? = nil)
         /// What `DaemonRequest.tune` asked for holds; `nil` when it is not possible and nothing has changed.
         case tuned(Reloaded?)
         /// What `DaemonRequest.readSystem` asked for; `nil` when the system does not say.
@@ -122,7 +123,9 @@ package struct MessagingDaemon: Sendable {
         case .watchdog(let outcome): resources.received(outcome, &configurationMap, into: &asked)
         case .linkChanged: configurationMap.linkChanged(into: &asked)
         case .transportObserved(let transport): tell(.statisticsGathered(transport, figures), at: now)
-        case .reloaded(let reloaded, let requester): take(reloaded, requester)
+        case .reloaded(let reloaded, let requester, let complaint):
+            configurationMap.noteReload(complaint: complaint, into: &asked)
+            take(reloaded, requester)
         case .tuned(let tuned):
             configurationMap.tuned(tuned?.map, into: &asked)
             if let tuned { adopt(tuned) }

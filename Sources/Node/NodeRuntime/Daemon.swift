@@ -31,11 +31,7 @@ package enum Daemon {
     private static func check(_ options: DaemonOptions) throws(DaemonFailure) {
         let settings = try NodeSettings(options)
         for warning in settings.warnings { complain(warning) }
-        do {
-            for (_, address) in settings.transport?.ownAddresses.sorted(by: { $0.key < $1.key }) ?? [] {
-                try address.checkIsLocal()
-            }
-        } catch { throw DaemonFailure(.unavailable, "\(settings.cluster.file): \(error)") }
+        try settings.checkOwnAddresses()
         let count = settings.cluster.nodes.count
         let protection = settings.transport?.protection.map {
             "\($0.choice.cipher.rawValue)/\($0.choice.hash.rawValue)"

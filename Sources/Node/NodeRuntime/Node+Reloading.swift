@@ -11,15 +11,16 @@ extension Node {
     func reload(requester: UInt64) {
         do {
             let changed = try NodeSettings(options, running: settings)
+            try changed.checkOwnAddresses(beyond: settings)
             adopt(changed)
             liveChanges = LiveChanges()
-            if let reloaded = Self.reloaded(changed) { messaging?.reloaded(reloaded, requester) }
+            if let reloaded = Self.reloaded(changed) { messaging?.reloaded(.success(reloaded), requester) }
             manager?.post(.configured(Self.nodes(changed)))
             log.notice("\(changed.cluster.file) was read again and holds now")
         } catch {
             log.error("the configuration stays as it was, since the file is not usable:")
             for problem in error.description.split(separator: "\n") { log.error(String(problem)) }
-            messaging?.reloaded(nil, requester)
+            messaging?.reloaded(.failure(error), requester)
         }
     }
 

@@ -121,6 +121,16 @@ extension ConfigurationMapService {
         }
     }
 
+    /// Keeps what went wrong with the last reload where corosync-cfgtool looks for it, from 3.1.8 on.
+    mutating func noteReload(complaint: String?, into effects: inout [ServiceEffect]) {
+        let key = "config.reload_error_message"
+        if let complaint {
+            update(key, .string(complaint), into: &effects)
+        } else if let change = map.remove(key) {
+            publish(change, into: &effects)
+        }
+    }
+
     /// How long programs may think about a shutdown.
     var shutdownTimeout: Duration { map["cfg.shutdown_timeout"]?.integer.map { .milliseconds($0) } ?? .seconds(5) }
 

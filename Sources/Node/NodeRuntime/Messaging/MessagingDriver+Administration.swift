@@ -74,38 +74,43 @@ extension MessagingDriver {
 
 // A configuration that was read again.
 extension MessagingDriver {
-    func take(_ reloaded: Reloaded?, _ requester: UInt64) {
-        guard let reloaded else {
-            process(.reloaded(nil, requester: requester))
-            return
+    func take(_ reading: Result<Reloaded, DaemonFailure>, _ requester: UInt64) {
+        let reloaded: Reloaded
+        do { reloaded = try reading.get() } catch {
+            let first = error.description.prefix { $0 != "\n" }
+            return process(.reloaded(nil, requester: requester, complaint: String(first)))
         }
         let hasOtherKeys = transport?.protection != reloaded.transport.protection
         if hasOtherKeys, keys != .settled {
-            log.error(
+            let complaint =
                 "the configuration stays as it was: there are other keys again before all nodes use the last ones; "
-                    + "copy those to all nodes, or read it again later")
-            process(.reloaded(nil, requester: requester))
+                + "copy those to all nodes, or read it again later"
+            log.error(complaint)
+            process(.reloaded(nil, requester: requester, complaint: complaint))
         } else {
             if hasOtherKeys { keys = .known }
-            process(.reloaded(adopt(reloaded), requester: requester))
+            let (rest, complaint) = adopt(reloaded)
+            process(.reloaded(rest, requester: requester, complaint: complaint))
         }
         // Said after every reading, since others begin to count anew with it.
         if keys == .known { process(.administered(.changeKeys(phase: 1))) }
     }
 
-    /// Takes over what concerns the links, and hands on what concerns the ring.
-    func adopt(_ changed: Reloaded) -> MessagingDaemon.Reloaded {
-        for failure in reconfigureTransport(changed.transport) {
-            log.error("the new configuration does not hold everywhere: \(failure)")
+    /// Takes over what concerns the links, and hands on what concerns the ring, and the first thing that could not be done.
+    func adopt(_ changed: Reloaded) -> (rest: MessagingDaemon.Reloaded, complaint: String?) {
+        let complaints = reconfigureTransport(changed.transport).map {
+            "the new configuration does not hold everywhere: \($0)"
         }
+        for complaint in complaints { log.error(complaint) }
         settings = changed.cluster
         ownAddresses = changed.transport.ownAddresses.mapValues(\.addressBytes)
         let ring = RingSettings(
             changed.cluster, localNode: localNode, storedRingSequence: 0,
             packetSizeLimit: TransportSettings.packetLimit)
-        return MessagingDaemon.Reloaded(
+        let rest = MessagingDaemon.Reloaded(
             map: changed.map, keptKeys: changed.keptKeys, ring: ring,
             quorum: QuorumRules(changed.cluster, localNode: localNode), version: changed.cluster.totem.configVersion)
+        return (rest, complaints.first)
     }
 
     /// What only the other kind of transport does needs links that are set up anew.

@@ -24,8 +24,8 @@ final class MessagingDriver {
         case ringSequenceStored(UInt64)
         /// All nodes read their configuration again, or do what else an administrator wants.
         case administer(AdministrationMessage)
-        /// The configuration was read again; `nil` when it was not usable. `requester` is who waits, 0 for nobody.
-        case reloaded(Reloaded?, requester: UInt64)
+        /// The configuration was read again, or why it was not usable. `requester` is who waits, 0 for nobody.
+        case reloaded(Result<Reloaded, DaemonFailure>, requester: UInt64)
         /// Settings that programs have changed hold; `nil` when they are not possible.
         case tuned(Reloaded?)
         /// What came of a request to the watchdog.
@@ -136,7 +136,7 @@ final class MessagingDriver {
         case .ringSequenceStored(let sequence): process(.ringSequenceStored(sequence))
         case .administer(let message): process(.administered(message))
         case .reloaded(let reloaded, let requester): take(reloaded, requester)
-        case .tuned(let tuned): process(.tuned(tuned.map(adopt)))
+        case .tuned(let tuned): process(.tuned(tuned.map { adopt($0).rest }))
         case .watchdog(let outcome):
             process(.watchdog(outcome))
             if settings.resources.fencesByWatchdog { requireWatchdog(outcome) }

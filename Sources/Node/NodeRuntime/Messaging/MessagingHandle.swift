@@ -6,8 +6,8 @@ struct MessagingHandle: Sendable {
     var start: @Sendable () -> Void
     /// Requests that were made together, in order.
     var send: @Sendable ([MessagingRequest]) -> Void
-    /// The configuration was read again, for whoever has this number; `nil` when the file is not usable.
-    var reloaded: @Sendable (MessagingDriver.Reloaded?, UInt64) -> Void
+    /// The configuration was read again, for whoever has this number, or why the file is not usable.
+    var reloaded: @Sendable (Result<MessagingDriver.Reloaded, DaemonFailure>, UInt64) -> Void
     /// Settings that programs have changed hold; `nil` when they are not possible.
     var tuned: @Sendable (MessagingDriver.Reloaded?) -> Void
     /// Calls back from its thread, which shows that this one does not hang.

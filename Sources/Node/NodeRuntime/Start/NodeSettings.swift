@@ -69,6 +69,16 @@ package struct NodeSettings: Sendable {
         self.warnings = warnings
     }
 
+    /// Looks whether this machine has the addresses that the file gives to this node.
+    ///
+    /// - Parameter running: its addresses are not asked for: an interface that is down must not stand in the way of other changes.
+    func checkOwnAddresses(beyond running: NodeSettings? = nil) throws(DaemonFailure) {
+        for (link, address) in transport?.ownAddresses.sorted(by: { $0.key < $1.key }) ?? []
+        where address.addressBytes != running?.transport?.ownAddresses[link]?.addressBytes {
+            do { try address.checkIsLocal() } catch { throw DaemonFailure(.unavailable, "\(cluster.file): \(error)") }
+        }
+    }
+
     /// These settings with changes on top of what the file says; the key stays as it is.
     func tuned(by changes: LiveChanges) throws(DaemonFailure) -> NodeSettings {
         var changed = self

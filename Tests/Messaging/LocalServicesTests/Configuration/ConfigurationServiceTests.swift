@@ -73,6 +73,14 @@ import Testing
         #expect(world.daemon.configurationMap.map["config.totemconfig_reload_in_progress"] == .uint8(0))
     }
 
+    @Test func whyAReloadFailedIsKeptUntilTheNext() {
+        var world = ServiceWorld()
+        world.receive(.reloaded(nil, requester: 0, complaint: "line 3"))
+        #expect(world.daemon.configurationMap.map["config.reload_error_message"] == .string("line 3"))
+        world.receive(.reloaded(nil, requester: 0))
+        #expect(world.daemon.configurationMap.map["config.reload_error_message"] == nil)
+    }
+
     @Test func newKeysAreUsedWhenAllKnowThemAndOldOnesForgottenWhenNobodyUsesThem() {
         let (own, other, third) = (NodeID(1), NodeID(2), NodeID(3))
         var change = KeyChange()
