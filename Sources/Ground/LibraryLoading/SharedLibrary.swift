@@ -25,6 +25,16 @@ package struct SharedLibrary {
         }
         return unsafeBitCast(address, to: Function.self)
     }
+
+    /// A global variable of the library; its type is the caller's word, too.
+    package func variable<Value>(
+        _ symbol: String, as _: Value.Type = Value.self
+    ) throws(LibraryFailure) -> UnsafeMutablePointer<Value> {
+        guard let address = dlsym(handle, symbol) else {
+            throw LibraryFailure(description: "\(name) has no variable \(symbol)")
+        }
+        return address.assumingMemoryBound(to: Value.self)
+    }
 }
 
 /// Why a shared library cannot be used, in words.

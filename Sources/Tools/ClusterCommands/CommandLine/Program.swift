@@ -4,6 +4,7 @@ internal import ClusterClient
 internal import ClusterConfiguration
 internal import ClusterTypes
 internal import Glibc
+internal import LineEditing
 internal import ToolReports
 
 /// The whole program: arguments and environment in, exit status out.
@@ -46,17 +47,14 @@ private func standardConsole(
     }
     let lines = TerminalLines(history: CommandHistory(environment)) { streams.write($0, to: STDOUT_FILENO) }
     // What a command prints may go elsewhere while somebody types.
-    let hiddenLines = TerminalLines { streams.write($0, to: STDERR_FILENO) }
-    let canEdit = isTerminal && environment["TERM"].map { $0 != "dumb" } == true
+    let readHidden = { (prompt: String) in readHiddenLine(prompt: prompt) { streams.write($0, to: STDERR_FILENO) } }
+    let canEdit = isTerminal && isatty(STDIN_FILENO) == 1 && environment["TERM"].map { $0 != "dumb" } == true
     return Console(
         isTerminal: isTerminal, usesColour: usesColour, width: terminalWidth(of: STDOUT_FILENO) ?? 80,
         messageWidth: terminalWidth(of: STDERR_FILENO),
         source: { readLine(strippingNewline: true) },
-        editor: canEdit
-            ? { prompt, completions in
-                lines.read(prompt: prompt, width: terminalWidth(of: STDOUT_FILENO) ?? 80, completions: completions)
-            } : nil,
-        hiddenSource: isatty(STDIN_FILENO) == 1 ? { hiddenLines.readHidden(prompt: $0) } : nil,
+        editor: canEdit ? { lines.read(prompt: $0, completions: $1) } : nil,
+        hiddenSource: isatty(STDIN_FILENO) == 1 ? readHidden : nil,
         sink: { stream, text in streams.write(text, to: stream == .output ? STDOUT_FILENO : STDERR_FILENO) })
 }
 
