@@ -24,7 +24,7 @@ let crmAttributeProgram = Command(
         CommandOption("node-uname", "U", value: "NODE", "The same, an older name"),
         CommandOption("uname", value: "NODE", "The same, a still older name"),
         CommandOption("inhibit-policy-engine", "!", "Accepted, has no effect"),
-        CommandOption("type", "t", value: "SECTION", "crm_config, nodes, status, rsc_defaults or op_defaults"),
+        CommandOption("type", "t", value: "SECTION", "crm_config, nodes, status, tickets, rsc_defaults or op_defaults"),
         CommandOption("lifetime", "l", value: "TIME", "forever, or until reboot"),
         CommandOption("promotion", "p", value: "RESOURCE", "The promotion score of the resource, or of the agent's own")
             .withOptionalValue,
@@ -66,6 +66,8 @@ struct AttributeRequest {
         case node(String, setName: String)
         /// Until the node leaves.
         case transient(String)
+        /// Beside the states of tickets, for whoever grants them.
+        case tickets
     }
     enum Action {
         case query
@@ -135,11 +137,12 @@ struct AttributeRequest {
         case ("crm_config"?, _): return .section(.clusterOptions)
         case ("rsc_defaults"?, _): return .section(.resourceDefaults)
         case ("op_defaults"?, _): return .section(.operationDefaults)
+        case ("tickets"?, _): return .tickets
         case ("nodes"?, _), ("status"?, _), (nil, _): break
         case (let other?, _):
             throw CommandFailure(
                 .protocolError,
-                "the type is \"\(other)\", expected crm_config, nodes, status, rsc_defaults or op_defaults")
+                "the type is \"\(other)\", expected crm_config, nodes, status, tickets, rsc_defaults or op_defaults")
         }
         guard lifetime.map({ ["forever", "reboot"].contains($0) }) ?? true else {
             throw CommandFailure(
@@ -174,6 +177,7 @@ struct AttributeRequest {
         case .section(let section): section.rawValue
         case .node: "nodes"
         case .transient: "status"
+        case .tickets: "tickets"
         }
     }
 }
@@ -198,7 +202,7 @@ private func runAttributeProgram(
         }
         // A running cluster keeps the latter itself, and they have no id there.
         let isTold = try !session.connection().isLive || !request.isTransient
-        let what = request.place == .section(.clusterOptions) ? "option" : "attribute"
+        let what = [.section(.clusterOptions), .tickets].contains(request.place) ? "option" : "attribute"
         let set = request.set.map { "set=\($0) " } ?? ""
         for pair in present {
             try change(pair.name, to: nil, session, request)
@@ -228,6 +232,7 @@ private func values(_ session: Session, _ request: AttributeRequest) throws(Comm
     case .section(let section):
         let element = try session.connection().query(xpath: "/cib/configuration/\(section.rawValue)").first
         all = options(in: element, request)
+    case .tickets: all = options(in: try session.connection().query(xpath: "/cib/status/tickets").first, request)
     case .node(let name, let setName): all = try session.nodeElement(name).values(in: setName)
     case .transient(let node):
         all = try session.transientAttributes(node: node).filter { $0.isUtilization == request.isUtilization }
@@ -269,6 +274,18 @@ private func change(
         manner.isUtilization = request.isUtilization
         try session.connection().setAttribute(
             node: node, name: name, value: increment?.text ?? value, lifetime: .reboot, manner: manner)
+    case .tickets:
+        let present = try only(values(session, request))
+        let set = present?.set ?? request.set ?? "status-tickets"
+        let id = present?.id ?? request.id ?? "\(set)-\(name)"
+        let pair = XMLElement(
+            "nvpair", ["id": id, "name": name, "value": increment?.applied(to: present?.value) ?? value])
+        let tickets = XMLElement(
+            "tickets", children: [XMLElement("instance_attributes", ["id": set], children: [pair])])
+        let edit: CIBOperation =
+            value == nil
+            ? .delete(pair, in: .section(.status)) : .modify(tickets, in: .section(.status), allowsCreation: true)
+        _ = try session.connection().change([edit], expecting: nil)
     case .node(let node, let setName):
         if increment == nil, let value, try changeStanding(name, value, session, request) { return }
         try session.edit(checks: false) { draft throws(CommandFailure) in
