@@ -21,6 +21,14 @@ import ToolReports
         #expect(cluster.changes.count == 1)
     }
 
+    @Test func aServerThatIsNotInstalledIsRefused() throws {
+        let cluster = try TestCluster()
+        let line = "script run apache id=web state=absent virtual-ip:ip=10.0.0.10"
+        #expect(try run(line, on: cluster).errors.contains("web cannot run here: no such program"))
+        #expect(cluster.changes.isEmpty)
+        #expect(try run("--force " + line, on: cluster).status == 0)
+    }
+
     @Test func whatIsWantedBesidesStartsBefore() throws {
         let script = try ServiceScript.named("nginx")
         let lines = try script.lines([

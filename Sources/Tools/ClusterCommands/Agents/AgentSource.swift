@@ -31,6 +31,12 @@ package struct ProgramOutput: Sendable {
         self.status = status
         self.text = text
     }
+
+    /// The reason that an agent has given in it; `nil` for none.
+    var exitReason: String? {
+        let reason = AgentOutcome(.exited(status), errorOutput: String(decoding: text, as: UTF8.self)).exitReason
+        return reason.isEmpty ? nil : reason
+    }
 }
 
 /// The text without white space at its ends.

@@ -67,8 +67,7 @@ private struct ForcedOperation {
         }
         let code = ResultCode(rawValue: answer.status)
         let said = String(decoding: answer.text, as: UTF8.self)
-        let reasonMark = "ocf-exit-reason:"
-        let reason = said.split(separator: "\n").last { $0.hasPrefix(reasonMark) }?.dropFirst(reasonMark.count)
+        let reason = answer.exitReason
         var output = session.toolOutput(arguments)
         var element = XMLElement(
             "resource-agent-action",
@@ -82,7 +81,7 @@ private struct ForcedOperation {
                     "agent-status",
                     [
                         "code": String(answer.status), "message": code.description, "execution_code": "0",
-                        "execution_message": "complete", "reason": reason.map(String.init),
+                        "execution_message": "complete", "reason": reason,
                     ]),
             ])
         if !said.isEmpty {

@@ -1,5 +1,7 @@
 internal import Agents
+internal import ClusterTypes
 internal import ToolReports
+internal import XMLTree
 
 /// `script …`: services that many people want, by one line.
 let scriptLevel = CommandLevel(
@@ -61,6 +63,7 @@ private func runServiceScript(_ session: Session, _ arguments: Arguments) throws
     let statements = try lines.map { (line) throws(CommandFailure) in
         let statement = try parseStatement(line)
         try session.requireAgent(of: statement.element)
+        try requireSoftware(of: statement.element, session)
         return statement
     }
     try session.edit(consequences: .told) { draft throws(CommandFailure) in
@@ -68,4 +71,20 @@ private func runServiceScript(_ session: Session, _ arguments: Arguments) throws
     }
     let agents = statements.compactMap { AgentReference(of: $0.element) }
     try session.leaveToCluster(agents.flatMap(\.competingUnits).uniqued)
+}
+
+/// Refuses a service whose agent misses a program on this machine, unless it is forced.
+private func requireSoftware(of resource: XMLElement, _ session: Session) throws(CommandFailure) {
+    guard !session.options.forces, let agent = AgentReference(of: resource), agent.standard == .ocf else { return }
+    let parameters = resource.values(in: "instance_attributes").map { ($0.name, $0.value) }
+    // Other complaints may end when what it needs has started.
+    guard let answer = session.agents.ask(agent, "validate-all", parameters: parameters),
+        ResultCode(rawValue: answer.status) == .notInstalled
+    else { return }
+    throw CommandFailure(
+        .notInstalled,
+        "\(resource.id ?? agent.type) cannot run here: \(answer.exitReason ?? "\(agent.type) is not installed")",
+        advice:
+            "Install it on every machine, and type the line again. If it is on a file system that is not mounted now: --force"
+    )
 }

@@ -135,7 +135,7 @@ final class TestAgents: AgentSource {
         catalogue.agents.contains(agent) ? agent.type != "Stateful" : nil
     }
 
-    /// `state=bad` is the only value that the agents refuse.
+    /// `state=bad` is the only value that the agents refuse; with `state=absent` they miss their program.
     func ask(_ agent: AgentReference, _ action: String, parameters: [(name: String, value: String)]) -> ProgramOutput? {
         if agent.standard == .stonith, parameters.contains(where: { $0 == ("ip", "nowhere") }) {
             let words =
@@ -149,6 +149,9 @@ final class TestAgents: AgentSource {
         _ agent: AgentReference, _ operation: String, variables: [(name: String, value: String)]
     ) -> ProgramOutput? {
         guard catalogue.agents.contains(agent) else { return nil }
+        if variables.contains(where: { $0 == ("OCF_RESKEY_state", "absent") }) {
+            return ProgramOutput(status: 5, text: Array("ocf-exit-reason:no such program\n".utf8))
+        }
         let isBad = variables.contains { $0 == ("OCF_RESKEY_state", "bad") }
         if variables.contains(where: { $0 == ("OCF_TRACE_RA", "1") }) {
             return ProgramOutput(status: 0, text: Array("+ exit 0\n".utf8))
