@@ -62,6 +62,13 @@ done
 on n2 history outages | grep -q 'until n1 was surely off' || fail "no fencing in: $(on n2 history outages)"
 on n2 history events node-lost | grep -q 'node=n1' || fail "n1 was never lost: $(on n2 history events)"
 on n2 history outages --until 1d | grep -q 'None' || fail "outages before there was a cluster"
+on n2 events --since 1h --until 2100-01-01 | grep 'node-lost' >/dev/null || fail "no past in: $(on n2 events --since 1h --until 2100-01-01)"
+
+# A past moment is explained by the node that decided then, and the other one says so.
+on n2 explain ticker --at 0s >"$scratch/said" 2>&1 || fail "no explanation of the past: $(cat "$scratch/said")"
+grep -q 'as decided in transition' "$scratch/said" || fail "which decision is it: $(cat "$scratch/said")"
+on n1 explain ticker --at 0s 2>&1 | grep -q 'the controller was n2' || fail "n1 says: $(on n1 explain ticker --at 0s 2>&1)"
+if on n2 explain ticker --at 1d 2>/dev/null; then fail "an explanation of before there was a cluster"; fi
 
 # Changes, and one of them back.
 on n2 configure property cluster-delay=70s >/dev/null

@@ -23,20 +23,14 @@ let checkLevel = CommandLevel(
 private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
     let present = try session.presentState(of: session.connection().document())
     let settings = try? PresentCluster(session).settings
-    let members = present.status.nodes.filter { $0.kind == .member && $0.isMember }.map(\.name)
-    let trial = SurvivalTrial(present) { settings?.votes(of: $0, among: members, against: $1) ?? Votes() }
+    let trial = SurvivalTrial(present, settings)
     for name in arguments.words where !trial.members.contains(name) {
         throw CommandFailure.noSuchObject(
             "there is no node \"\(name)\" online", advice: suggestion(for: name, among: trial.members))
     }
     var losses = (arguments.words.isEmpty ? trial.members : arguments.words).map(Survival.Loss.node)
     if arguments.words.isEmpty {
-        losses +=
-            (trial.members.count > 1 ? settings : nil).map { settings in
-                settings.links.map {
-                    .link($0.number, parts: session.parts(without: $0.number, among: trial.members, settings))
-                }
-            } ?? []
+        losses += session.lostLinks(among: trial.members, settings)
         for device in trial.fencing.devices {
             losses += trial.nodes(thatNeed: device.id).map { .device(device.id, node: $0) }
         }

@@ -4,10 +4,16 @@ internal import CorosyncClient
 internal import CorosyncIPC
 
 extension Session {
+    /// The loss of each link of corosync.conf; none where that cannot be read, or a node is alone.
+    func lostLinks(among members: [String], _ settings: ClusterSettings?) -> [Survival.Loss] {
+        guard let settings, members.count > 1 else { return [] }
+        return settings.links.map { .link($0.number, parts: parts(without: $0.number, among: members, settings)) }
+    }
+
     /// Who still hears whom when a link fails, as things stand now: other links may be down already.
     ///
     /// What this node cannot hear then is taken for alone.
-    func parts(without link: Int, among members: [String], _ settings: ClusterSettings) -> [[String]] {
+    private func parts(without link: Int, among members: [String], _ settings: ClusterSettings) -> [[String]] {
         let place: ServicePlace = root.map { .folder(NodeDirectory(root: $0).run) } ?? .machine
         let client = try? AdministrationClient(at: place)
         let ownID = (try? client?.localNode()).map { NodeID($0) }

@@ -1,3 +1,4 @@
+internal import ClusterConfiguration
 internal import Explanation
 internal import Fencing
 internal import Scheduler
@@ -68,6 +69,12 @@ struct SurvivalTrial {
         members = present.status.nodes.filter { $0.kind == .member && $0.isOnline && !$0.isUnclean }.map(\.name)
         fencing = present.fencing(withBans: true)
         before = Self.places(present.status, without: [])
+    }
+
+    /// With the votes that corosync.conf gives; without one, whoever is left has quorum.
+    init(_ present: PresentState, _ settings: ClusterSettings?) {
+        let members = present.status.nodes.filter { $0.kind == .member && $0.isMember }.map(\.name)
+        self.init(present) { settings?.votes(of: $0, among: members, against: $1) ?? Votes() }
     }
 
     func survival(of loss: Survival.Loss) -> Survival {

@@ -17,6 +17,7 @@ let explainCommand = Command(
           explain web --why-not n2        what keeps it from n2, and what would bring it there
           explain web -x cib.xml          in a saved CIB
           explain web --transition 12     as it was decided then (on the node that was controller)
+          explain web --at 03:15          the same for a moment
         """,
     options: [
         CommandOption("on", value: "NODE", "Only what is, or will be, on this node"),

@@ -5,6 +5,7 @@ internal import ClusterConfiguration
 internal import ClusterStore
 internal import ClusterTypes
 internal import Glibc
+internal import JSONText
 internal import Scheduler
 internal import ToolReports
 internal import XMLTree
@@ -14,13 +15,14 @@ let documentOptions: [CommandOption] = [
     CommandOption("xml-file", "x", value: "FILE", "A CIB in a file"),
     CommandOption("live", "L", "The running cluster (the default), whatever CIB_file says"),
     CommandOption("transition", value: "N", "A past transition, as this node decided it when it was controller"),
+    CommandOption("at", value: "TIME", "The last transition before then: 2h (ago), 20:14, 2026-12-23 20:14"),
 ]
 
 /// The document and time that the options name: the running cluster's, a file's, or those of a past transition.
 ///
 /// A document that carries the time it was scheduled at (`execution-date`) is judged at that time.
 func schedulerInput(_ session: Session, _ arguments: Arguments) throws -> SchedulerInput {
-    let sources = ["xml-file", "live", "transition"].filter { arguments.has($0) }
+    let sources = ["xml-file", "live", "transition", "at"].filter { arguments.has($0) }
     guard sources.count <= 1 else {
         throw CommandFailure.usage("--\(sources.joined(separator: " and --")) exclude each other")
     }
@@ -29,6 +31,8 @@ func schedulerInput(_ session: Session, _ arguments: Arguments) throws -> Schedu
         document = try readDocument(path)
     } else if let text = arguments.value("transition") {
         document = try readDocument(try pathOfTransition(text, session))
+    } else if let text = arguments.value("at") {
+        document = try readDocument(try pathOfTransition(before: Period.moment(text), session))
     } else {
         if arguments.has("live") { session.options.place = .cluster }
         document = try session.currentDraft().edited
@@ -54,7 +58,7 @@ func schedulerInput(_ session: Session, _ arguments: Arguments) throws -> Schedu
 
 /// Whether the options name the running cluster as it is now.
 func isOfRunningCluster(_ session: Session, _ arguments: Arguments) -> Bool {
-    !arguments.has("xml-file") && !arguments.has("transition") && session.place == .cluster
+    !["xml-file", "transition", "at"].contains { arguments.has($0) } && session.place == .cluster
 }
 
 private func readDocument(_ path: String) throws -> XMLElement {
@@ -79,6 +83,33 @@ private func pathOfTransition(_ text: String, _ session: Session) throws -> Stri
             .noInput, "\(folder): no transition \(number) on this node; \(known)",
             advice: "The node that was controller at that time keeps it.")
     }
+    return input.path
+}
+
+/// The input of the decision that held at a moment, in seconds since 1970.
+private func pathOfTransition(before moment: Double, _ session: Session) throws(CommandFailure) -> String {
+    let when = TimeText.local.local(Int64(exactly: moment.rounded(.down)) ?? 0)
+    let events = try SavedTimeline(root: session.root).events
+    let (before, next) = (events.filter { $0.seconds < moment + 1 }, events.first { $0.seconds >= moment + 1 })
+    let own = events.last { $0.name == "daemon-started" }?.fields["node"]?.string
+    if let own, let controller = before.last(where: { $0.name == "controller-changed" })?.fields["node"]?.string,
+        controller != own
+    {
+        throw CommandFailure(
+            .noInput, "at \(when) the controller was \(controller), and it keeps what it decided",
+            advice: "Type the same on \(controller).")
+    }
+    let folder = NodeDirectory(root: session.root).schedulerInputs
+    let earlier = savedInputs(in: folder).filter { Double($0.time) <= moment }
+    guard let input = earlier.max(by: { ($0.time, $0.number) < ($1.time, $1.number) }) else {
+        throw CommandFailure(
+            .noInput, "\(folder): no transition of before \(when) is kept on this node",
+            advice: "Those that are: \(session.programName) history transitions")
+    }
+    if next?.name == "daemon-started" {
+        session.console.warning("this node may have been off at \(when): what was decided without it, the others know")
+    }
+    session.console.note("as decided in transition \(input.number), on \(TimeText.local.local(input.time))")
     return input.path
 }
 

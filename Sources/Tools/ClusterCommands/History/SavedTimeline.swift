@@ -35,12 +35,14 @@ struct Period {
     var end: Double
 
     init(_ arguments: Arguments) throws(CommandFailure) {
-        let now = time(nil)
-        let clock = CivilClock(now: WallTime(seconds: Int64(now)), offset: TimeText.local.offset(Int64(now)))
-        begin = try arguments.value("since").map { text throws(CommandFailure) in try Self.moment(text, clock) } ?? 0
-        end =
-            try arguments.value("until").map { text throws(CommandFailure) in try Self.moment(text, clock) }
-            ?? .infinity
+        begin = try arguments.value("since").map { text throws(CommandFailure) in try Self.moment(text) } ?? 0
+        end = try arguments.value("until").map { text throws(CommandFailure) in try Self.moment(text) } ?? .infinity
+    }
+
+    /// A moment as people say it, by the clock of this machine.
+    static func moment(_ text: String) throws(CommandFailure) -> Double {
+        let now = Int64(time(nil))
+        return try moment(text, CivilClock(now: WallTime(seconds: now), offset: TimeText.local.offset(now)))
     }
 
     func contains(_ time: Double) -> Bool { begin <= time && time <= end }

@@ -4,6 +4,17 @@ internal import Scheduler
 internal import ToolReports
 
 extension Session {
+    /// All that a status says above the rest: what is wrong now, else what will be on a bad day; and what people may have forgotten.
+    func attention(_ present: PresentState, _ activity: ClusterActivity) throws(CommandFailure) -> [String] {
+        var lines = obstacles(present.status, activity)
+        if lines.isEmpty {
+            if let advice = try advice(on: present.fencing(), present.status) { lines.append(advice) }
+            if activity.isSettled { lines += survivalWarnings(present) }
+        }
+        if let trialReminder { lines.append(trialReminder) }
+        return lines + forgottenMaintenance(present)
+    }
+
     /// What keeps the whole cluster from its work, and what to type: a sentence or two each.
     func obstacles(_ status: ClusterStatus, _ activity: ClusterActivity?) -> [String] {
         guard let activity else { return [] }
@@ -88,18 +99,9 @@ extension ClusterActivity {
         let usual = isPair ? 0 : leads.map(\.seconds).sorted()[leads.count / 2]
         return leads.filter { abs($0.seconds - usual) > 2 }.map { clock in
             let difference = clock.seconds - usual
-            return "\(clock.node) is \(Self.roughly(difference)) \(difference > 0 ? "ahead of" : "behind") "
+            return "\(clock.node) is \(roughly(difference)) \(difference > 0 ? "ahead of" : "behind") "
                 + (isPair ? node : "the others")
         }
-    }
-
-    /// `3 days`
-    private static func roughly(_ seconds: Int64) -> String {
-        let size = seconds.magnitude
-        for (unit, length) in [("days", UInt64(86_400)), ("hours", 3600), ("minutes", 60)] where size >= 2 * length {
-            return "\(size / length) \(unit)"
-        }
-        return "\(size) s"
     }
 
     /// Whether the node that answered is not in the cluster yet, or no controller has written down yet who is: then not even that

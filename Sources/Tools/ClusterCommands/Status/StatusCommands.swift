@@ -1,4 +1,3 @@
-internal import JSONText
 internal import ToolReports
 
 /// `status`: nodes, resources, failures.
@@ -62,45 +61,4 @@ private func watchStatus(_ session: Session, _ request: StatusRequest) throws {
 /// `verify`: what is wrong with the configuration.
 let verifyCommand = Command("verify", "Check the configuration") { session, _ in
     try verify(session, try session.currentDraft())
-}
-
-/// `events`: the timeline as it happens.
-let eventsCommand = Command(
-    "events", ["timeline"], "Follow the timeline: who failed, who was fenced, what was started",
-    options: [CommandOption("output-as", value: "FORMAT", choices: ["text", "json"], "text or json (a line an event)")]
-) { session, arguments in
-    let asJSON = arguments.value("output-as") == "json"
-    try session.connection().followEvents { line in
-        if asJSON { session.console.print(line) } else { session.console.printLines(eventText(line), hanging: 13) }
-        return true
-    }
-}
-
-/// One line for people: time, what happened, and the rest as `name=value`.
-func eventText(_ line: String) -> String {
-    guard let event = try? JSON(parsing: Array(line.utf8)), case .object(let members) = event else { return line }
-    var time = ""
-    switch event["time"] {
-    case .integer(let seconds): time = TimeText.local.local(seconds)
-    case .number(let seconds):
-        let milliseconds = Int64(exactly: (seconds * 1000).rounded()) ?? 0
-        let fraction = String(1000 + milliseconds % 1000).dropFirst()
-        let words = TimeText.local.local(milliseconds / 1000).split(separator: " ")
-        time = String(words.dropLast().last ?? "") + "." + fraction
-    default: break
-    }
-    let operation = event["operation"]?.string
-    let rest = members.filter { member in
-        // An operation is called after its resource.
-        let isRepeated = member.name == "resource" && operation?.hasPrefix((member.value.string ?? "") + "_") == true
-        return member.name != "time" && member.name != "event" && !isRepeated
-    }.map { member in
-        let items = member.value.array?.map { item in
-            // Summaries have columns, which a line of text has not.
-            (item.string ?? item.text).split(separator: " ").joined(separator: " ").replacing("( ", with: "(")
-                .replacing(" )", with: ")")
-        }
-        return "\(member.name)=" + (items?.joined(separator: ", ") ?? member.value.string ?? member.value.text)
-    }
-    return ([time, (event["event"]?.string ?? "").padded(to: 20)] + rest).joined(separator: " ")
 }

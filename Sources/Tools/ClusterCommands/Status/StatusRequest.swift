@@ -41,15 +41,7 @@ struct StatusRequest {
         let activity = try session.connection().activity()
         let speaksPlainly = format == .text && view.wording == .exact
         var obstacles: [String] = []
-        if speaksPlainly || format == .json {
-            obstacles = session.obstacles(status, activity)
-            if activity != nil, obstacles.isEmpty,
-                let advice = try session.advice(on: present.fencing(), status)
-            {
-                obstacles = [advice]
-            }
-            if activity != nil, let reminder = session.trialReminder { obstacles.append(reminder) }
-        }
+        if speaksPlainly || format == .json, let activity { obstacles = try session.attention(present, activity) }
         if format == .json { return json(status, activity, obstacles, now.seconds) }
         let form: ToolOutput.Form =
             switch format {

@@ -1,0 +1,35 @@
+internal import Scheduler
+
+extension Session {
+    /// What a status says when `check survive` would answer no: a sentence for each kind of harm.
+    ///
+    /// That all stops with the only network of three nodes or more is no news, and is left to `check survive`. So are clusters whose
+    /// trials would make a status slow: more than 250 services on a pair, 40 on five nodes, or more than eight nodes.
+    func survivalWarnings(_ present: PresentState) -> [String] {
+        let count = present.status.nodes.count { $0.kind == .member && $0.isOnline }
+        guard (2...8).contains(count), count * count * present.status.instances.count <= 1000,
+            !present.status.summary.options.isInMaintenance
+        else { return [] }
+        let settings = try? PresentCluster(self).settings
+        let trial = SurvivalTrial(present, settings)
+        let groups = ResourceGroups(in: present.input.cib)
+        let losses = trial.members.compactMap { node in
+            let lost = trial.survival(of: .node(node)).ends.flatMap(\.lost).map(\.name).uniqued
+            return lost.isEmpty ? nil : (node: node, services: groups.sentence(lost))
+        }
+        var warnings = losses.map(\.services).uniqued.map { services in
+            let nodes = losses.filter { $0.services == services }.map(\.node)
+            return
+                "If \(list(nodes, last: "or")) fails, \(services) will run nowhere. Why: \(programName) check survive"
+        }
+        guard !present.status.summary.options.isFencingEnabled else { return warnings }
+        let doubled = lostLinks(among: trial.members, settings).flatMap { trial.survival(of: $0).ends }.flatMap(
+            \.doubled)
+        if !doubled.isEmpty {
+            warnings.append(
+                "If the network fails, \(groups.sentence(doubled.map(\.name).uniqued)) will run twice: fencing is switched off. To set it "
+                    + "up: \(programName) fencing setup")
+        }
+        return warnings
+    }
+}
