@@ -34,10 +34,11 @@ func serveWeb(_ session: Session, _ arguments: Arguments) throws {
 private func giveUpRights(root: String?) throws(CommandFailure) {
     var folder = stat()
     guard geteuid() == 0, let account = Account(name: "hacluster"), let group = Account.groupNumber(named: "haclient"),
-        stat(NodeDirectory(root: root).logs, &folder) == 0, folder.st_gid == group
+        stat(NodeDirectory(root: root).logs, &folder) == 0,
+        [group, Account.groupNumber(named: "lockstep-log")].contains(folder.st_gid)
     else { return }
-    var groups = [group]
-    guard setgroups(1, &groups) == 0, setgid(group) == 0, setuid(account.number) == 0 else {
+    var groups = [group, folder.st_gid]
+    guard setgroups(groups.count, &groups) == 0, setgid(group) == 0, setuid(account.number) == 0 else {
         throw CommandFailure(.insufficientPrivileges, "this process cannot become hacluster: \(systemError())")
     }
 }
