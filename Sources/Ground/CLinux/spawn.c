@@ -39,7 +39,7 @@ static int become(
         (void)ignored;
         close(adjustment);
     }
-    umask(022);
+    umask(026);  // As under Pacemaker: traces of agents hold passwords, and are not for everybody.
     if (chdir("/") != 0) return errno;
     // The kernel's calls: glibc's would change every thread of the daemon.
     if (account && (syscall(SYS_setgroups, 0, NULL) != 0

@@ -22,6 +22,12 @@ package struct Secret: Sendable, Equatable, CustomStringConvertible {
     /// Without the value: descriptions end in logs.
     package var description: String { "the secret \(parameter) of \(resource)" }
 
+    /// A text with stars in the place of these values. Those of one or two letters stay: the gaps in all words would tell them.
+    package static func conceal(_ values: [String], in text: String) -> String {
+        // One may be a part of another.
+        values.filter { $0.count > 2 }.sorted { $0.count > $1.count }.reduce(text) { $0.replacing($1, with: "******") }
+    }
+
     /// Whether resource and parameter can be the names of a folder and a file.
     package var isWellFormed: Bool {
         [resource, parameter].allSatisfy { name in
@@ -63,5 +69,15 @@ extension AgentInvocation {
         }
         if !standardInput.isEmpty { standardInput = input }
         return runsWithoutSecrets ? nil : missing
+    }
+}
+
+extension AgentOutcome {
+    /// Takes the values of secrets out of what the agent printed: it goes on into logs, the CIB and reports.
+    ///
+    /// - Parameter keepsOutput: whether standard output is an answer that must stay as it is, such as a device's list of nodes.
+    package mutating func conceal(_ values: [String], keepsOutput: Bool) {
+        errorOutput = Secret.conceal(values, in: errorOutput)
+        if !keepsOutput { output = Secret.conceal(values, in: output) }
     }
 }

@@ -290,35 +290,12 @@ final class Node {
     private func startManager(
         _ station: sending Station<ManagerDriver.Message>, _ outlets: ManagerDriver.Outlets
     ) throws {
-        let (cluster, name, root) = (settings.cluster, settings.local.name, settings.directory.root)
-        let directories = AgentPlaces.directories(cluster.lockstep)
-        let hasTools = AgentToolFolder.make(settings.directory.agentTools)
-        if !hasTools { log.warning("agents find no crm_attribute of ours: no lockstep program is beside lockstepd") }
-        let toolEnvironment = hasTools ? AgentTools.environment(folder: settings.directory.agentTools) : []
-        // Agents write to syslog by themselves. Who reads the file looks for them there, too.
-        let agentLog = Daemon.logSettings(settings).file.map { [AgentInvocation.Variable("HA_LOGFILE", $0)] } ?? []
-        var managerSettings = ManagerSettings(
-            member: GroupMember(node: settings.local.id, processID: UInt32(getpid())), nodeName: name,
-            nodes: Self.nodes(settings), clusterName: cluster.totem.clusterName, seed: UInt64.random(in: .min ... .max),
-            executor: ExecutorSettings(
-                nodeName: name, directories: directories, stateFolder: settings.directory.agentState, root: root,
-                extraEnvironment: toolEnvironment + agentLog),
-            fencer: FencerSettings(
-                nodeName: name, directories: directories, root: root, extraEnvironment: toolEnvironment),
-            lastSchedule: InputArchive(folder: settings.directory.schedulerInputs).lastNumber ?? 0)
-        if cluster.resources.fencesByWatchdog, settings.transport != nil {
-            managerSettings.watchdogTimeout =
-                Self.map(settings, isInitial: true).watchdogTimeout ?? ResourceSettings.watchdogTimeout
-        }
-        managerSettings.startsInStandby = IncumbentVariables.present.startsInStandby
-        managerSettings.remotePort = IncumbentVariables.present.remotePort ?? managerSettings.remotePort
-        managerSettings.alertAccount = AlertAccount.present
         let worker = SchedulerWorker.Settings(
             program: "/proc/self/exe",
             arguments: ["lockstepd", DaemonOptions.schedulerWorkerWord, settings.directory.schedulerInputs],
             evidenceFolder: settings.directory.schedulerInputs)
         let driver = ManagerDriver(
-            managerSettings, worker: worker, secrets: SecretFolder(path: settings.directory.secrets),
+            managerSettings(), worker: worker, secrets: SecretFolder(path: settings.directory.secrets),
             loop: station.loop,
             log: log, outlets: outlets)
         station.settle { driver.receive($0) }

@@ -29,6 +29,11 @@ import Testing
         #expect(read.remarks.allSatisfy { $0.hasPrefix("\(name) has no effect: ") && !$0.contains("nobody") })
     }
 
+    @Test func othersOfTheFileAreForAgents() {
+        let text = "# TZ=UTC\nPCMK_debug=yes\n  https_proxy=\"http://proxy:3128\"\nnonsense\nTZ=CET\n"
+        #expect(IncumbentVariables.foreignNames(in: text) == ["https_proxy", "TZ"])
+    }
+
     /// What the machine's own file describes is known here.
     @Test func theInstalledFileIsCovered() {
         let text = (try? String(contentsOfFile: "/etc/default/pacemaker", encoding: .utf8)) ?? ""

@@ -11,7 +11,7 @@ struct lockstep_account {
 /// Starts `path` as the leader of a new session and process group.
 ///
 /// The child has `input`, `output` and `error` as descriptors 0, 1 and 2 and no other, default signal handlers, an empty
-/// signal mask, the normal scheduling policy, no negative nice value, no OOM adjustment, umask 022, and `/` as its
+/// signal mask, the normal scheduling policy, no negative nice value, no OOM adjustment, umask 026, and `/` as its
 /// directory; it is killed when the calling thread ends. The three descriptors must be 3 or above. `account`: as whom it runs,
 /// in no other group; none for the caller's own user.
 ///

@@ -65,8 +65,10 @@ final class ManagerDriver {
         process(.scheduleComputed(id, outcome))
     }
     private lazy var agents = AgentRunner<AgentRun>(loop: loop) { [unowned self] run, outcome in
-        process(.agentFinished(run, outcome))
+        finished(run, outcome)
     }
+    /// The values of the secrets that running agents were given.
+    private var revealed: [AgentRun: [String]] = [:]
     private var timers: [ResourceManagerNode.Timer: TimerID] = [:]
     /// What waits to be sent, at least until the end of this round of the loop: so the results of many operations travel in one packet.
     private var unsent: [MessagingRequest] = []
@@ -224,12 +226,30 @@ final class ManagerDriver {
     private func start(_ run: AgentRun, _ invocation: AgentInvocation) {
         guard let owner = invocation.secretsOwner else { return agents.run(run, invocation) }
         var invocation = invocation
-        guard let missing = invocation.reveal({ secrets.value(of: $0, ofResource: owner) }) else {
+        var values: [String] = []
+        let missing = invocation.reveal { parameter in
+            let value = secrets.value(of: parameter, ofResource: owner)
+            if let value { values.append(value) }
+            return value
+        }
+        guard let missing else {
+            revealed[run] = values
+            // Without these, shell agents log to standard error, where secrets are taken out, and not past it.
+            invocation.environment.removeAll { ["HA_LOGFILE", "HA_LOGFACILITY"].contains($0.name) }
             return agents.run(run, invocation)
         }
         loop.schedule(after: .zero) { [unowned self] in
             process(.agentFinished(run, AgentOutcome(.notStarted(.secretMissing(missing)))))
         }
+    }
+
+    private func finished(_ run: AgentRun, _ outcome: AgentOutcome) {
+        var outcome = outcome
+        if let values = revealed.removeValue(forKey: run) {
+            let isDevice = if case .fencer = run { true } else { false }
+            outcome.conceal(values, keepsOutput: isDevice && outcome.ending == .exited(0))
+        }
+        process(.agentFinished(run, outcome))
     }
 
     /// After a clean shutdown programs may finish what they say of it; none takes longer than its timeout.

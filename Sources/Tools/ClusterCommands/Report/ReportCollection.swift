@@ -1,3 +1,4 @@
+internal import Agents
 internal import CIB
 internal import ClusterConfiguration
 internal import ClusterStore
@@ -17,6 +18,8 @@ final class ReportCollection {
     private let directory: NodeDirectory
     private let hidden: PatternExpression?
     private let sought: PatternExpression?
+    /// Older documents may have their names with plain values, and agents may have written them anywhere.
+    private let secrets: [Secret]
     private var missing: [String] = []
 
     init(_ session: Session, _ order: ReportOrder, folder: String) {
@@ -24,6 +27,7 @@ final class ReportCollection {
         self.order = order
         self.folder = folder
         directory = NodeDirectory(root: session.root)
+        secrets = SecretFolder(path: directory.secrets).all()
         hidden = PatternExpression(order.hidden)
         if let text = order.sought { sought = PatternExpression(text) } else { sought = nil }
     }
@@ -48,7 +52,9 @@ final class ReportCollection {
 
     // MARK: Configuration
 
-    private func isHidden(_ name: String) -> Bool { hidden?.captures(in: name) != nil }
+    private func isHidden(_ name: String) -> Bool {
+        hidden?.captures(in: name) != nil || secrets.contains { $0.parameter == name }
+    }
 
     private func takeConfiguration() {
         let store = DocumentStore(directory: directory.cib)
@@ -134,11 +140,12 @@ final class ReportCollection {
         write(name, bytes)
     }
 
-    /// Cuts lines behind a `NAME=` that nobody is to see the value of.
+    /// Takes secrets out, and cuts lines behind a `NAME=` that nobody is to see the value of.
     private func hideValues(in text: some Sequence<UInt8>) -> [UInt8] {
         let equals = UInt8(ascii: "=")
         var result: [UInt8] = []
-        for line in Array(text).split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false) {
+        let concealed = Secret.conceal(secrets.compactMap(\.value), in: String(decoding: Array(text), as: UTF8.self))
+        for line in Array(concealed.utf8).split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false) {
             let end = line.indices.first { index in
                 line[index] == equals && isHidden(Self.name(before: index, in: line))
             }

@@ -1,0 +1,40 @@
+internal import Agents
+internal import ClusterConfiguration
+internal import ClusterTypes
+internal import Executor
+internal import Fencing
+internal import Glibc
+internal import LocalServices
+internal import ResourceManager
+
+extension Node {
+    /// What the resource manager and its agents are told of this node and its machine.
+    func managerSettings() -> ManagerSettings {
+        let (cluster, name, root) = (settings.cluster, settings.local.name, settings.directory.root)
+        let directories = AgentPlaces.directories(cluster.lockstep)
+        let hasTools = AgentToolFolder.make(settings.directory.agentTools)
+        if !hasTools { log.warning("agents find no crm_attribute of ours: no lockstep program is beside lockstepd") }
+        let environment =
+            IncumbentVariables.present.inherited
+            + (hasTools ? AgentTools.environment(folder: settings.directory.agentTools) : [])
+        // Agents write to syslog by themselves. Who reads the file looks for them there, too.
+        let agentLog = Daemon.logSettings(settings).file.map { [AgentInvocation.Variable("HA_LOGFILE", $0)] } ?? []
+        var managerSettings = ManagerSettings(
+            member: GroupMember(node: settings.local.id, processID: UInt32(getpid())), nodeName: name,
+            nodes: Self.nodes(settings), clusterName: cluster.totem.clusterName, seed: UInt64.random(in: .min ... .max),
+            executor: ExecutorSettings(
+                nodeName: name, directories: directories, stateFolder: settings.directory.agentState, root: root,
+                extraEnvironment: environment + agentLog),
+            fencer: FencerSettings(
+                nodeName: name, directories: directories, root: root, extraEnvironment: environment),
+            lastSchedule: InputArchive(folder: settings.directory.schedulerInputs).lastNumber ?? 0)
+        if cluster.resources.fencesByWatchdog, settings.transport != nil {
+            managerSettings.watchdogTimeout =
+                Self.map(settings, isInitial: true).watchdogTimeout ?? ResourceSettings.watchdogTimeout
+        }
+        managerSettings.startsInStandby = IncumbentVariables.present.startsInStandby
+        managerSettings.remotePort = IncumbentVariables.present.remotePort ?? managerSettings.remotePort
+        managerSettings.alertAccount = AlertAccount.present
+        return managerSettings
+    }
+}
