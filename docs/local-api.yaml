@@ -155,6 +155,8 @@ paths:
         - name: action
           in: query
           schema: { enum: [reboot, "off", "on"], default: reboot }
+        - { name: timeout, in: query, description: Seconds in the place of stonith-timeout, schema: { type: integer } }
+        - { name: delay, in: query, description: Seconds before the device's own delay; without it no delay counts, schema: { type: integer } }
         - name: trial
           in: query
           description: Whether the cluster remembers that the node's devices work, when they do
@@ -194,9 +196,9 @@ paths:
                   default: forever
                   description: "`reboot`: kept in the status section until the node leaves"
                 part:
-                  enum: [value, delay, both]
+                  enum: [value, delay, both, refresh]
                   default: value
-                  description: What of the attribute changes. This and the rest is for the lifetime `reboot`
+                  description: What of the attribute changes; `refresh` ends the wait for its delay. This and the rest is for the lifetime `reboot`
                 delay_ms:
                   type: integer
                   description: |

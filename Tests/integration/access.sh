@@ -93,13 +93,18 @@ done
 targets=('GET /v1/status' 'GET /v1/cib' 'GET /v1/cib?xpath=//nvpair' 'GET /v1/attributes' 'GET /v1/fencing'
     'GET /v1/events' 'POST /v1/cib/changes {"operations":[{"op":"erase"}]}' 'POST /v1/resources/refresh {}'
     'POST /v1/resources/d/cleanup {}' 'POST /v1/nodes/n2/fence {}' 'POST /v1/nodes/n2/confirm-fenced {}'
-    'POST /v1/nodes/n1/attributes {"name":"a","value":"1"}' 'POST /v1/fencing/forget {}' 'POST /v1/shutdown {}')
+    'POST /v1/nodes/n1/attributes {"name":"a","value":"1"}' 'POST /v1/fencing/forget {}' 'POST /v1/shutdown {}'
+    'GET /v1/fencing/configuration' 'POST /v1/resources/d/fail?node=n1 {}' 'POST /v1/nodes/n2/check-device?device=f&from=n1 {}'
+    'POST /v1/secrets {"resource":"d","parameter":"fake","value":"x"}' 'POST /v1/secrets/share {}')
 for name in guest outsider; do
     for target in "${targets[@]}"; do
         read -r method place body <<<"$target"
         status=$(ask $name "$method" "$place" "$body")
         [ "$status" = 403 ] || fail "$name: $target was answered with $status: $(cat "$scratch/answer")"
     done
+done
+for command in 'history events' 'history changes' 'history outages' 'events --until 2100-01-01' 'explain d --at 0s'; do
+    ! attempt guest "lockstep $command" || fail "guest: $command: $(head -n 3 "$scratch/said")"
 done
 # Nobody but root gets another's rights.
 status=$(as guest curl -s -o "$scratch/answer" -w '%{http_code}' -H 'Lockstep-User: root' \

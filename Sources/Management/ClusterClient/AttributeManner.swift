@@ -4,7 +4,7 @@ internal import JSONText
 /// How an attribute that a node has until it leaves is kept.
 package struct AttributeManner: Sendable, Equatable {
     /// What of the attribute changes.
-    package enum Part: String, Sendable { case value, delay, both }
+    package enum Part: String, Sendable { case value, delay, both, refresh }
 
     package var part: Part
     /// How long nobody may have changed the attribute before the CIB tells of it.

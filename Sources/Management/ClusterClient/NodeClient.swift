@@ -108,8 +108,16 @@ extension NodeClient {
     }
 
     /// Fences a node and waits for the outcome. `action`: `reboot`, `off` or `on`; `isTrial`: the cluster remembers that it worked.
-    package func fence(node: String, action: String = "reboot", isTrial: Bool = false) throws(RequestFailure) {
-        let query = "?action=" + HTTPConnection.escape(action) + (isTrial ? "&trial=true" : "")
+    ///
+    /// - Parameters:
+    ///   - timeout: in the place of `stonith-timeout`, in whole seconds.
+    ///   - delay: before the device's own; without one, no delay counts.
+    package func fence(
+        node: String, action: String = "reboot", isTrial: Bool = false, timeout: Duration? = nil, delay: Duration? = nil
+    ) throws(RequestFailure) {
+        var query = "?action=" + HTTPConnection.escape(action) + (isTrial ? "&trial=true" : "")
+        if let timeout { query += "&timeout=\(timeout.components.seconds)" }
+        if let delay { query += "&delay=\(delay.components.seconds)" }
         _ = try request("POST", "/v1/nodes/\(HTTPConnection.escape(node))/fence\(query)", .object([:]))
     }
 

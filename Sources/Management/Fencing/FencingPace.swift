@@ -19,6 +19,8 @@ package struct FencingPace: Sendable, Equatable {
         package var time: Instant
         /// Attempts since something last changed that might have helped.
         var recentCount: Int
+        /// Whether the controller has asked for one of them, and so will again.
+        var isRepeated = true
     }
 
     /// How long a success is remembered.
@@ -51,6 +53,7 @@ package struct FencingPace: Sendable, Equatable {
             if earlier.map({ $0.failures > 0 }) ?? false { new.recentCount = 1 }
         } else {
             new.failures = (earlier?.failures ?? 0) + 1
+            new.isRepeated = !outcome.isSingleOrder || earlier.map { $0.failures > 0 && $0.isRepeated } ?? false
         }
         attempts.append(new)
     }

@@ -50,7 +50,7 @@ extension Fencer {
         }
         for entry in pace.failures where !result.contains(where: { $0.target == entry.target }) {
             let wait = pace.wait(after: entry, limit: limit, at: now)
-            guard wait > .zero else { continue }
+            guard wait > .zero, entry.isRepeated else { continue }
             result.append(
                 FencingProgress(
                     target: entry.target, action: entry.action, state: .waiting(wait), time: now - entry.time,

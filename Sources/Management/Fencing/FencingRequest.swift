@@ -18,6 +18,11 @@ package struct FencingRequest: Sendable, Equatable {
     /// What asks for the sake of safety.
     package static let controller = "controller"
 
+    /// A timeout or delay that a program asks for, in seconds: at most a day; `nil` for what is no positive number.
+    package static func time(seconds: String?) -> Duration? {
+        seconds.flatMap { Int64($0) }.flatMap { $0 > 0 ? .seconds(min($0, 86_400)) : nil }
+    }
+
     package enum Purpose: UInt8, Sendable {
         /// The node must be down before its resources run elsewhere: whoever ends it, and how, is all the same.
         case safety
@@ -118,6 +123,9 @@ package struct FencingOutcome: Sendable, Equatable {
         self.client = client
         self.completed = completed
     }
+
+    /// Whether somebody's order alone asked for it: when that fails, nobody tries again.
+    package var isSingleOrder: Bool { client != FencingRequest.controller && requests.count == 1 }
 
     /// Nothing had to be done: the node was known to be down before the controller asked.
     package var isForegone: Bool { result == .succeeded && devices.isEmpty && client == FencingRequest.controller }

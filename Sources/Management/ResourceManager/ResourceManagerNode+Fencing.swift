@@ -207,7 +207,8 @@ extension ResourceManagerNode {
                 for: outcome.target, outcome.action, limit: options.fencingMaxAttempts, at: now)
             report(
                 .error,
-                "fencing of \(outcome.target) failed: \(outcome.result); the next attempt waits \(wait)")
+                "fencing of \(outcome.target) failed: \(outcome.result)"
+                    + (outcome.isSingleOrder ? "" : "; the next attempt waits \(wait)"))
         }
     }
 

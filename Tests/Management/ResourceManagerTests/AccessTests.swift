@@ -83,6 +83,29 @@ import XMLTree
         #expect(answers(to: `operator`, try cluster()) == "yyyyyynnyyyyy")
     }
 
+    /// The cluster with one more rule for everybody who sees.
+    private func cluster(denying xpath: String) throws -> TestCluster {
+        let cluster = try cluster()
+        let rule = XMLElement("acl_permission", ["id": "s3", "kind": "deny", "xpath": xpath])
+        cluster.request(1, .changeCIB([.create(rule, in: .xpath("//acl_role[@id='sees']"))], expectedVersion: nil))
+        cluster.run(.seconds(1))
+        return cluster
+    }
+
+    @Test func nobodyHearsOfAResourceThatIsHiddenFromHim() throws {
+        #expect(answers(to: reader, try cluster(denying: "//lrm_resource[@id='web']")) == "ynyyynnnnnnnn")
+    }
+
+    @Test(arguments: ["open", "closed"], [true, false])
+    func rulesHoldForAttributesBesideTheDocument(name: String, isPrivate: Bool) throws {
+        let cluster = try cluster(denying: "//nvpair[@name='closed']")
+        var change = NodeAttributeChange(node: "n1", name: name, value: "1", lifetime: .reboot)
+        (change.isPrivate, change.delay) = (isPrivate, isPrivate ? nil : .seconds(5))
+        let id = cluster.request(1, .setAttribute(change), by: `operator`)
+        cluster.run(.seconds(1))
+        #expect((cluster.response(1, id) == .done) == (name == "open"))
+    }
+
     @Test func withoutTheOptionNobodyIsRestricted() throws {
         #expect(answers(to: stranger, try cluster(isRestricted: false)) == "yyyyyyyyyyyyy")
     }

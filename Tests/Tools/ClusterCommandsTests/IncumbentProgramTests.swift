@@ -69,6 +69,7 @@ import XMLTree
         ("attrd_updater -n a -Y", "Warning: 'Y' command given without required --delay\n", .ok),
         ("crm_standby -G", "scope=status  name=standby value=off\n", .ok),
         ("attrd_updater -n master-r -Q", "name=\"master-r\" host=\"n1\" value=\"10\"\n", .ok),
+        ("attrd_updater -n a -U 1 --wait=cluster", "", .ok), ("attrd_updater -n a -U 1 -W soon", "", .usage),
         ("attrd_updater -n nope -Q", "", .configuration), ("attrd_updater -Q", "", .usage),
         ("crm_attribute -G -n master-r -t reboot -q", "10\n", .ok),
         ("crmadmin -S n9", "", .timeout), ("crmadmin -N guest", "No nodes configured\n", .ok),

@@ -5,15 +5,21 @@ internal import XMLTree
 package struct NodeStateAccess: Sendable {
     /// To the section `status` itself.
     package let section: AccessLevel
+    /// The resources of whose history something may not be read, on any node.
+    package let hiddenResources: Set<String>
     private let levels: [String: AccessLevel]
 
-    fileprivate init(section: AccessLevel, levels: [String: AccessLevel]) {
+    fileprivate init(section: AccessLevel, levels: [String: AccessLevel], hiddenResources: Set<String> = []) {
+        self.hiddenResources = hiddenResources
         self.section = section
         self.levels = levels
     }
 
     /// To the state of a node by its name; a node without one is as the section.
     package subscript(node: String) -> AccessLevel { levels[node] ?? section }
+
+    /// Whether the user may know what happens to every node and every resource.
+    package var hidesNothing: Bool { section > .none && !levels.values.contains(.none) && hiddenResources.isEmpty }
 }
 
 extension AccessRules {
@@ -27,6 +33,16 @@ extension AccessRules {
         let levels = zip(states, status.children).compactMap { state, access in
             state["uname"].map { ($0, access.level) }
         }
-        return NodeStateAccess(section: status.level, levels: Dictionary(levels) { min($0, $1) })
+        var hidden: Set<String> = []
+        var unseen = Array(zip(states, status.children))
+        while let (element, access) = unseen.popLast() {
+            guard element.name == "lrm_resource", let id = element.id else {
+                unseen += zip(element.children, access.children)
+                continue
+            }
+            if access.level == .none || access.children.contains(where: { $0.level == .none }) { hidden.insert(id) }
+        }
+        return NodeStateAccess(
+            section: status.level, levels: Dictionary(levels) { min($0, $1) }, hiddenResources: hidden)
     }
 }

@@ -17,7 +17,7 @@ enum AttributeReading {
         var change = NodeAttributeChange(node: node, name: name, value: try value(json), lifetime: lifetime)
         let part = json["part"]?.string ?? "value"
         guard let part = NodeAttributeChange.Part(rawValue: part) else {
-            throw .invalid("part \"\(part)\": expected value, delay or both")
+            throw .invalid("part \"\(part)\": expected value, delay, both or refresh")
         }
         change.part = part
         switch json["delay_ms"] {

@@ -115,7 +115,16 @@ extension Route {
             guard let action = FencingAction(rawValue: word) else {
                 throw .invalid("action \"\(word)\": expected reboot, off or on")
             }
-            return .request(.fence(node: name, action: action, isTrial: target.query["trial"] == "true"))
+            func time(_ name: String) throws(RouteFailure) -> Duration? {
+                if let text = target.query[name], Int64(text) == nil {
+                    throw .invalid("\(name) \"\(text)\": expected seconds")
+                }
+                return FencingRequest.time(seconds: target.query[name])
+            }
+            return .request(
+                .fence(
+                    node: name, action: action, isTrial: target.query["trial"] == "true", timeout: try time("timeout"),
+                    delay: try time("delay")))
         case "check-device":
             guard let device = target.query["device"], let member = target.query["from"] else {
                 throw .invalid("expected device and from, the member that asks it")

@@ -12,13 +12,26 @@ enum AttributeCalls {
         case "update", "update-both", "update-delay":
             let updates = call.content.children("op")
             return update((updates.isEmpty ? [call.content] : updates)[...], call)
-        // `refresh` and `peer-remove`: all members know the same, and forget what the CIB has no longer.
+        case "refresh": return refresh(call)
+        // `peer-remove`: all members forget what the CIB has no longer.
         default: return answer
         }
     }
 
     private static let answer = Step.answer(
         XMLElement("ack", ["function": "lockstep", "line": "0", "status": "112", "ipc-protocol-version": "4"]))
+
+    /// Values that wait for their delay enter the CIB now.
+    private static func refresh(_ call: ProgramCall) -> Step {
+        .ask(.attributes) { response in
+            let requests = Set(pairs(response).values.flatMap(\.keys)).sorted().map { name in
+                var change = NodeAttributeChange(node: call.node, name: name, value: nil, lifetime: .reboot)
+                change.part = .refresh
+                return ClientRequest.setAttribute(change)
+            }
+            return .askAll(requests[...]) { answer }
+        }
+    }
 
     /// All of a resource, or those of one operation: then nothing but its counts is forgotten.
     private static func forgetFailures(_ call: ProgramCall) -> Step {

@@ -155,7 +155,9 @@ enum FencingCalls {
                 {
                     return reply(call, .succeeded)
                 }
-                return .ask(.fence(node: target, action: action)) { response in
+                let timeout = FencingRequest.time(seconds: order?["st_timeout"])
+                let delay = FencingRequest.time(seconds: order?["st_delay"])
+                return .ask(.fence(node: target, action: action, timeout: timeout, delay: delay)) { response in
                     .ask(.fencingHistory) { history in
                         var (result, executor) = (FencingResult(response), String?.none)
                         if case .fencingHistory(let outcomes) = history,

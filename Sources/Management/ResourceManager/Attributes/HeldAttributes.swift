@@ -59,6 +59,7 @@ struct HeldAttributes: Sendable {
     mutating func apply(
         _ change: NodeAttributeChange, node: NodeID, recorded: (value: String?, isKnown: Bool)
     ) -> Writing {
+        if change.part == .refresh { return waiting.remove(change.name) == nil ? .never : .now }
         let known = attributes[change.name]
         if known == nil, !recorded.isKnown, change.part == .delay { return .never }
         var attribute =

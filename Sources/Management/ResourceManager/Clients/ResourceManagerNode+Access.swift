@@ -1,5 +1,6 @@
 import CIB
 import ClusterTypes
+import Executor
 import Fencing
 import XMLTree
 
@@ -16,8 +17,8 @@ extension ResourceManagerNode {
         client.subject.flatMap { document.restrictsAccess ? $0 : nil }
     }
 
-    /// Refuses what the rules do not permit. Who may write a node's state may fence the node and stop it; who may read the section
-    /// `status` hears what happens.
+    /// Refuses what the rules do not permit. Who may write a node's state may fence the node and stop it; who may read all nodes
+    /// and resources in the section `status` hears what happens: the words of any event may name any of them.
     func permit(_ request: ClientRequest, for client: ClientIdentity, by rules: AccessRules) throws(ClientFailure) {
         let permission: Bool
         switch request {
@@ -29,12 +30,15 @@ extension ResourceManagerNode {
             guard isHeld(change) || isForStranger(change) else { return }
             let states = try states(rules)
             permission = isForStranger(change) ? states.section == .write : states[change.node] == .write
+            if permission { try rehearse(change, for: client) }
         case .status, .attributes, .fencingHistory, .cleanup, .refresh:
             _ = try states(rules)
             return
-        case .followEvents: permission = try states(rules).section > .none
-        case .fence(let node, _, _), .confirmFenced(let node), .reportFailure(_, let node),
-            .checkDevice(_, let node, _):
+        case .followEvents: permission = try states(rules).hidesNothing
+        case .reportFailure(let resource, let node):
+            let states = try states(rules)
+            permission = states[node] == .write && !states.hiddenResources.contains(resource)
+        case .fence(let node, _, _, _, _), .confirmFenced(let node), .checkDevice(_, let node, _):
             permission = try states(rules)[node] == .write
         case .forgetFencing(let node):
             let states = try states(rules)
@@ -46,7 +50,8 @@ extension ResourceManagerNode {
             .forbidden,
             "the access rules do not permit user \"\(client.user)\" to do this: it needs "
                 + (request == .followEvents
-                    ? "kind=\"read\" for the section status" : "kind=\"write\" for the node's node_state"))
+                    ? "kind=\"read\" for all nodes and resources in the section status"
+                    : "kind=\"write\" for the node's node_state"))
     }
 
     private func states(_ rules: AccessRules) throws(ClientFailure) -> NodeStateAccess {
@@ -67,7 +72,9 @@ extension ResourceManagerNode {
         guard let rules else { return status }
         let states = try states(rules)
         var status = status
-        status.pendingActions.removeAll { states[$0.node] == .none }
+        let hidden = Set(
+            inFlight.entries.map(\.key).filter { states.hiddenResources.contains($0.resource) }.map(\.description))
+        status.pendingActions.removeAll { states[$0.node] == .none || hidden.contains($0.operation) }
         status.fencing.removeAll { states[$0.target] == .none }
         return status
     }
@@ -85,6 +92,19 @@ extension ResourceManagerNode {
         root.withChild("status") { $0.children = attributeElements }
         do { return try rules.visiblePart(of: root).child("status")?.children ?? [] } catch {
             throw ClientFailure(error)
+        }
+    }
+
+    /// Judges an attribute that is kept beside the document by the rules for the place that it would have there.
+    private func rehearse(_ change: NodeAttributeChange, for client: ClientIdentity) throws(ClientFailure) {
+        let wanted = change.value ?? ""
+        // What changes nothing in the document needs no right there, and may still change what is held: so another value is tried, too.
+        for value in [wanted, wanted + "0"] {
+            let operations =
+                stateOwner(named: change.node).map {
+                    NodeAttributeEdits(document: document).transient(change.name, value, of: $0, inSet: change.set)
+                } ?? [.transientAttribute(change.name, value, ofNode: change.node)]
+            try rehearse(CIBChange(operations, subject: subject(of: client), origin: origin(of: client)))
         }
     }
 

@@ -60,6 +60,10 @@ extension ResourceManagerNode {
             try pretendFailure(of: resource, on: node)
             emit(.respond(id, .done))
         case .attributes: emit(.respond(id, .elements(try attributeElements(by: rules))))
+        case .setAttribute(let change) where change.part == .refresh:
+            guard isHeld(change) else { return emit(.respond(id, .done)) }
+            try requireLife()
+            send(.attribute(AttributeOrder(node: settings.node, change: change, number: requests.openMessage(for: id))))
         case .setAttribute(let change) where isForStranger(change):
             try requireLife()
             send(
@@ -101,8 +105,9 @@ extension ResourceManagerNode {
             try requireSecrecy(client, for: "the files of the nodes are")
             try requireMembership()
             try propose(change, for: id)
-        case .fence(let node, let action, let isTrial):
-            try askForFencing(of: node, action, for: isTrial ? .trial : .order, id: id, by: client)
+        case .fence(let node, let action, let isTrial, let timeout, let delay):
+            try askForFencing(
+                of: node, action, for: isTrial ? .trial : .order, timeout: timeout, delay: delay, id: id, by: client)
         case .checkDevice(let device, let target, let member):
             try requireMembership()
             _ = try known(target)
@@ -159,7 +164,7 @@ extension ResourceManagerNode {
         }
     }
 
-    private func origin(of client: ClientIdentity) -> CIBOrigin {
+    func origin(of client: ClientIdentity) -> CIBOrigin {
         CIBOrigin(
             node: settings.nodeName, client: client.client.isEmpty ? "client" : client.client, user: client.user,
             seconds: wallTime.seconds)
@@ -191,7 +196,8 @@ extension ResourceManagerNode {
     }
 
     private mutating func askForFencing(
-        of target: String, _ action: FencingAction, for purpose: FencingRequest.Purpose = .order, id: RequestID,
+        of target: String, _ action: FencingAction, for purpose: FencingRequest.Purpose = .order,
+        timeout: Duration? = nil, delay: Duration? = nil, id: RequestID,
         by client: ClientIdentity, isConfirmation: Bool = false
     ) throws(ClientFailure) {
         try requireMembership()
@@ -204,8 +210,8 @@ extension ResourceManagerNode {
         let requestID = FencingRequest.ID("\(settings.nodeName).\(incarnation).\(lastFencingRequest)")
         requests.openFencing(requestID, for: id)
         let request = FencingRequest(
-            id: requestID, target: target, purpose: purpose, action: action, timeout: options.fencingTimeout,
-            delay: nil, origin: settings.nodeName, client: client.user)
+            id: requestID, target: target, purpose: purpose, action: action, timeout: timeout ?? options.fencingTimeout,
+            delay: delay, origin: settings.nodeName, client: client.user)
         wantFencing(request, isConfirmation: isConfirmation)
     }
 

@@ -58,7 +58,9 @@ package enum ClientRequest: Sendable, Equatable {
     case shareSecrets
     /// Has every member change its files in the same way, or none. For root alone, and `hacluster`.
     case changeFiles(ClusterFileChange)
-    case fence(node: String, action: FencingAction, isTrial: Bool = false)
+    /// `timeout`: in the place of `stonith-timeout`. `delay`: before the device's own; without one, no delay counts.
+    case fence(
+        node: String, action: FencingAction, isTrial: Bool = false, timeout: Duration? = nil, delay: Duration? = nil)
     /// Has a member ask a fence device how a node stands; refused with what is wrong.
     case checkDevice(String, target: String, from: String)
     /// Has every member forget the fencings of a node, or of all.
@@ -81,6 +83,8 @@ package struct NodeAttributeChange: Sendable, Equatable {
     /// What of an attribute changes.
     package enum Part: String, Sendable {
         case value, delay, both
+        /// Nothing: the document tells now of values that wait for their delay.
+        case refresh
     }
 
     package var node: String

@@ -35,7 +35,8 @@ package struct GlobalOptions: Sendable, Equatable {
     mutating func take(_ arguments: Arguments) throws(CommandFailure) {
         if let value = arguments.value("root") { root = value }
         if let value = arguments.value("file"), !value.isEmpty { place = .file(value) }
-        if arguments.has("wait") { waits = true }
+        // With a value it is that of the attributes' tools: an agent that waited for the cluster to settle would wait for itself.
+        if arguments.value("wait") == "" { waits = true }
         if arguments.has("force") { forces = true }
         if let seconds = try Self.seconds("timeout", arguments) { waitLimit = seconds }
         if let seconds = try Self.seconds("confirm-within", arguments) { trialLimit = seconds }

@@ -35,7 +35,7 @@ package protocol ClusterConnection: AnyObject {
     func reportFailure(resource: String, node: String) throws(CommandFailure)
 
     /// Fences a node and returns when that succeeded. `isTrial`: the cluster remembers that the devices work.
-    func fence(node: String, action: String, isTrial: Bool) throws(CommandFailure)
+    func fence(node: String, action: String, isTrial: Bool, timeout: Duration?, delay: Duration?) throws(CommandFailure)
 
     /// Has a member ask a fence device how a node stands.
     ///
@@ -111,9 +111,9 @@ extension ClusterConnection {
         throw CommandFailure(.unavailable, "this is a file, and no cluster")
     }
 
-    /// Fences a node that must be safe, or whose end is wanted.
-    func fence(node: String, action: String) throws(CommandFailure) {
-        try fence(node: node, action: action, isTrial: false)
+    /// Fences a node at once, within `stonith-timeout`.
+    func fence(node: String, action: String, isTrial: Bool = false) throws(CommandFailure) {
+        try fence(node: node, action: action, isTrial: isTrial, timeout: nil, delay: nil)
     }
 
     /// Sets or removes an attribute in the plain manner.

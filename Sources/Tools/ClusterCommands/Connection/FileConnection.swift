@@ -70,7 +70,9 @@ package final class FileConnection: ClusterConnection {
         throw notRunning("\(history.rawValue) of a resource")
     }
 
-    package func fence(node: String, action: String, isTrial: Bool) throws(CommandFailure) {
+    package func fence(node: String, action: String, isTrial: Bool, timeout: Duration?, delay: Duration?)
+        throws(CommandFailure)
+    {
         throw notRunning("fencing")
     }
 
@@ -81,7 +83,7 @@ package final class FileConnection: ClusterConnection {
     package func setAttribute(
         node: String, name: String, value: String?, lifetime: AttributeLifetime, manner: AttributeManner
     ) throws(CommandFailure) {
-        if manner.isPrivate || manner.part == .delay { return }  // Nothing that a CIB has.
+        if manner.isPrivate || [.delay, .refresh].contains(manner.part) { return }  // Nothing that a CIB has.
         if manner.isUtilization { throw notRunning("utilization that ends with the node") }
         let state = try query(xpath: "/cib/status/node_state").first { $0["uname"] == node || $0.id == node }
         let entry = try query(xpath: "/cib/configuration/nodes/node").first { $0["uname"] == node || $0.id == node }

@@ -106,13 +106,15 @@ package final class LiveConnection: ClusterConnection {
         try asking { () throws(RequestFailure) in try client.reportFailure(resource: resource, node: node) }
     }
 
-    package func fence(node: String, action: String, isTrial: Bool) throws(CommandFailure) {
+    package func fence(node: String, action: String, isTrial: Bool, timeout: Duration?, delay: Duration?)
+        throws(CommandFailure)
+    {
         var patient = client
         // Power switches take their time; the daemon has the limits.
-        patient.timeout = .seconds(600)
+        patient.timeout = .seconds(600) + (timeout ?? .zero) + (delay ?? .zero)
         let client = patient
         try asking { () throws(RequestFailure) in
-            try client.fence(node: node, action: action, isTrial: isTrial)
+            try client.fence(node: node, action: action, isTrial: isTrial, timeout: timeout, delay: delay)
         }
     }
 

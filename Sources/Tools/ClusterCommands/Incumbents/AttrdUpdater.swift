@@ -1,6 +1,7 @@
 internal import CIB
 internal import ClusterClient
 internal import ClusterTypes
+internal import RegularExpressions
 internal import ToolReports
 internal import XMLTree
 
@@ -20,7 +21,7 @@ let attrdUpdaterProgram = Command(
         CommandOption("update-both", "B", value: "VALUE", "Set the value, and the delay as -d says"),
         CommandOption("update-delay", "Y", "Set the delay only, as -d says"),
         CommandOption("query", "Q", "Show the value"), CommandOption("delete", "D", "Remove the attribute"),
-        CommandOption("refresh", "R", "Accepted, has no effect"),
+        CommandOption("refresh", "R", "Have the CIB tell now of all values that wait for their delay"),
         CommandOption(
             "delay", "d", value: "SECONDS", "With -B and -Y: so long nothing may change before the CIB tells of it"),
         CommandOption("set", "s", value: "ID", "The set that holds a new attribute in the CIB"),
@@ -30,6 +31,9 @@ let attrdUpdaterProgram = Command(
         CommandOption("lifetime", "l", value: "TIME", "Accepted, has no effect"),
         CommandOption("utilization", "z", "It says how much the node can bear; the CIB tells of it at once"),
         CommandOption("private", "p", "A new attribute never enters the CIB"),
+        CommandOption(
+            "wait", "W", value: "UNTIL", choices: ["no", "local", "cluster"],
+            "With each, all nodes know the value when this ends"),
         CommandOption("quiet", "q", "Accepted, has no effect"),
         CommandOption("verbose", "V", "Accepted, has no effect"),
         CommandOption("version", "$", "Show the version"),
@@ -42,7 +46,26 @@ let attrdUpdaterProgram = Command(
 
 private func updateAttribute(_ session: Session, _ arguments: Arguments, _ output: inout ToolOutput) throws {
     let update = arguments.value("update") ?? arguments.value("value") ?? arguments.value("update-both")
-    if arguments.has("refresh"), update == nil { return }
+    if arguments.has("refresh"), update == nil {
+        let node = try session.localNodeName()
+        for name in try session.knownAttributes().map(\.name).uniqued {
+            try session.connection().setAttribute(
+                node: node, name: name, value: nil, lifetime: .reboot, manner: AttributeManner(part: .refresh))
+        }
+        return
+    }
+    if let text = arguments.value("pattern"), arguments.has("update-both") || arguments.has("update-delay") {
+        guard let pattern = PatternExpression(text) else {
+            throw CommandFailure.usage("\"\(text)\" is no regular expression")
+        }
+        for name in try session.knownAttributes().map(\.name).uniqued where pattern.captures(in: name) != nil {
+            var one = Arguments(words: [])
+            for (option, value) in arguments.values where option != "pattern" { one.set(option, value) }
+            one.set("name", name)
+            try updateAttribute(session, one, &output)
+        }
+        return
+    }
     if let pattern = arguments.value("pattern") {
         var same = Arguments(words: [])
         for (name, value) in [("pattern", pattern), ("lifetime", "reboot")] { same.set(name, value) }

@@ -33,6 +33,9 @@ let crmAttributeProgram = Command(
         CommandOption("id", "i", value: "ID", "The attribute's own id, where several have the name"),
         CommandOption("attr-id", value: "ID", "The same, an older name"),
         CommandOption("set-name", "s", value: "ID", "The set of the attribute or option"),
+        CommandOption(
+            "wait", "W", value: "UNTIL", choices: ["no", "local", "cluster"],
+            "With each, all nodes know the value when this ends"),
         CommandOption("quiet", "q", "Show the value only"),
         CommandOption("list-options", value: "SET", "Which options there are: cluster"),
         CommandOption("all", "a", "With --list-options: all of them, which is what it shows anyway"),

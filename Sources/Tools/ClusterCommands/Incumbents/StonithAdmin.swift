@@ -1,6 +1,7 @@
 internal import Agents
 internal import ClusterClient
 internal import ClusterTypes
+internal import Fencing
 internal import ToolReports
 internal import XMLTree
 
@@ -38,8 +39,8 @@ let stonithAdminProgram = Command(
         CommandOption("metadata", "M", "What an agent says about itself"),
         CommandOption("agent", "a", value: "AGENT", "With --metadata, --validate and --register: the agent"),
         CommandOption("tolerance", value: "SECONDS", "Do nothing when that succeeded so recently"),
-        CommandOption("timeout", "t", value: "SECONDS", "Accepted, has no effect: stonith-timeout counts"),
-        CommandOption("delay", "y", value: "SECONDS", "Accepted, has no effect: a person's order waits for nothing"),
+        CommandOption("timeout", "t", value: "SECONDS", "How long the devices may take, instead of stonith-timeout"),
+        CommandOption("delay", "y", value: "SECONDS", "Wait so long, and then for the device's own delay"),
         CommandOption("tag", "T", value: "TAG", "Accepted, has no effect"),
         CommandOption("quiet", "q", "Show the time only, as seconds since 1970"),
         CommandOption("verbose", "V", "With --history: all that is known"),
@@ -76,7 +77,16 @@ private func fence(_ session: Session, _ arguments: Arguments) throws(CommandFai
             }
             if isDone { return true }
         }
-        do { try session.connection().fence(node: node, action: action) } catch {
+        func time(_ option: String) throws(CommandFailure) -> Duration? {
+            if let text = arguments.value(option), Int64(text) == nil {
+                throw .usage("the \(option) is \"\(text)\", expected seconds")
+            }
+            return FencingRequest.time(seconds: arguments.value(option))
+        }
+        let (timeout, delay) = (try time("timeout"), try time("delay"))
+        do {
+            try session.connection().fence(node: node, action: action, isTrial: false, timeout: timeout, delay: delay)
+        } catch {
             throw CommandFailure(error.code, "Couldn't fence \(node): \(error.message)", advice: error.advice)
         }
         return true

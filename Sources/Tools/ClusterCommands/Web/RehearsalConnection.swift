@@ -60,7 +60,8 @@ final class RehearsalConnection: ClusterConnection {
     func transientAttributes() throws(CommandFailure) -> [XMLElement] { try live.transientAttributes() }
 
     // What no button does.
-    func fence(node: String, action: String, isTrial: Bool) throws(CommandFailure) { throw Self.onlyForReal }
+    func fence(node: String, action: String, isTrial: Bool, timeout: Duration?, delay: Duration?) throws(CommandFailure)
+    { throw Self.onlyForReal }
     func forgetFencing(node: String?) throws(CommandFailure) { throw Self.onlyForReal }
     func confirmFenced(node: String) throws(CommandFailure) { throw Self.onlyForReal }
     func shutDown() throws(CommandFailure) { throw Self.onlyForReal }

@@ -71,7 +71,7 @@ final class TestCluster: ClusterConnection {
 
     func reportFailure(resource: String, node: String) { calls.append("fail \(resource) on \(node)") }
 
-    func fence(node: String, action: String, isTrial: Bool) {
+    func fence(node: String, action: String, isTrial: Bool, timeout: Duration?, delay: Duration?) {
         calls.append("fence \(node) \(action)\(isTrial ? " on trial" : "")")
     }
     func checkDevice(_ device: String, of node: String, from member: String) throws(CommandFailure) {
