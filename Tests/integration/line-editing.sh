@@ -25,7 +25,17 @@ terminal send-keys "ra providers IPaddr2" Enter "ra classes" Enter
 wait_for 30 "two pasted lines" shows '^systemd'
 press "ra providers IPaddr2" Up Up
 press "" C-u
+# As "configure show" prints it, with tabs.
+printf 'configure primitive\ta IPaddr2 \\\n\tparams ip=10.0.0.1' | terminal load-buffer -
+terminal paste-buffer -p
+terminal send-keys Enter
+wait_for 30 "what was pasted" grep -q 10.0.0.1 "$scratch/cib.xml"
+terminal send-keys configure Enter "property stonith-enabled=false" Enter back Enter y Enter "ra providers Dummy" Enter
+wait_for 30 "the answer that was typed ahead" grep -q stonith-enabled "$scratch/cib.xml"
+wait_for 30 "the line behind it" shows '# ra providers Dummy'
+press "x" x
+press "" C-u
 terminal send-keys C-d
 wait_for 30 "the next session" shows 'again .*#'
-press "ra providers IPaddr2" C-r provi C-e
+press "ra providers IPaddr2" C-r "providers I" C-e
 echo "Tab, past lines, search and Ctrl-C work"

@@ -11,6 +11,7 @@ package final class LineEditor {
     /// Made by malloc, and freed by whoever gets it.
     private typealias OwnedText = UnsafeMutablePointer<CChar>
     private typealias Generator = @convention(c) (Text?, Int32) -> OwnedText?
+    private typealias Preparation = @convention(c) (Int32) -> Void
     private typealias KeyAction = @convention(c) (Int32, Int32) -> Int32
 
     // The library calls back without a context, on the thread that reads.
@@ -18,9 +19,10 @@ package final class LineEditor {
 
     private let readLine: @convention(c) (Text) -> OwnedText?
     private let addHistory: @convention(c) (Text) -> Void
+    private let endLine: KeyAction
+    private let prepareTerminal: Preparation
     private let buffer: UnsafeMutablePointer<UnsafePointer<UInt8>?>
     private let cursor: UnsafeMutablePointer<Int32>
-    private let isDone: UnsafeMutablePointer<Int32>
     private let appended: UnsafeMutablePointer<Int32>
     private var completions: ((String) -> [String])?
     private var candidates: [String] = []
@@ -32,9 +34,10 @@ package final class LineEditor {
         let library = try SharedLibrary("libreadline.so.8", need: "to edit lines needs Readline (package libreadline8)")
         readLine = try library.function("readline")
         addHistory = try library.function("add_history")
+        endLine = try library.function("rl_newline")
+        prepareTerminal = try library.function("rl_prep_terminal")
         buffer = try library.variable("rl_line_buffer")
         cursor = try library.variable("rl_point")
-        isDone = try library.variable("rl_done")
         appended = try library.variable("rl_completion_append_character")
         try library.variable("rl_readline_name", as: OwnedText?.self).pointee = strdup(name)
         try library.variable("rl_completer_word_break_characters", as: OwnedText?.self).pointee = strdup(" ")
@@ -42,13 +45,16 @@ package final class LineEditor {
         try library.variable("rl_completion_entry_function", as: Generator?.self).pointee = { _, count in
             LineEditor.reading?.candidate(isFirst: count == 0).flatMap { strdup($0) }
         }
+        // For each line, and after Ctrl-Z; the library puts the terminal back.
+        try library.variable("rl_prep_term_function", as: Preparation?.self).pointee = { takesEightBits in
+            LineEditor.reading?.prepareTerminal(takesEightBits)
+            takeInterruptKey()
+        }
         let set: @convention(c) (Text, Text) -> Int32 = try library.function("rl_variable_bind")
         let initialise: @convention(c) () -> Int32 = try library.function("rl_initialize")
         let bind: @convention(c) (Int32, KeyAction) -> Int32 = try library.function("rl_bind_key")
         _ = set("show-all-if-unmodified", "on")
         _ = initialise()
-        // Lines that are pasted are commands one by one, and answers to their questions.
-        _ = set("enable-bracketed-paste", "off")
         _ = bind(Int32(interruptKey)) { _, _ in
             LineEditor.reading?.abandon()
             return 0
@@ -62,34 +68,35 @@ package final class LineEditor {
         addHistory(line)
     }
 
-    /// The next line; `nil` at the end of the input. Ctrl-C begins it anew.
+    /// The next line, or all that were pasted together; `nil` at the end of the input. Ctrl-C begins it anew.
     ///
     /// - Parameter completions: the words that may stand at the end of a beginning of a line.
     package func read(prompt: String, completions: (String) -> [String]) -> String? {
         withoutActuallyEscaping(completions) { completions in
             (Self.reading, self.completions) = (self, completions)
             defer { (Self.reading, self.completions) = (nil, nil) }
-            return withPlainInterruptKey {
-                while let line = readLine(prompt) {
-                    defer { free(line) }
-                    if !isAbandoned { return String(cString: line) }
-                    isAbandoned = false
-                    _ = write(STDOUT_FILENO, "^C\n", 3)
-                }
-                _ = write(STDOUT_FILENO, "\n", 1)
-                return nil
+            while let line = readLine(prompt) {
+                defer { free(line) }
+                if !isAbandoned { return String(cString: line) }
+                isAbandoned = false
+                _ = write(STDOUT_FILENO, "^C\n", 3)
             }
+            _ = write(STDOUT_FILENO, "\n", 1)
+            return nil
         }
     }
 
-    private func abandon() { (isAbandoned, isDone.pointee) = (true, 1) }
+    private func abandon() {
+        isAbandoned = true
+        _ = endLine(1, Int32(UInt8(ascii: "\n")))
+    }
 
     private func candidate(isFirst: Bool) -> String? {
         if isFirst {
             let head = UnsafeBufferPointer(start: buffer.pointee, count: Int(cursor.pointee))
             candidates = completions?(String(decoding: head, as: UTF8.self)) ?? []
-            // Behind `name=` the value follows at once.
-            if candidates.first?.last == "=" { appended.pointee = 0 }
+            // Behind `name=` and `folder/` the rest follows at once.
+            if ["=", "/"].contains(candidates.first?.last) { appended.pointee = 0 }
         }
         return candidates.popLast()
     }

@@ -36,7 +36,9 @@ var console = ToolConsole.ofThisMachine { [environment] in
         }
 }
 console.program = CommandLine.arguments.first ?? ""
-let place = environment["LOCKSTEP_ROOT"].map { ServicePlace.folder(NodeDirectory(root: $0).run) } ?? .machine
+/// Asked when a program runs: `--root` sets it.
+@Sendable func root() -> String? { getenv("LOCKSTEP_ROOT").map { String(cString: $0) } }
+@Sendable func place() -> ServicePlace { root().map { .folder(NodeDirectory(root: $0).run) } ?? .machine }
 let hosted = [
     HostedProgram("iso8601", "Read dates, durations and periods as the cluster does", tool: .iso8601) {
         [console] in runDateTool($0, console)
@@ -56,27 +58,27 @@ let hosted = [
     },
     HostedProgram(
         .corosyncCmapctl, "Read, change and follow the configuration map and statistics, in the incumbent's words"
-    ) { [place] in runMapTool($0, program: programName("corosync-cmapctl"), place: place) },
+    ) { runMapTool($0, program: programName("corosync-cmapctl"), place: place()) },
     HostedProgram(
         .corosyncCfgtool, "Show links and nodes, reload, end daemons, in the incumbent's words"
-    ) { [place] in runLinkTool($0, program: programName("corosync-cfgtool"), place: place) },
+    ) { runLinkTool($0, program: programName("corosync-cfgtool"), place: place()) },
     HostedProgram(
         .corosyncQuorumtool, "Show quorum and change votes, in the incumbent's words"
-    ) { [place] in runQuorumTool($0, program: programName("corosync-quorumtool"), place: place) },
+    ) { runQuorumTool($0, program: programName("corosync-quorumtool"), place: place()) },
     HostedProgram(
         .corosyncCpgtool, "Show process groups, in the incumbent's words"
-    ) { [place] in runGroupTool($0, program: programName("corosync-cpgtool"), place: place) },
+    ) { runGroupTool($0, program: programName("corosync-cpgtool"), place: place()) },
     HostedProgram(
         .corosyncVqsim, "Try out votes, splits and joins on simulated nodes, in the incumbent's words"
-    ) { [environment] in
-        let directory = NodeDirectory(root: environment["LOCKSTEP_ROOT"])
+    ) {
+        let directory = NodeDirectory(root: root())
         return runVoteSimulator(
             $0, program: programName("corosync-vqsim"), defaultConfiguration: directory.configuration)
     },
     HostedProgram(
         .corosyncKeygen, "Make the key of a cluster, in the incumbent's words"
-    ) { [environment] in
-        let directory = NodeDirectory(root: environment["LOCKSTEP_ROOT"])
+    ) {
+        let directory = NodeDirectory(root: root())
         return runKeyTool($0, program: programName("corosync-keygen"), defaultPath: directory.authKey)
     },
     HostedProgram(

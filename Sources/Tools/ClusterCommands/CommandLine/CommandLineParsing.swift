@@ -9,6 +9,8 @@ func parseArguments(_ words: some Sequence<String>, for command: Command) throws
         if word == "--" {
             arguments.words += rest
             break
+        } else if isValue(word, after: arguments.words, of: command) {
+            arguments.words.append(word)
         } else if word.hasPrefix("--") {
             try takeLongOption(word, from: &rest, command, into: &arguments)
         } else if word.hasPrefix("-"), word.utf8.count > 1, !command.takesRawWords {
@@ -18,6 +20,14 @@ func parseArguments(_ words: some Sequence<String>, for command: Command) throws
         }
     }
     return arguments
+}
+
+/// Whether a word stands behind `set NAME` and is no option as it is: `-1`, `-INFINITY` and `"-o ro"` are values there.
+private func isValue(_ word: String, after words: [String], of command: Command) -> Bool {
+    guard words.dropLast().last == "set" else { return false }
+    return !(command.options + globalOptions).contains { option in
+        word.prefix { $0 != "=" } == "--" + option.long || word == option.short.map { "-\($0)" }
+    }
 }
 
 private func takeLongOption(

@@ -83,7 +83,12 @@ private func offers(
     if prefix.hasPrefix("-") { return (command.options + globalOptions).map { "--" + $0.long } }
     guard let last = command.words.last else { return [] }
     switch words.count < command.words.count ? command.words[words.count] : last {
-    case .anything, .file: return []
+    case .anything: return []
+    case .file:
+        // Other shells find files themselves.
+        guard session.isShell else { return [] }
+        let folder = prefix.lastIndex(of: "/").map { String(prefix[...$0]) } ?? ""
+        return folderEntries(folder + ".").map { folder + $0 + (fileExists(folder + $0 + "/") ? "/" : "") }
     case .choice(let choices): return choices
     case .statement: return statementCompletions(command.name, Array(words), prefix, session)
     case .copy: return session.shadows.names

@@ -45,6 +45,8 @@ struct ProgramEnd: Error {
 extension HostedProgram {
     /// Runs it as a command of a session; without a file of its own it works on the session's CIB.
     func run(_ words: ArraySlice<String>, _ session: Session) throws {
+        // That is where they look, and `--root` must not leave them with the node of the machine.
+        if let root = session.options.root { setenv("LOCKSTEP_ROOT", root, 1) }
         var words = Array(words)
         let namesFile = words.contains { $0.hasPrefix("-x") || $0.hasPrefix("--xml") || $0.hasPrefix("-X") }
         guard readsCIB, !namesFile, !words.contains("--help"), !words.contains("-h") else {

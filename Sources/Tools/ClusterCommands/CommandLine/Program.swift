@@ -52,7 +52,7 @@ private func standardConsole(
     return Console(
         isTerminal: isTerminal, usesColour: usesColour, width: terminalWidth(of: STDOUT_FILENO) ?? 80,
         messageWidth: terminalWidth(of: STDERR_FILENO),
-        source: { readLine(strippingNewline: true) },
+        source: { isatty(STDIN_FILENO) == 1 ? readTerminalLine() : readLine(strippingNewline: true) },
         editor: canEdit ? { lines.read(prompt: $0, completions: $1) } : nil,
         hiddenSource: isatty(STDIN_FILENO) == 1 ? readHidden : nil,
         sink: { stream, text in streams.write(text, to: stream == .output ? STDOUT_FILENO : STDERR_FILENO) })

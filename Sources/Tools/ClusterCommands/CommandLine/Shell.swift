@@ -25,7 +25,12 @@ func runShell(_ session: Session, startingAt level: CommandLevel? = nil) throws 
     var lineNumber = 0
     while !shell.isDone {
         let prompt = pending.isEmpty ? shell.prompt : "   > "
-        guard let line = console.readCommand(prompt: prompt, completions: shell.completions) else { break }
+        let before = pending.replacing("\\\n", with: " ")
+        let typed = console.readCommand(prompt: prompt) { text in
+            // A tab that begins a continued line only indents it.
+            text.isEmpty && !before.isEmpty ? [] : shell.completions(before + text)
+        }
+        guard let line = typed else { break }
         lineNumber += 1
         pending += line
         if line.hasSuffix("\\") {
@@ -133,6 +138,8 @@ struct Shell {
             enter(next)
         } else if let level, !session.topLevelWords.contains(first) {
             try ClusterCommands.run(words[...], in: level, session)
+        } else if session.console.isTerminal, session.place == .cluster, isEndless(words) {
+            runUntilInterrupted(words, session)
         } else {
             // A line of another level; its change is made at once, as everywhere outside a batch.
             let wasBatch = session.isBatch
@@ -157,6 +164,8 @@ struct Shell {
         if session.console.isTerminal {
             if session.console.confirms("There are uncommitted changes. Commit them?") {
                 try session.commit(draft, consequences: .asked)
+            } else {
+                session.console.note("the changes are dropped")
             }
             session.draft = nil
         } else {

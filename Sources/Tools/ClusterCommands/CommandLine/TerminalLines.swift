@@ -5,6 +5,8 @@ internal import LineEditing
 final class TerminalLines {
     private var history: CommandHistory?
     private let write: (String) -> Void
+    /// What came together with the last line.
+    private var pasted: ArraySlice<String> = []
 
     /// Made for the first line: most runs read none.
     private lazy var editor: LineEditor? = {
@@ -32,7 +34,12 @@ final class TerminalLines {
             write(prompt)
             return readLine(strippingNewline: true)
         }
-        guard let line = editor.read(prompt: prompt, completions: completions) else { return nil }
+        if pasted.isEmpty {
+            let text = editor.read(prompt: prompt, completions: completions)
+            pasted =
+                text?.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map(String.init)[...] ?? []
+        }
+        guard let line = pasted.popFirst() else { return nil }
         editor.remember(line)
         history?.add(line)
         return line
