@@ -204,6 +204,7 @@ files >"$scratch/before"
 install install /packages/node.deb /packages/names.deb >"$scratch/install.log" 2>&1 || fail "not installed: $(cat "$scratch/install.log")"
 [ "$(inside systemctl is-enabled lockstepd)" = disabled ] || fail "the daemon starts unasked"
 inside getent group haclient >/dev/null || fail "there is no group haclient"
+[ "$(inside stat -c %G:%a /var/log/lockstep)" = lockstep-log:2750 ] || fail "the logs are open to others than their group"
 removed=$(install --simulate install crmsh | sed -n 's/^Remv \([^ ]*\).*/\1/p')
 [ "$removed" = lockstep-compat ] || fail "for crmsh would go, instead of only our names: $removed"
 cat >"$disks/gamma/root/etc/corosync/corosync.conf" <<'CONF'
@@ -234,6 +235,19 @@ inside systemctl show -P StatusText lockstepd | grep -q '^Ring' || fail "its sta
 inside crm configure primitive r1 ocf:pacemaker:remote params server=192.0.2.9 meta target-role=Stopped || fail "no remote nodes here"
 inside crm configure delete r1
 inside crm configure property stonith-enabled=false
+# What systemd starts as well is named; once it is the cluster's, a shutdown of the machine leaves its stop to the cluster.
+printf '[Service]\nExecStart=/bin/sleep 2000000\n[Install]\nWantedBy=multi-user.target\n' | inside tee /etc/systemd/system/nap.service >/dev/null
+inside systemctl enable --quiet nap
+inside crm configure primitive nap systemd:nap 2>"$scratch/said"
+grep -q 'systemctl disable nap' "$scratch/said" || fail "no word of a service that systemd starts, too: $(cat "$scratch/said")"
+inside systemctl disable --quiet nap
+wait_for 20 "the unit to start" inside systemctl is-active nap
+for unit in nap.service resource-agents-deps.target; do
+    inside systemctl show -P After lockstepd | grep -qw $unit || fail "at a shutdown $unit does not wait for lockstepd"
+done
+inside crm --wait resource stop nap
+inside crm configure delete nap
+inside rm /etc/systemd/system/nap.service
 inside crm configure primitive web ocf:lockstep:Process params command='sleep 1000000'
 service() { pgrep --ns "$(init gamma)" --nslist pid -f '^sleep 1000000'; }
 wait_for 20 "the service to start" service

@@ -37,6 +37,20 @@ on n1 configure show d | grep -q 'state="lrm://"' || fail "the CIB does not refe
 cibsecret check d state
 on n1 resource start d
 wait_for 20 "the service, with its secret" test -e "$scratch/open-sesame"
+[ "$(stat -c %a "$scratch/open-sesame")" = 640 ] || fail "everybody may read what agents write"
+
+# An agent that complains of a secret, under another name of its resource.
+on n1 configure primitive old ocf:heartbeat:Filesystem params device=/dev/herring directory=/nowhere fstype=ext4 meta target-role=Stopped
+cibsecret stash old device
+cibsecret set old device /dev/mackerel
+on n1 --force configure rename old disk
+wait_for 5 "the secret under the new name" same disk/device
+on n1 resource start disk
+complains() { on n1 status | grep -F '[******]'; }
+wait_for 20 "the complaint, without the secret" complains
+on n1 report --single-node --as-directory "$scratch/report" >/dev/null
+! grep -rlE 'mackerel|herring' "$scratch/report"/*/{*.xml,changes.txt,crm_mon.txt,pengine} || fail "the report tells a secret"
+! grep -rl mackerel "$scratch"/n*/daemon.log "$scratch"/n*/var/log "$scratch/report" || fail "what the agent said of a secret is kept"
 
 cibsecret stash f passwd
 cibsecret set f login tuna

@@ -66,6 +66,7 @@ private func beginCluster(_ session: Session, _ arguments: Arguments) throws(Com
         throw .usage("--name is \"\(cluster)\", expected a word")
     }
     for address in addresses { try requireFreePort(UInt16(LinkSettings.defaultPort), at: address.address) }
+    session.warnOfFirewalls()
     let directory = NodeDirectory(root: session.root)
     let text = FirstConfiguration(clusterName: cluster, nodeName: name, addresses: addresses.map(\.address)).text
     let key = fileExists(directory.authKey) ? nil : newClusterKey()

@@ -134,6 +134,7 @@ private func check(_ files: NodeFiles, clock: Int64, name: String, _ session: Se
                 + strangers.joined(separator: ", "),
             advice: "Add them to /etc/hosts, then join again.")
     }
+    session.warnOfFirewalls()
     let difference = abs(Int64(time(nil)) - clock)
     if difference > 2 {
         session.console.warning(

@@ -97,7 +97,7 @@ private func showHealth(_ session: Session, _: Arguments) throws {
     problems += status.failures.map { "\($0.key) on \($0.node) failed" + ($0.exitReason.map { ": \($0)" } ?? "") }
     let members = status.nodes.filter { $0.kind == .member && $0.isOnline }.map(\.name)
     let (differences, silent) = session.comparedConfigurations(members)
-    problems += differences
+    problems += differences + session.doubleStarts(draft.competingUnits)
     for problem in problems { session.console.error(problem) }
     if !silent.isEmpty {
         session.console.note(

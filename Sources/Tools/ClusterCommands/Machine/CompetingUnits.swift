@@ -1,4 +1,5 @@
 package import Agents
+internal import ClusterClient
 internal import ToolReports
 internal import XMLTree
 
@@ -47,11 +48,24 @@ extension Session {
         }
     }
 
+    /// A sentence for each of these units that this machine starts by itself.
+    func doubleStarts(_ units: [String]) -> [String] {
+        guard !units.isEmpty, hasServiceManager(self), place == .cluster else { return [] }
+        return units.filter(startsWithMachine).map {
+            "systemd starts \($0) with this machine, and so does the cluster. On every node: systemctl disable \($0)"
+        }
+    }
+
+    /// A unit that is static or an alias counts as enabled by the exit status, and cannot be disabled.
+    private func startsWithMachine(_ unit: String) -> Bool {
+        runShellLine("[ \"$(systemctl is-enabled \"$1\" 2>/dev/null)\" = enabled ]", unit)
+    }
+
     /// Has this machine start units no more.
     ///
     /// - Returns: those that it did start.
     @discardableResult func stopStarting(_ units: [String], endsThem: Bool) -> [String] {
-        let found = units.filter { runShellLine("systemctl is-enabled --quiet \"$1\" 2>/dev/null", $0) }
+        let found = units.filter(startsWithMachine)
         for unit in found {
             guard runShellLine("systemctl disable --quiet \(endsThem ? "--now " : "")\"$1\" 2>/dev/null", unit) else {
                 console.warning("\(unit) still starts with this machine; to end that: systemctl disable --now \(unit)")

@@ -1,3 +1,4 @@
+internal import Agents
 internal import CIB
 internal import Scheduler
 internal import ToolReports
@@ -30,6 +31,9 @@ let configureLevel = CommandLevel(
                 throw CommandFailure.usage("configure rename: expected ID NEW-ID")
             }
             try session.requireStopped([old], for: "renamed")
+            var renamed = try session.currentDraft()
+            try renamed.rename(old, to: new)
+            try session.copySecrets(of: old, to: new, in: renamed)
             try session.edit(consequences: .told) { draft throws(CommandFailure) in try draft.rename(old, to: new) }
         },
         Command(
@@ -221,6 +225,7 @@ extension Session {
         var statement = try parseStatement(words)
         try resolveAgent(&statement)
         try requireAgent(of: statement.element)
+        for text in doubleStarts(AgentReference(of: statement.element)?.competingUnits ?? []) { console.warning(text) }
         let finished = statement
         if words.first == "ms" || words.first == "master" {
             let rest = words.dropFirst().joined(separator: " ")
@@ -267,6 +272,14 @@ private func deleteObjects(_ session: Session, _ arguments: Arguments) throws {
             if draft.object(id) == nil, ConfigurationDraft(draft.base).object(id) != nil { continue }
             for gone in try draft.delete(id) {
                 session.once("\(gone) is deleted too: it depended on \(id)", session.console.note)
+            }
+        }
+        // To take it out would be worse: the other devices of the level may not be enough to switch a node off.
+        for level in draft.configuration.child("fencing-topology")?.children ?? [] {
+            for id in arguments.words where level["devices"]?.split(separator: ",").contains(id[...]) == true {
+                session.once(
+                    "a fencing level still names \(id), and fails without it; to change that: \(session.programName) configure edit",
+                    session.console.warning)
             }
         }
     }

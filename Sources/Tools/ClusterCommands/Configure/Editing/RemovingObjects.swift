@@ -76,8 +76,8 @@ extension ConfigurationDraft {
     }
 }
 
-/// The attributes of constraints and resources that name another object.
-private let referringAttributes: Set<String> = ["rsc", "with-rsc", "first", "then", "template"]
+/// The attributes of constraints, resources and access rules that name another object.
+private let referringAttributes: Set<String> = ["rsc", "with-rsc", "first", "then", "template", "reference"]
 
 extension XMLElement {
     /// Replaces the id here and below. Parts keep theirs, as with the crm shell: something else may refer to them.
