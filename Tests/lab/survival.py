@@ -91,7 +91,7 @@ class Trial:
         for node in self.cluster.machines:
             for file in sorted(os.listdir(f"{self.cluster.shared}/state/{node}")):
                 with open(f"{self.cluster.shared}/state/{node}/{file}", encoding="ascii") as state:
-                    running, promoted = places.setdefault(file.partition(":")[0], ([], []))
+                    running, promoted = places.setdefault(file, ([], []))
                     running.append(node)
                     if state.read().strip() == "promoted":
                         promoted.append(node)

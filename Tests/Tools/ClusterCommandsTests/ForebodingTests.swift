@@ -51,6 +51,16 @@ import XMLTree
         #expect(try attention() == ["If n1 fails, g will run nowhere. Why: crm check survive"])
     }
 
+    @Test func eachInstanceOfAUniqueCloneIsAService() throws {
+        cluster.stored = try StatusWorld.document(
+            second: #"in_ccm="true" crmd="online" join="member" expected="member""#,
+            history: StatusWorld.history("d:0", "Dummy", "start 0 0 0 5 0"),
+            secondHistory: StatusWorld.history("d:1", "Dummy", "start 0 0 0 5 0"),
+            options: #"<nvpair id="o3" name="stonith-enabled" value="false"/>"#)
+        try type("resource meta c set globally-unique true")
+        #expect(try attention().first == "If n1 fails, d:0 will run nowhere. Why: crm check survive")
+    }
+
     @Test func aPairWithoutFencingSaysThatItIsNotSafe() throws {
         let nodes = [1, 2].map { "node {\n nodeid: \($0)\n name: n\($0)\n ring0_addr: 10.0.0.\($0)\n}\n" }.joined()
         try

@@ -47,6 +47,14 @@ import XMLTree
         #expect(text.contains("      0.50 s  until n1 was surely off\n"))
     }
 
+    @Test func theWaitForQuorumIsASpanOfItsOwn() throws {
+        let found = try outages([
+            (0, action("finished", "web_start_0", "n1")), (10, #""quorum-changed","quorate":false"#),
+            (10, #""node-lost","node":"n1""#), (70, #""quorum-changed","quorate":true"#),
+        ])
+        #expect(found.first?.spans.last == .init(milestone: .quorate, seconds: 60))
+    }
+
     @Test func aPlannedMoveIsCountedFromTheBeginningOfItsStop() throws {
         let found = try outages([
             (0, action("finished", "web_start_0", "n1")), (5, action("started", "web_stop_0", "n1")),
@@ -137,6 +145,8 @@ import XMLTree
             ("2025-12-23", 1_766_444_400), ("2025-12-23 20:14:00", 1_766_517_240),
         ] { #expect(try Period.moment(text, clock) == seconds, "\(text)") }
         #expect(throws: CommandFailure.self) { try Period.moment("yesterday", clock) }
+        #expect(try Period.pastMoment("23:59", clock) == Period.moment("23:59", clock) - 86_400)
+        #expect(throws: CommandFailure.self) { try Period.pastMoment("2100-01-01", clock) }
     }
 
     @Test("who made the last change elsewhere is not blamed for what a merge has undone here")

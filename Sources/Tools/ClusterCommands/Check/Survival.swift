@@ -22,6 +22,7 @@ struct Survival: Equatable {
         var (before, after): (Set<String>, Set<String>)
         /// Why nobody would run it, as a sentence.
         var reason: String?
+        var isPromoted = false
 
         static func == (left: Service, right: Service) -> Bool {
             (left.name, left.before, left.after, left.reason) == (right.name, right.before, right.after, right.reason)
@@ -153,7 +154,8 @@ struct SurvivalTrial {
             let isPromoted = !places.promoted.isEmpty
             let now = isPromoted ? places.promoted : places.all
             let after = parts.map { part in (isPromoted ? part.places[name]?.promoted : part.places[name]?.all) ?? [] }
-            let service = Survival.Service(name: name, before: now, after: after.reduce([]) { $0.union($1) })
+            let service = Survival.Service(
+                name: name, before: now, after: after.reduce([]) { $0.union($1) }, isPromoted: isPromoted)
             end.services.append(service)
             if after.count(where: { !$0.isEmpty }) > 1, service.after.count > now.count { end.doubled.append(service) }
         }
@@ -178,8 +180,10 @@ struct SurvivalTrial {
             if case .primitive(let agent) = instance.kind, agent.standard == "stonith" { continue }
             let nodes = Set(instance.places.map(\.node)).subtracting(lost)
             guard !nodes.isEmpty else { continue }
-            found[instance.configuredID, default: Places()].all.formUnion(nodes)
-            if instance.role == .promoted { found[instance.configuredID]?.promoted.formUnion(nodes) }
+            // Of a clone whose instances differ, each is a service.
+            let name = instance.isUnique ? instance.name : instance.configuredID
+            found[name, default: Places()].all.formUnion(nodes)
+            if instance.role == .promoted { found[name]?.promoted.formUnion(nodes) }
         }
         return found
     }

@@ -14,7 +14,7 @@ extension Session {
         let trial = SurvivalTrial(present, settings)
         let groups = ResourceGroups(in: present.input.cib)
         let losses = trial.members.compactMap { node in
-            let lost = trial.survival(of: .node(node)).ends.flatMap(\.lost).map(\.name).uniqued
+            let lost = trial.survival(of: .node(node)).ends.flatMap(\.lost).map(\.title).uniqued
             return lost.isEmpty ? nil : (node: node, services: groups.sentence(lost))
         }
         var warnings = losses.map(\.services).uniqued.map { services in
@@ -27,9 +27,14 @@ extension Session {
             \.doubled)
         if !doubled.isEmpty {
             warnings.append(
-                "If the network fails, \(groups.sentence(doubled.map(\.name).uniqued)) will run twice: fencing is switched off. To set it "
+                "If the network fails, \(groups.sentence(doubled.map(\.title).uniqued)) will run twice: fencing is switched off. To set it "
                     + "up: \(programName) fencing setup")
         }
         return warnings
     }
+}
+
+extension Survival.Service {
+    /// Its other instances may well go on.
+    fileprivate var title: String { isPromoted ? "the promoted \(name)" : name }
 }

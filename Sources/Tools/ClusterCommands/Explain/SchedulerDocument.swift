@@ -32,7 +32,7 @@ func schedulerInput(_ session: Session, _ arguments: Arguments) throws -> Schedu
     } else if let text = arguments.value("transition") {
         document = try readDocument(try pathOfTransition(text, session))
     } else if let text = arguments.value("at") {
-        document = try readDocument(try pathOfTransition(before: Period.moment(text), session))
+        document = try readDocument(try pathOfTransition(before: Period.pastMoment(text), session))
     } else {
         if arguments.has("live") { session.options.place = .cluster }
         document = try session.currentDraft().edited
@@ -97,7 +97,9 @@ private func pathOfTransition(before moment: Double, _ session: Session) throws(
     {
         throw CommandFailure(
             .noInput, "at \(when) the controller was \(controller), and it keeps what it decided",
-            advice: "Type the same on \(controller).")
+            advice:
+                "Type the same on \(controller). What was done, this node knows too: \(session.programName) history events"
+        )
     }
     let folder = NodeDirectory(root: session.root).schedulerInputs
     let earlier = savedInputs(in: folder).filter { Double($0.time) <= moment }

@@ -11,6 +11,8 @@ struct Outage: Equatable {
     /// Something that had to be there before the next thing could begin.
     enum Milestone: Equatable {
         case noticed
+        /// Only where the loss has cost the quorum.
+        case quorate
         case fenced(String)
         case stopped(on: String)
         case startBegan

@@ -33,6 +33,10 @@ struct OutageReader {
             let interruption = Double(event.fields["interruption_ms"]?.integer ?? 0) / 1000
             lastRing = (event.seconds, event.seconds - interruption)
         case "node-lost": lose(field("node"), at: event.seconds)
+        case "quorum-changed" where event.fields["quorate"]?.bool == true:
+            for index in outages.indices where !outages[index].isOver {
+                outages[index].reach(.quorate, at: event.seconds)
+            }
         case "fencing-succeeded" where field("action") != "on": fence(field("target"), at: event.seconds)
         case "action-started": begin(field("operation"), field("resource"), field("node"), at: event.seconds)
         case "action-finished":

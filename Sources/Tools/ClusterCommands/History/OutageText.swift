@@ -25,6 +25,7 @@ extension Outage {
     static func words(_ milestone: Milestone) -> String {
         switch milestone {
         case .noticed: "that was noticed"
+        case .quorate: "there was quorum again"
         case .fenced(let node): "\(node) was surely off"
         case .stopped(let node): "it had stopped on \(node)"
         case .startBegan: "its start began"

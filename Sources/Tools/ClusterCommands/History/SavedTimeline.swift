@@ -13,8 +13,8 @@ struct SavedTimeline {
         let path = NodeDirectory(root: root).timeline
         guard fileExists(path) else {
             throw CommandFailure(
-                .noInput, "\(path): this node has kept no timeline",
-                advice: "It begins with the first start of lockstepd, and is for root and the owner of the logs.")
+                .noInput, "\(path): this node has kept no timeline that you may read",
+                advice: "It begins with the first start of lockstepd, and is for root and the group lockstep-log.")
         }
         var bytes = fileExists(path + ".old") ? try readFile(path + ".old") : []
         bytes += try readFile(path)
@@ -34,15 +34,33 @@ struct Period {
     var begin: Double
     var end: Double
 
-    init(_ arguments: Arguments) throws(CommandFailure) {
-        begin = try arguments.value("since").map { text throws(CommandFailure) in try Self.moment(text) } ?? 0
-        end = try arguments.value("until").map { text throws(CommandFailure) in try Self.moment(text) } ?? .infinity
+    /// The clock of this machine.
+    static var clock: CivilClock {
+        let now = Int64(time(nil))
+        return CivilClock(now: WallTime(seconds: now), offset: TimeText.local.offset(now))
     }
 
-    /// A moment as people say it, by the clock of this machine.
-    static func moment(_ text: String) throws(CommandFailure) -> Double {
-        let now = Int64(time(nil))
-        return try moment(text, CivilClock(now: WallTime(seconds: now), offset: TimeText.local.offset(now)))
+    init(_ arguments: Arguments, _ clock: CivilClock = clock) throws(CommandFailure) {
+        begin =
+            try arguments.value("since").map { text throws(CommandFailure) in try Self.pastMoment(text, clock) } ?? 0
+        end = .infinity
+        guard let text = arguments.value("until") else { return }
+        // Of last night, unless the period has not begun then.
+        if let past = try? Self.pastMoment(text, clock), past >= begin {
+            end = past
+        } else {
+            end = try Self.moment(text, clock)
+        }
+        guard end >= begin else { throw .usage("--until \(text) is before --since \(arguments.value("since") ?? "")") }
+    }
+
+    /// A moment that has been: a time of day that is still to come today is yesterday's.
+    static func pastMoment(_ text: String, _ clock: CivilClock = clock) throws(CommandFailure) -> Double {
+        let moment = try moment(text, clock)
+        // Seconds since 1970 come from other nodes, whose clocks may be ahead.
+        if moment <= Double(clock.now.seconds) || text.hasPrefix("@") { return moment }
+        guard !text.contains("-") else { throw .usage("\(text) is still to come, expected a time that has been") }
+        return moment - 86_400
     }
 
     func contains(_ time: Double) -> Bool { begin <= time && time <= end }

@@ -1,4 +1,7 @@
+internal import Agents
 internal import ClusterConfiguration
+internal import ClusterStore
+internal import ClusterTypes
 internal import Fencing
 internal import Scheduler
 internal import ToolReports
@@ -13,6 +16,21 @@ extension Session {
         }
         if let trialReminder { lines.append(trialReminder) }
         return lines + forgottenMaintenance(present)
+    }
+
+    /// The last failure of each resource, in its agent's words; of the three that failed last.
+    func failureLines(_ status: ClusterStatus) -> [String] {
+        var seen: Set<String> = []
+        let last = status.failures.sorted { $0.changed ?? 0 > $1.changed ?? 0 }.filter {
+            seen.insert($0.name.resource).inserted
+        }
+        return last.prefix(3).map { failure in
+            let reason = failure.exitReason.flatMap { $0.isEmpty ? nil : " (\($0))" } ?? ""
+            let id = failure.name.resource.prefix { $0 != ":" }
+            return
+                "The \(failure.name.task) of \(failure.name.resource) failed on \(failure.node)\(reason). Once that is mended: "
+                + "\(programName) resource cleanup \(id)"
+        }
     }
 
     /// What keeps the whole cluster from its work, and what to type: a sentence or two each.
@@ -39,10 +57,14 @@ extension Session {
         }.map(\.name)
         if activity.isWaitingForAll, !missing.isEmpty {
             let commands = missing.map { "\(programName) node clearstate \($0)" }.joined(separator: "; ")
+            // The wait begins with the daemon, as its socket does.
+            let time = DurableFile.time(of: NodeDirectory(root: root).socket).map {
+                " (\(roughly(facilities.now().seconds - Int64($0))) so far)"
+            }
             obstacles.append(
                 "\(list(activity.members, last: "and")) \(activity.members.count == 1 ? "waits" : "wait") to see "
                     + "\(list(missing, last: "and")) once, and \(activity.members.count == 1 ? "starts" : "start") "
-                    + "nothing before. Only if \(list(missing, last: "and")) \(missing.count == 1 ? "is" : "are") "
+                    + "nothing before\(time ?? ""). Only if \(list(missing, last: "and")) \(missing.count == 1 ? "is" : "are") "
                     + "surely off: \(commands)")
         }
         if activity.lacksDeviceVotes {

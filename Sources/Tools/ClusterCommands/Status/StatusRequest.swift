@@ -43,6 +43,10 @@ struct StatusRequest {
         var obstacles: [String] = []
         if speaksPlainly || format == .json, let activity { obstacles = try session.attention(present, activity) }
         if format == .json { return json(status, activity, obstacles, now.seconds) }
+        // Programs have these as fields.
+        if speaksPlainly, let activity, !activity.isJoining(status.nodes) {
+            obstacles = activity.fencing + obstacles + session.failureLines(status)
+        }
         let form: ToolOutput.Form =
             switch format {
             case .text, .json: .text(isFancy: true)

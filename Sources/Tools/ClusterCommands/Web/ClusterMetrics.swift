@@ -202,6 +202,7 @@ extension Outage.Milestone {
     fileprivate var phase: String {
         switch self {
         case .noticed: "notice"
+        case .quorate: "quorum"
         case .fenced: "fence"
         case .stopped: "stop"
         case .startBegan: "decide"
