@@ -106,6 +106,8 @@ class Journal:
                     self.read()
                     self.open.pop(key, None)
         else:
+            # It may have answered just before.
+            self.read()
             self.open = {key: call for key, call in self.open.items() if call.node != node}
 
     def begin_anew(self, node):

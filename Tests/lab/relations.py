@@ -12,6 +12,7 @@ class Relations:
         self.clones, self.successors, self.one_way = set(), {}, {}
         # (first, then) where the second waits for the promotion of the first, and so not for the start of another instance.
         self.after_promotion = set()
+        self.optional = set()
         if cib is None:
             return
         members = {}
@@ -30,8 +31,11 @@ class Relations:
             sets = [[reference.get("id") for reference in group.iter("resource_ref")] for group in order.iter("resource_set")]
             steps = sets or [[order.get("first")], [order.get("then")]]
             self._chain([[member for name in step for member in members.get(name, [])] for step in steps], successors)
+            pairs = set(itertools.product(members.get(order.get("first"), []), members.get(order.get("then"), [])))
             if order.get("first-action") == "promote":
-                self.after_promotion.update(itertools.product(members.get(order.get("first"), []), members.get(order.get("then"), [])))
+                self.after_promotion |= pairs
+            if order.get("kind") == "Optional":
+                self.optional |= pairs
             for step, group in zip(steps, order.iter("resource_set")):
                 if group.get("sequential", "true") == "true":
                     self._chain([members.get(name, []) for name in step], successors)
@@ -67,8 +71,8 @@ class Relations:
         if "fencing" in (one.resource, other.resource):
             fencing, call = (one, other) if one.resource == "fencing" else (other, one)
             is_ending = call.operation in ("stop", "demote") or call.operation == "notify" and call.details.startswith(("pre-stop", "pre-demote"))
-            if is_ending and call.node not in fencing.details.split():
-                # What ends elsewhere waits for no fencing, and no fencing for it.
+            if (is_ending or call.is_probe) and call.node not in fencing.details.split():
+                # What ends, or is looked for, elsewhere waits for no fencing, and no fencing for it.
                 return False
             return one.resource != other.resource or one.details.split()[:1] == other.details.split()[:1]
         if one.node != other.node and {"monitor"} & {one.operation, other.operation}:
@@ -86,6 +90,9 @@ class Relations:
                 return one.details != other.details
             return {one.operation, other.operation} == {"demote", "promote"}
         if one.is_recurring or other.is_recurring or {"notify", "reload", "reload-agent"} & {one.operation, other.operation}:
+            return False
+        if {one.operation, other.operation} == {"stop", "migrate_to"} and self.optional & {names, names[::-1]}:
+            # The stop only tidies up behind a migration.
             return False
         is_one_way = not {"stop", "demote"} & {one.operation, other.operation}
         changes = [call.operation in ("promote", "demote") for call in (one, other)]
