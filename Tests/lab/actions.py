@@ -56,7 +56,12 @@ class Stage:
             match = re.fullmatch(pattern, words)
             if match:
                 answers = action(self, step, **match.groupdict()) or []
-                return answers if words != step.words else answers + self.outcome()
+                if words != step.words:
+                    return answers
+                if action in (Stage.fail, Stage.appear) and any(interval == "2s" for _, _, interval in self.journal.known):
+                    # Such a monitor may ask later than all would count as quiet.
+                    time.sleep(1)
+                return answers + self.outcome()
         raise ValueError(f"\"{step.words}\" is no step; docs/scenarios.md lists them")
 
     def configure(self, step):
