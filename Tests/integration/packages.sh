@@ -298,5 +298,25 @@ install purge lockstep lockstep-compat >"$scratch/purge.log" 2>&1 || fail "not p
 files >"$scratch/after"
 left=$(comm -13 "$scratch/before" "$scratch/after" | grep -v '^/var/\(log/journal\|lib/apt\|lib/dpkg\|lib/systemd\)/\|^/etc/[a-z]*-$') || true
 [ -z "$left" ] || fail "left behind: $left"
+
+# 3. An sbd that was enabled for corosync begins and ends with the node, with the incumbents' names and without, and resets a machine
+# whose daemon has died. No watchdog is behind it here.
+install install /packages/node.deb procps sbd >"$scratch/install.log" 2>&1 || fail "no sbd: $(cat "$scratch/install.log")"
+printf 'SBD_WATCHDOG_DEV=/dev/null\nSBD_MOVE_TO_ROOT_CGROUP=no\nSBD_OPTS=-R\n' | inside tee /etc/default/sbd >/dev/null
+inside lockstep cluster init --yes >"$scratch/init.log" 2>&1 || fail "no cluster beside sbd: $(cat "$scratch/init.log"; inside journalctl -n 30)"
+sbd_is() { [ "$(inside systemctl is-active sbd)" = "$1" ]; }
+sbd_is active || fail "the node runs without its sbd"
+inside lockstep --force cluster stop
+wait_for 4 "sbd to end with the node" sbd_is inactive
+install install /packages/names.deb >"$scratch/install.log" 2>&1 || fail "no names: $(cat "$scratch/install.log")"
+for verb in start restart; do
+    inside timeout 30 systemctl $verb pacemaker || fail "no $verb beside sbd: $(inside journalctl -n 30)"
+done
+is_watched() { inside journalctl "_SYSTEMD_INVOCATION_ID=$(inside systemctl show -P InvocationID sbd)" | grep -q 'Servant pcmk is healthy'; }
+wait_for 20 "sbd to find the node healthy" is_watched
+sleep 2 # it goes by what it has found once a second
+inside systemctl kill --kill-whom=main --signal=KILL lockstepd
+wait_for 30 "sbd to reset the machine" is_off gamma
+
 wait $judging || fail "lintian: $(cat "$scratch/lintian.log")"
-echo "a protected web server by $count commands in $took s; installed, upgraded beneath a running service, purged"
+echo "a protected web server by $count commands in $took s; installed, upgraded beneath a running service, purged; watched by sbd"

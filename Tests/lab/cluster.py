@@ -9,6 +9,8 @@ import subprocess
 import threading
 import time
 
+from sbd import SBD
+
 HERE = os.path.dirname(os.path.abspath(__file__))
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 # Where nobody listens: what is sent there is lost on the way.
@@ -50,6 +52,7 @@ class Cluster:
             pass
         os.mkfifo(f"{self.shared}/power")
         run("chmod", "-R", "a+rwX", self.shared)
+        self.sbd = SBD(self.shared, scenario.settings["sbd"] == ["disk"]) if "sbd" in scenario.settings else None
         os.chmod(self.folder, 0o755)
         self.power = os.open(f"{self.shared}/power", os.O_RDWR | os.O_NONBLOCK)
         run("ip", "link", "add", self.bridge, "type", "bridge")
@@ -64,6 +67,8 @@ class Cluster:
         for name in self.machines:
             self.power_off(name)
         os.close(self.power)
+        if self.sbd:
+            self.sbd.close()
         subprocess.run(["ip", "link", "delete", self.bridge], check=False)
         shutil.rmtree(self.folder, ignore_errors=True)
 
@@ -83,8 +88,9 @@ class Cluster:
                 with open(f"{self.shared}/done/{call}", "w", encoding="ascii"):
                     pass
             for name, machine in self.machines.items():
-                with contextlib.suppress(OSError):
-                    if machine.pid and os.path.getsize(f"{self.shared}/reset.{name}"):
+                with contextlib.suppress(OSError), self.lock:
+                    # reboot(2) ends the first process of a namespace.
+                    if machine.pid and (machine.process.poll() is not None or os.path.getsize(f"{self.shared}/reset.{name}")):
                         with open(f"{self.shared}/calls", "a", encoding="ascii") as file:
                             file.write(f"begin reset.{name} {name} machine reset 0\nend reset.{name} 0\n")
                         self.power_off(name)
@@ -167,6 +173,9 @@ class Cluster:
             programs = [["corosync", "-f"], ["pacemakerd", "-f"]]
         environment = dict(line.split("=", 1) for line in self.scenario.settings.get("environment", []))
         machine.daemons = []
+        if self.sbd:
+            environment |= SBD.ENVIRONMENT
+            self.on(name, "sh", "-c", self.sbd.start())
         for program in programs:
             if program[0] == "pacemakerd":
                 self.wait(60, lambda: self.on(name, "corosync-cfgtool", "-s").returncode == 0)
@@ -189,6 +198,8 @@ class Cluster:
         if self.side == "pacemaker":
             self.on(name, "pkill", "-TERM", "-x", "corosync")
             daemons[0].wait(timeout=60)
+        if self.sbd:
+            self.on(name, "sh", "-c", SBD.STOP)
         machine.daemons = []
         return True
 

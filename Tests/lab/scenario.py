@@ -24,7 +24,7 @@ class Step:
 
 
 class Scenario:
-    """`settings` are the words before the first step: nodes, environment, totem, differs."""
+    """`settings` are the words before the first step: nodes, links, environment, totem, quorum, sbd, differs."""
 
     def __init__(self, name, text):
         self.name, self.steps, self.settings, self.end = name, [], {}, []
@@ -40,7 +40,7 @@ class Scenario:
                 remarks = []
             elif result and self.steps:
                 self.steps[-1].results.append(result.groups())
-            elif not self.steps and line.split()[0] in ("nodes", "links", "environment", "totem", "differs", "quorum"):
+            elif not self.steps and line.split()[0] in ("nodes", "links", "environment", "totem", "differs", "quorum", "sbd"):
                 word, _, value = line.partition(" ")
                 self.settings.setdefault(word, []).append(value)
                 remarks.append(line)
