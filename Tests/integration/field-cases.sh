@@ -7,7 +7,7 @@ need_root
 judge=$top/../shared/field-cases/run
 [ -x "$judge" ] || skip "the field cases are not beside this checkout (../shared/field-cases)"
 
-read -ra patterns <<<"${FIELD_CASES:-sysinfo-* ring-address-* external-* cluster-monitor-*}"
+read -ra patterns <<<"${FIELD_CASES:-sysinfo-* ring-address-* external-* cluster-monitor-* fence-device-by-id-ref group-before-its-members}"
 options=()
 for pattern in "${patterns[@]}"; do options+=(--only "$pattern"); done
 cd "$top"

@@ -7,7 +7,7 @@ need_root
 need /usr/sbin/crm /usr/sbin/pcs /usr/sbin/pacemakerd /usr/lib/ocf/resource.d/pacemaker/Stateful
 
 LOCKSTEP_BIN=$bin "$top/Tests/lab/type" --sides pacemaker,lockstep "$top"/Tests/lab/typed/*.txt >"$scratch/output" 2>&1 || fail "$(cat "$scratch/output")"
-LOCKSTEP_BIN=$bin "$top/Tests/lab/type" --sides pacemaker,shell "$top/Tests/lab/typed/crmsh-configure.txt" >"$scratch/own" 2>&1 ||
+LOCKSTEP_BIN=$bin "$top/Tests/lab/type" --sides pacemaker,shell "$top"/Tests/lab/typed/crmsh-*.txt >"$scratch/own" 2>&1 ||
     fail "$(cat "$scratch/own")"
 LOCKSTEP_BIN=$bin "$top/Tests/lab/type" --sides twins "$top/Tests/lab/questions.txt" >"$scratch/twins" 2>&1 || fail "$(cat "$scratch/twins")"
 tail -n 1 "$scratch/output"

@@ -72,14 +72,23 @@ func findAgent(_ words: [String], _ session: Session) throws(CommandFailure) -> 
 }
 
 private func showAgent(_ session: Session, _ arguments: Arguments) throws {
+    if let name = arguments.word(0), arguments.words.count == 1, let options = daemonMetadata(name) {
+        return show(options, of: name, session.console)
+    }
     let agent = try findAgent(arguments.words, session)
-    guard let metadata = session.agents.metadata(of: agent) else {
+    guard var metadata = session.agents.metadata(of: agent) else {
         throw CommandFailure(
             .notInstalled, "agent \(agent) is not installed here, or gave no meta-data",
             advice: suggestion(for: agent.type, among: session.agents.catalogue.types(of: agent.standard)))
     }
-    let console = session.console
-    console.print(console.styled("\(metadata.shortDescription) (\(agent))", .bold) + "\n")
+    if agent.standard == .stonith {
+        metadata.parameters += daemonMetadata(IncumbentTool.pacemakerFenced.rawValue)?.parameters ?? []
+    }
+    show(metadata, of: "\(agent)", session.console)
+}
+
+private func show(_ metadata: AgentMetadata, of name: String, _ console: Console) {
+    console.print(console.styled("\(metadata.shortDescription) (\(name))", .bold) + "\n")
     if !metadata.longDescription.isEmpty { console.print(metadata.longDescription + "\n") }
     console.print("Parameters (*: required, []: default):\n")
     for parameter in metadata.parameters {
@@ -90,6 +99,7 @@ private func showAgent(_ session: Session, _ arguments: Arguments) throws {
             console.print("    " + trimmed(String(line)))
         }
     }
+    guard !metadata.actions.isEmpty else { return }
     console.print("\nOperations' defaults (advisory minimum):\n")
     for action in metadata.actions where !["meta-data", "validate-all"].contains(action.name) {
         let timeout = action.timeout.map { " timeout=\($0.components.seconds)s" } ?? ""

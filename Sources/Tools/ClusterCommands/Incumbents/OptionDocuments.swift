@@ -1,3 +1,4 @@
+internal import Agents
 internal import ClusterTypes
 internal import ToolReports
 internal import XMLTree
@@ -6,19 +7,10 @@ internal import XMLTree
 /// work is lockstepd's.
 ///
 /// - Source: the documents of Pacemaker 2.1.5, with its names for the options.
-let optionDocumentPrograms: [Command] = [
-    optionDocument(.pacemakerBased, "the configuration", OptionTable.storeOptions),
-    optionDocument(.pacemakerControld, "the controller", OptionTable.controllerOptions),
-    optionDocument(.pacemakerSchedulerd, "the scheduler", OptionTable.schedulerOptions),
-    optionDocument(.pacemakerFenced, "every fence device", OptionTable.fenceDevice.options, usesPresentNames: true),
-]
-
-/// - Parameter usesPresentNames: whether the present names are those that 2.1.5 has, too.
-private func optionDocument(
-    _ tool: IncumbentTool, _ subject: String, _ options: [ConfigurationOption], usesPresentNames: Bool = false
-) -> Command {
+let optionDocumentPrograms: [Command] = daemonOptions.map { daemon in
     Command(
-        tool.rawValue, "Show the options of \(subject)", usage: ["metadata", "version"], options: commonIncumbentOptions
+        daemon.tool.rawValue, "Show the options of \(daemon.subject)", usage: ["metadata", "version"],
+        options: commonIncumbentOptions
     ) { session, arguments in
         // Shells that collect reports ask the controller for the version of everything.
         if arguments.word(0) == "version" {
@@ -28,11 +20,41 @@ private func optionDocument(
             throw CommandFailure.usage(
                 "lockstepd does the work of this daemon; only \"metadata\" and \"version\" are answered here")
         }
-        let document = optionDocument(
-            name: tool.rawValue, title: "Options of " + subject, options, usesPresentNames: usesPresentNames)
-        session.console.write("<?xml version=\"1.0\"?>\n" + document.formatted())
+        session.console.write("<?xml version=\"1.0\"?>\n" + daemon.document.formatted())
     }
 }
+
+/// The options of a daemon as if it were an agent, by the daemon's name since Pacemaker 2 or before; `nil` for other names.
+func daemonMetadata(_ name: String) -> AgentMetadata? {
+    let daemon = daemonOptions.first { $0.tool.rawValue == name || $0.formerName == name }
+    return daemon.flatMap { try? AgentMetadata(parsing: $0.document.compact()) }
+}
+
+private struct DaemonOptions: Sendable {
+    var tool: IncumbentTool
+    var formerName: String
+    var subject: String
+    var options: @Sendable () -> [ConfigurationOption]
+
+    var document: XMLElement {
+        // Of fence devices the present names are those that 2.1.5 has, too.
+        optionDocument(
+            name: tool.rawValue, title: "Options of " + subject, options(), usesPresentNames: tool == .pacemakerFenced)
+    }
+}
+
+private let daemonOptions = [
+    DaemonOptions(tool: .pacemakerBased, formerName: "cib", subject: "the configuration") { OptionTable.storeOptions },
+    DaemonOptions(tool: .pacemakerControld, formerName: "crmd", subject: "the controller") {
+        OptionTable.controllerOptions
+    },
+    DaemonOptions(tool: .pacemakerSchedulerd, formerName: "pengine", subject: "the scheduler") {
+        OptionTable.schedulerOptions
+    },
+    DaemonOptions(tool: .pacemakerFenced, formerName: "stonithd", subject: "every fence device") {
+        OptionTable.fenceDevice.options
+    },
+]
 
 /// Sets of options as shells ask for them since Pacemaker 2.1.8: `--list-options=cluster`.
 enum OptionList: String, CaseIterable {

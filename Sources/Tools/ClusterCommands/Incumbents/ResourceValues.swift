@@ -50,7 +50,10 @@ struct ResourceValue {
         for line in lines { output.remark(line) }
     }
 
-    private func change(
+    /// The same in a draft.
+    ///
+    /// - Returns: what `crm_resource` says of it, in lines.
+    @discardableResult func change(
         to value: String?, of id: String, forces: Bool, _ draft: inout ConfigurationDraft
     ) throws(CommandFailure) -> [String] {
         let holder = forces ? Holder(id) : try self.holder(id, isDeleting: value == nil, draft)

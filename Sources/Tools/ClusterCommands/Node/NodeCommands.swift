@@ -112,7 +112,7 @@ private func setMaintenance(_ isOn: Bool, _ session: Session, _ arguments: Argum
     let draft = try session.currentDraft()
     let name = try draft.requireNode(word)["uname"] ?? word
     try session.edit(checks: false, consequences: .told) { draft throws(CommandFailure) in
-        try draft.setValue("maintenance", isOn ? "true" : "false", in: "instance_attributes", ofNode: name)
+        try draft.setValue("maintenance", isOn ? "true" : "off", in: "instance_attributes", ofNode: name)
     }
     guard isOn else { return }
     let running = try session.status(of: draft.base).nodes.first { $0.name == name }?.running.map(\.name).uniqued ?? []

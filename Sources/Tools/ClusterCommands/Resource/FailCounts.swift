@@ -37,15 +37,15 @@ func manageFailCount(_ session: Session, _ arguments: Arguments) throws {
         }
         names = ["\(prefix)\(words[4])_\(wanted.milliseconds)"]
     }
+    let value = words[3] == "0" ? nil : words[3]
     // Each operation has a count of its own.
-    guard names.count == 1, let name = names.first else {
+    guard names.count == 1 || value == nil else {
         throw CommandFailure.usage(
             "resource failcount: \(words[0]) has \(names.isEmpty ? "no count" : "\(names.count) counts") on \(node), "
                 + "so say which operation is meant: … set \(node) \(words[3]) monitor 10")
     }
-    try session.announce([(node, name, words[3] == "0" ? nil : words[3])], in: draft)
-    try session.connection().setAttribute(
-        node: node, name: name, value: words[3] == "0" ? nil : words[3], lifetime: .reboot)
+    try session.announce(names.map { (node, $0, value) }, in: draft)
+    for name in names { try session.connection().setAttribute(node: node, name: name, value: value, lifetime: .reboot) }
     try session.settle()
 }
 

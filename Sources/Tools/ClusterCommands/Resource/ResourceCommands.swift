@@ -116,7 +116,8 @@ let resourceLevel = CommandLevel(
     ])
 
 private let targetDetails = """
-    Sets the meta attribute target-role. For a clone or group the members' own settings are removed.
+    Sets the meta attribute target-role. For a clone or group the members' own settings are removed; what is cloned
+    stands for its clone.
       resource stop web --wait
     """
 
@@ -125,7 +126,8 @@ private func setTargetRole(_ role: String, _ session: Session, _ arguments: Argu
     try requireWords(arguments, session, "RESOURCE …")
     if ["Promoted", "Unpromoted"].contains(role) {
         for id in arguments.words {
-            let element = try session.currentDraft().requireResource(id)
+            let draft = try session.currentDraft()
+            let element = try draft.requireResource(draft.meantResources([id]).first ?? id)
             guard ["clone", "master"].contains(element.name) else {
                 throw CommandFailure(.configuration, "\"\(id)\" is a \(element.name), expected a promotable clone")
             }
@@ -161,10 +163,10 @@ private func requireRunning(_ ids: [String], _ session: Session) throws(CommandF
     }
 }
 
-/// Sets a meta attribute of resources (a tag stands for what it names), and removes it from what is inside them.
+/// Sets a meta attribute of the resources that are meant, and removes it from what is inside them.
 private func setMeta(_ name: String, _ value: String, _ session: Session, _ ids: [String]) throws {
     guard !ids.isEmpty else { throw CommandFailure.usage("which resource?") }
-    let resources = try ids.flatMap(session.currentDraft().expandTag)
+    let resources = try session.currentDraft().meantResources(ids)
     // Who gives a resource a role knows what happens to it. Managing it again may do anything.
     let consequences: Announcement = name == "target-role" ? .toldOfOthers(resources) : .told
     try session.edit(checks: false, consequences: consequences) { draft throws(CommandFailure) in
@@ -234,7 +236,7 @@ private func start(_ ids: [String], _ roles: [String: String]?, _ session: Sessi
     guard let roles else { return try setTargetRole("Started", session, Arguments(words: ids)) }
     session.forgetDocument()
     try session.edit(checks: false) { draft throws(CommandFailure) in
-        for id in ids.flatMap(draft.expandTag) where roles[id] == nil {
+        for id in draft.meantResources(ids) where roles[id] == nil {
             try draft.setValue("target-role", nil, in: "meta_attributes", ofResource: id)
         }
         for (id, role) in roles.sorted(by: { $0.key < $1.key }) where draft.resource(id) != nil {
@@ -247,7 +249,7 @@ private func start(_ ids: [String], _ roles: [String: String]?, _ session: Sessi
 extension ConfigurationDraft {
     /// Whether one of the resources is wanted stopped.
     fileprivate func isAnyStopped(_ ids: [String]) -> Bool {
-        ids.flatMap(expandTag).contains { id in
+        meantResources(ids).contains { id in
             resource(id)?.values(in: "meta_attributes").contains { $0.name == "target-role" && $0.value == "Stopped" }
                 == true
         }
@@ -256,7 +258,7 @@ extension ConfigurationDraft {
     /// How resources, and whatever is in them, are configured to be; nothing of those that are not.
     fileprivate func targetRoles(of ids: [String]) -> [String: String] {
         var roles: [String: String] = [:]
-        for resource in ids.flatMap(expandTag).compactMap(resource) {
+        for resource in meantResources(ids).compactMap(resource) {
             resource.forEachDescendant { part in
                 guard let id = part.id else { return }
                 roles[id] = part.values(in: "meta_attributes").first { $0.name == "target-role" }?.value

@@ -99,13 +99,18 @@ func valueCommand(_ name: String, _ setName: String, _ what: String) -> Command 
         usage: ["RESOURCE set NAME VALUE", "RESOURCE show [NAME]", "RESOURCE delete NAME"],
         words: [.resource, .choice(["set", "show", "delete"])]
     ) { session, arguments in
+        let isParameter = setName == "instance_attributes"
         try runValueCommand(
             session, arguments, subject: "resource \(name)", wording: .ofResource,
             // Agents know their parameters; everything else is named when it has no effect.
-            checks: setName == "instance_attributes",
-            values: { draft, id throws(CommandFailure) in try draft.requireResource(id).values(in: setName) },
+            checks: isParameter,
+            values: { draft, id throws(CommandFailure) in
+                try isParameter
+                    ? draft.requireResource(id).values(in: setName) : draft.sharedValues(of: id, in: setName)
+            },
             set: { draft, id, name, value throws(CommandFailure) in
-                try draft.setValue(name, value, in: setName, ofResource: id)
+                if isParameter { return try draft.setValue(name, value, in: setName, ofResource: id) }
+                try ResourceValue(name: name, setName: setName).change(to: value, of: id, forces: false, &draft)
             })
     }
 }
@@ -115,6 +120,8 @@ struct ValueWording: Sendable {
     var shown: @Sendable (NameValue) -> String
     var set: @Sendable (_ owner: String, NameValue) -> String?
     var deleted: @Sendable (_ owner: String, NameValue) -> String?
+    /// Whether it is a failure to ask for what is not set.
+    var failsWithoutValue = false
 
     static let ofResource = ValueWording(
         shown: { $0.value },
@@ -123,7 +130,7 @@ struct ValueWording: Sendable {
 
     static let ofNode = ValueWording(
         shown: { "scope=nodes  name=\($0.name) value=\($0.value)" }, set: { _, _ in nil },
-        deleted: { "Deleted nodes attribute: id=\($1.id ?? "") name=\($1.name)" })
+        deleted: { "Deleted nodes attribute: id=\($1.id ?? "") name=\($1.name)" }, failsWithoutValue: true)
 }
 
 /// The part that resources and nodes have in common: `WHAT set NAME VALUE`, `show [NAME]`, `delete NAME`.
@@ -158,9 +165,13 @@ func runValueCommand(
     case ("show", 3):
         let present = try values(session.currentDraft(), words[0])
         guard let pair = present.first(where: { $0.name == words[2] }) else {
-            throw CommandFailure.noSuchObject(
+            let absence = CommandFailure.noSuchObject(
                 "\"\(words[2])\" is not set for \(words[0])",
                 advice: suggestion(for: words[2], among: present.map(\.name)))
+            if wording.failsWithoutValue { throw absence }
+            session.console.warning(absence.message)
+            if let advice = absence.advice { session.console.hint(advice) }
+            return
         }
         session.console.print(wording.shown(pair))
     default: throw CommandFailure.usage(expected)

@@ -91,7 +91,9 @@ import XMLTree
 
     @Test(arguments: [
         ("<primitive id='p' class='nagios' type='check_tcp'/>", "primitive id=\"p\""),
+        ("<primitive id='p' class='upstart' type='ssh'/>", "primitive id=\"p\""),
         ("<cib remote-tls-port='9898'/>", "remote-tls-port of cib"),
+        ("<cib remote-clear-port='9898'/>", "remote-clear-port of cib"),
         ("<date_spec id='d' moon='1'/>", "moon of date_spec"),
         ("<duration id='d' weekdays='1'/>", "weekdays of duration"),
         (

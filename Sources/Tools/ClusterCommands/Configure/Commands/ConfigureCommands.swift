@@ -103,12 +103,14 @@ let configureLevel = CommandLevel(
             details:
                 "Without SCHEMA: to the one that a new CIB is written in. What the new schema lacks is rewritten or dropped."
         ) { session, arguments in
-            _ = try session.connection().change([.upgrade(to: arguments.word(0))], expecting: nil)
+            _ = try session.connection().change([.upgrade(to: arguments.words.first { $0 != "force" })], expecting: nil)
         },
     ],
     elsewhere: [
         "rsctest":
             "crm configure validate-all RESOURCE lets its agent check the parameters; crm resource start RESOURCE --wait tries it.",
+        "assist":
+            "crm configure rsc_template defines what several resources have in common; colocation with a finite score a weak bond.",
         "template": "crm configure rsc_template defines what several resources have in common.",
     ])
 

@@ -88,7 +88,15 @@ extension ConfigurationDraft {
         }
         if let configuration = given.child("configuration") { given = configuration }
         if given.name != "configuration" { given = XMLElement("configuration", children: [given]) }
-        for section in given.children { mergeSection(section) }
+        for section in given.children {
+            guard CIBSection(rawValue: section.name) != nil else {
+                throw CommandFailure(
+                    .dataError,
+                    "\(source): \(section.name) stands outside a section, expected a cib, a configuration, or a section such as "
+                        + "resources around it")
+            }
+            mergeSection(section)
+        }
         var ids: Set<String> = []
         given.forEachDescendant { ids.formUnion([$0.id ?? $0.name]) }
         return ids

@@ -12,14 +12,11 @@ func showConfiguration(_ session: Session, _ arguments: Arguments) throws {
     if !hidden.isEmpty {
         draft.configuration.obscure { name in hidden.contains { fnmatch($0, name, 0) == 0 } }
     }
-    if words.isEmpty, isXML {
-        session.console.write("<?xml version=\"1.0\" ?>\n" + draft.edited.withoutStatus.formatted())
-        return
-    }
     let objects = try select(words, in: draft)
     if isXML {
-        for object in objects { session.console.write(object.element.formatted()) }
-        return
+        var document = draft.edited.withoutStatus
+        if !words.isEmpty { document.withChild("configuration") { $0 = configuration(of: objects) } }
+        return session.console.write("<?xml version=\"1.0\" ?>\n" + document.formatted())
     }
     let text = session.configurationText(
         of: draft.configuration, style: session.console.usesColour ? .coloured : .plain)
@@ -30,18 +27,37 @@ func showConfiguration(_ session: Session, _ arguments: Arguments) throws {
     }
 }
 
-/// The objects that words like `vip`, `type:group`, `related:vip` or `changed` select; all for none.
+/// A configuration that has nothing but these objects, as `load xml update` takes it back.
+private func configuration(of objects: [ConfigurationObject]) -> XMLElement {
+    var configuration = XMLElement(
+        "configuration", children: ["crm_config", "nodes", "resources", "constraints"].map { XMLElement($0) })
+    var members: Set<String?> = []
+    for object in objects where isResource(object.element) {
+        object.element.forEachDescendant { if isResource($0), $0.id != object.id { members.insert($0.id) } }
+    }
+    for object in objects where !isResource(object.element) || !members.contains(object.id) {
+        let isWholeSection = object.element.name == object.section
+        configuration.withChild(object.section) {
+            $0.children += isWholeSection ? object.element.children : [object.element]
+        }
+    }
+    return configuration
+}
+
+/// The objects that words like `vip`, `vip-*`, `type:group`, `related:vip` or `changed` select; all for none. Each word adds to those before
+/// it, but behind `and` it narrows them down.
 func select(_ words: [String], in draft: ConfigurationDraft) throws(CommandFailure) -> [ConfigurationObject] {
     let all = orderedObjects(of: draft.configuration)
     guard !words.isEmpty else { return all }
     var chosen: Set<Int> = []
-    for word in words {
+    for (previous, word) in zip([""] + words, words) where word != "and" && word != "or" {
         let matches = all.indices.filter { isSelected(all[$0], by: word, draft) }
         guard !matches.isEmpty || word.contains(":") || word == "changed" else {
             throw .noSuchObject(
-                "object \"\(word)\" does not exist", advice: suggestion(for: word, among: all.map(\.id)))
+                "object \"\(word)\" does not exist",
+                advice: suggestion(for: word, among: all.map { $0.element["uname"] ?? $0.id }))
         }
-        chosen.formUnion(matches)
+        if previous == "and" { chosen.formIntersection(matches) } else { chosen.formUnion(matches) }
     }
     return all.indices.filter(chosen.contains).map { all[$0] }
 }
@@ -64,7 +80,9 @@ private func isSelected(_ object: ConfigurationObject, by word: String, _ draft:
     if word == "changed" {
         return !orderedObjects(of: draft.base.configuration).contains(object)
     }
-    return object.id == word || object.element["uname"] == word
+    // What has no id goes by its keyword.
+    let names = [object.id, object.element["uname"] ?? object.element.id ?? object.keyword]
+    return names.contains { fnmatch(word, $0, 0) == 0 }
 }
 
 extension XMLElement {

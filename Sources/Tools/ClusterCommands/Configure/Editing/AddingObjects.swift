@@ -47,6 +47,7 @@ extension ConfigurationDraft {
             }
         }
         resolveReferences(in: &element)
+        if !isFormerSchema(base.root) { retireRequirements(of: &element) }
         if let old, element.name == "node", collision == .refuse { return merge(element, intoNode: old) }
         // What a file replaces was erased before, and yet is the same object.
         let former = old ?? (collision == .replace ? ConfigurationDraft(base).existing(id, like: element) : nil)
@@ -57,6 +58,21 @@ extension ConfigurationDraft {
         if element.commentLines != statement.element.commentLines { element.comments = statement.element.comments }
         try put(element, replacing: old, at: place, in: section)
         if old == nil { for member in members { _ = redirectConstraints(on: member, to: id) } }
+    }
+
+    /// Older guides say `op start requires=nothing`, for which the schema has no place any more: crmsh makes a parameter of it.
+    private mutating func retireRequirements(of resource: inout XMLElement) {
+        guard let place = resource.children.firstIndex(where: { $0.name == "operations" }) else { return }
+        for (index, operation) in resource.children[place].children.enumerated() {
+            guard let value = operation["requires"] else { continue }
+            notes.append(
+                "\(resource.id ?? resource.name): requires=\(value) of an operation has no effect since Pacemaker 2; for the "
+                    + "resource it is: meta requires=\(value)")
+            resource.children[place].children[index]["requires"] = nil
+            resource.children[place].children[index].withChild("instance_attributes") {
+                $0.children.append(XMLElement("nvpair", ["name": "requires", "value": value]))
+            }
+        }
     }
 
     /// Adds what a line says of a node to what is known of it.
