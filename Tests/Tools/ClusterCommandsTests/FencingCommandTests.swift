@@ -37,7 +37,7 @@ import ToolReports
             isTerminal: true)
         #expect(outcome.status == 0, "\(outcome.errors)")
         #expect(outcome.output.contains("Fence agent: ") && outcome.output.contains("IP address for n1: "))
-        #expect(outcome.output.contains("Which of these can do it?"))
+        #expect(outcome.output.contains("Which of these can do"))
         #expect(try device("fence-n2", in: cluster).contains("ip=10.0.9.2 username=admin pcmk_host_list=n2"))
     }
 
@@ -58,6 +58,23 @@ import ToolReports
         #expect(
             try run("fencing setup fence_test address=10.0.9.1", on: cluster).errors.contains(
                 "no parameter \"address\""))
+        #expect(cluster.changes.isEmpty && cluster.calls.isEmpty)
+    }
+
+    @Test(arguments: [0, 1]) func twoNodesDoNotGetOneBoard(present: Int) throws {
+        let cluster = try TestCluster(Array(pair.prefix(present)))
+        let outcome = try run("fencing setup fence_test ip=10.0.9.1", on: cluster)
+        #expect(outcome.errors.contains("ip=10.0.9.1 for n2 is the machine that"))
+        #expect(cluster.changes.isEmpty)
+    }
+
+    @Test(arguments: [
+        "fencing setup", "resource secret f1 set password x", "cluster rename other", "cluster key --new",
+        "cluster remove n2",
+    ])
+    func whatCannotBeTakenBackIsNotMadeOnTrial(line: String) throws {
+        let cluster = try TestCluster(pair)
+        #expect(try run("--confirm-within 5m " + line, on: cluster).errors.contains("cannot take back"))
         #expect(cluster.changes.isEmpty && cluster.calls.isEmpty)
     }
 
@@ -99,7 +116,15 @@ import ToolReports
         ]
         let outcome = try run("fencing test --for-real n2 --yes --return 1", on: cluster)
         #expect(outcome.status == ExitCode.failure.rawValue && outcome.errors.contains("but n2 still ran then"))
-        #expect(cluster.calls == ["fence n2 reboot on trial"])
+        #expect(cluster.calls.count == 2 && cluster.calls.first == "fence n2 reboot on trial")
+        // Nobody is sent to try the same again, until the device is another.
+        let value = try #require(cluster.calls.last?.firstMatch(of: #/fencing-disproven=(\S+) forever/#)?.output.1)
+        #expect(try run("node attribute n2 set fencing-disproven \(value)", on: cluster).status == 0)
+        #expect(try run("fencing status", on: cluster).output.contains("it ran on, though it was said to be off"))
+        #expect(
+            try run("cluster health", on: cluster).errors.contains("Compare address and plug: crm configure edit f2"))
+        #expect(try run("configure set f2.ip 10.0.9.3", on: cluster).status == 0)
+        #expect(try run("fencing status", on: cluster).errors.contains("never tried"))
     }
 
     @Test func whatMustNotBeTriedIsRefused() throws {
@@ -115,7 +140,8 @@ import ToolReports
         let cluster = try TestCluster(pair)
         #expect(try run("fencing setup --for-real", on: cluster).errors.contains("With --yes it goes on."))
         let outcome = try run("fencing setup --for-real --yes", on: cluster)
-        #expect(cluster.calls == ["fence n2 reboot on trial", "fence n1 reboot on trial"])
+        #expect(cluster.calls.dropLast() == ["fence n2 reboot on trial", "fence n1 reboot on trial"])
+        #expect(cluster.calls.last?.hasPrefix("n1 fencing-disproven=") == true)
         // Who reads the end of it was not switched off.
         #expect(outcome.errors.contains("but n1 still ran then, and runs on"))
     }

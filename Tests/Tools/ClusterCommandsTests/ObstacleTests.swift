@@ -64,6 +64,30 @@ import XMLTree
         #expect(
             try attention(["property stonith-enabled=false"], activity).contains(
                 "differ: n1 is 90 s behind the others."))
+        // One has said nothing yet: who is wrong is not known.
+        activity.clockDifferences = ["n2": 90]
+        #expect(try attention(["property stonith-enabled=false"], activity).contains("differ: n2 is 90 s ahead of n1."))
+    }
+
+    @Test func aWrongClockHidesNoDanger() throws {
+        let cluster = try TestCluster(["primitive f stonith:fence_test params pcmk_host_list=n1"])
+        for id in 1...2 {
+            let state =
+                #"<node_state id="\#(id)" uname="n\#(id)" in_ccm="true" crmd="online" join="member" expected="member"/>"#
+            _ = try cluster.change([.create(try XMLElement(parsing: state), in: .section(.status))], expecting: nil)
+        }
+        cluster.activities[0].clockDifferences = ["n2": 90]
+        let (status, health) = (try run("status", on: cluster).output, try run("cluster health", on: cluster).errors)
+        for text in [status, health] {
+            #expect(text.contains("Nothing can switch n2 off") && text.contains("Clocks differ"))
+        }
+    }
+
+    @Test func lostQuorumIsNamed() throws {
+        let alone = ClusterActivity(node: "n1", members: ["n1"], isQuorate: false)
+        #expect(
+            try attention(["property stonith-enabled=false"], alone).hasPrefix("  * There is no quorum without n2,"))
+        #expect(try attention(["property stonith-enabled=false no-quorum-policy=ignore"], alone).isEmpty)
     }
 
     /// Of that the web page makes what it shows above all else.

@@ -9,9 +9,16 @@ import XMLTree
 @Suite struct SurvivalTests {
     /// A pair with a service that prefers n1.
     private func survival(
-        isFenced: Bool = false, constraint: String = "", keepsQuorum: Bool = true
+        isFenced: Bool = false, constraint: String = "", keepsQuorum: Bool = true, hasFailedDevice: Bool = false
     ) throws -> Survival {
         let nodes = [1, 2]
+        let device = hasFailedDevice ? #"<primitive id="f1" class="stonith" type="fence_test"/>"# : ""
+        let failure = """
+            <lrm_resource id="f1" class="stonith" type="fence_test"><lrm_rsc_op id="f1_last_failure_0" operation_key="f1_start_0" \
+            operation="start" interval="0" call-id="2" op-status="0" rc-code="1" transition-key="2:1:0:x" \
+            transition-magic="0:1;2:1:0:x"/><lrm_rsc_op id="f1_last_0" operation_key="f1_stop_0" operation="stop" interval="0" \
+            call-id="3" op-status="0" rc-code="0" transition-key="3:1:0:x" transition-magic="0:0;3:1:0:x"/></lrm_resource>
+            """
         let states = nodes.map {
             """
             <node_state id="\($0)" uname="n\($0)" in_ccm="true" crmd="online" join="member" expected="member">\
@@ -19,7 +26,7 @@ import XMLTree
             <lrm_rsc_op id="web_last_0" operation_key="web_\($0 == 1 ? "start" : "monitor")_0" \
             operation="\($0 == 1 ? "start" : "monitor")" interval="0" call-id="1" op-status="0" rc-code="\($0 == 1 ? 0 : 7)" \
             transition-key="1:1:\($0 == 1 ? 0 : 7):x" transition-magic="0:\($0 == 1 ? 0 : 7);1:1:\($0 == 1 ? 0 : 7):x"/>\
-            </lrm_resource></lrm_resources></lrm></node_state>
+            </lrm_resource>\(hasFailedDevice ? failure : "")</lrm_resources></lrm></node_state>
             """
         }
         let document = """
@@ -27,7 +34,7 @@ import XMLTree
             have-quorum="1" dc-uuid="1"><configuration><crm_config><cluster_property_set id="o">\
             <nvpair id="f" name="stonith-enabled" value="\(isFenced)"/></cluster_property_set></crm_config><nodes>\
             <node id="1" uname="n1"/><node id="2" uname="n2"/></nodes><resources>\
-            <primitive id="web" class="ocf" provider="pacemaker" type="Dummy"/></resources><constraints>\
+            <primitive id="web" class="ocf" provider="pacemaker" type="Dummy"/>\(device)</resources><constraints>\
             <rsc_location id="l" rsc="web" node="n1" score="10"/>\(constraint)</constraints></configuration>\
             <status>\(states.joined())</status></cib>
             """
@@ -39,6 +46,11 @@ import XMLTree
     }
 
     private func lost(_ survival: Survival) -> [Survival.Service] { survival.ends.flatMap(\.lost) }
+
+    @Test func nobodyCountsOnADeviceThatHasFailed() throws {
+        let survival = try survival(isFenced: true, hasFailedDevice: true)
+        #expect(!survival.isSafe && survival.obstacle == "nothing can switch n1 off (f1 failed)")
+    }
 
     @Test func aServiceThatMayGoElsewhereSurvives() throws {
         let survival = try survival()

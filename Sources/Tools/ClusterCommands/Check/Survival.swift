@@ -1,8 +1,10 @@
+internal import Agents
 internal import ClusterConfiguration
 internal import Explanation
 internal import Fencing
 internal import Scheduler
 internal import SimulateCommand
+internal import ToolReports
 internal import XMLTree
 
 /// What would become of the services that run now if something were lost.
@@ -56,6 +58,8 @@ struct SurvivalTrial {
     let fencing: FencingConfiguration
     private let present: PresentState
     private let before: [String: Places]
+    /// Fence devices that have failed and run nowhere: nobody can count on them.
+    private let failedDevices: Set<String>
     /// The votes of some members that lose the others, of whom these parts go on by themselves.
     private let votes: (_ part: [String], _ rivals: [[String]]) -> Votes
 
@@ -70,6 +74,10 @@ struct SurvivalTrial {
         members = present.status.nodes.filter { $0.kind == .member && $0.isOnline && !$0.isUnclean }.map(\.name)
         fencing = present.fencing(withBans: true)
         before = Self.places(present.status, without: [])
+        let failed = Set(present.status.failures.map(\.name.resource))
+        failedDevices = Set(fencing.devices.map(\.id)).filter { id in
+            failed.contains(id) && !present.status.resources(named: id).contains(where: \.isPartlyActive)
+        }
     }
 
     /// With the votes that corosync.conf gives; without one, whoever is left has quorum.
@@ -91,8 +99,9 @@ struct SurvivalTrial {
         members.filter { node in
             let others = members.filter { $0 != node }
             let hasMajority = votes(others, []).isMajority
-            return fencing.canFence(node, from: others, hasMajority: hasMajority)
-                && !fencing.canFence(node, from: others, hasMajority: hasMajority, without: [device])
+            return fencing.canFence(node, from: others, hasMajority: hasMajority, without: failedDevices)
+                && !fencing.canFence(
+                    node, from: others, hasMajority: hasMajority, without: failedDevices.union([device]))
         }
     }
 
@@ -115,7 +124,7 @@ struct SurvivalTrial {
         var input = present.input
         input.cib.lose(others, controller: nodes.first, keepsQuorum: votes.isQuorate)
         let safe = others.filter {
-            !fencing.canFence($0, from: nodes, hasMajority: votes.isMajority, without: broken)
+            !fencing.canFence($0, from: nodes, hasMajority: votes.isMajority, without: broken.union(failedDevices))
         }
         var cluster = PaperCluster(input, unfenceable: Set(safe))
         cluster.settle()
@@ -141,8 +150,12 @@ struct SurvivalTrial {
         guard let strongest, !survival.isSafe else { return survival }
         if !strongest.isQuorate, present.status.summary.options.quorumPolicy != "ignore" {
             survival.obstacle = parts.count > 1 ? "no part has quorum" : "the others have no quorum"
+        } else if present.status.summary.options.isInMaintenance {
+            survival.obstacle = "the cluster is in maintenance"
         } else if let node = strongest.dreaded.sorted().first {
-            survival.obstacle = "nothing can switch \(node) off"
+            let failed = failedDevices.intersection(fencing.ways(toFence: node).joined()).sorted()
+            survival.obstacle =
+                "nothing can switch \(node) off" + (failed.isEmpty ? "" : " (\(list(failed, last: "and")) failed)")
         }
         if survival.obstacle == nil { explain(&survival, strongest.input) }
         return survival

@@ -59,7 +59,9 @@ func help(for words: [String], in level: CommandLevel, _ session: Session) -> St
     if let word = words.first, let command = level.command(word) {
         return help(for: command, subject: level.name + " " + command.name, session)
     }
-    var text = session.console.styled(level.summary, .bold) + "\n\n"
+    let console = session.console
+    let summary = console.isTerminal ? wrapped(level.summary, to: console.width, hanging: 0) : level.summary
+    var text = console.styled(summary, .bold) + "\n\n"
     for command in level.commands { text += session.console.entry(command.name, 18, command.summary) }
     if !level.elsewhere.isEmpty {
         text += "\nNot here; typed all the same, these say what to do instead:\n"

@@ -22,6 +22,13 @@ func showFencing(_ session: Session, _ arguments: Arguments) throws {
             let devices = way.map { device(fencing, $0, status) }.joined(separator: ", and ")
             say("  \(index == 0 ? "switched off by" : "else by") \(devices)")
         }
+        if let time = fencing.failedTrial(of: name) {
+            say(
+                "  "
+                    + console.styled(
+                        "tried on \(TimeText.local.local(time)): it ran on, though it was said to be off", .red))
+            continue
+        }
         let standing = fencing.standing(of: name)
         say("  " + console.styled(standing.words, standing.isGood ? .green : .yellow))
         if let last = events.last(where: { $0.target == name && $0.action != "on" }), !standing.isProven(by: last) {
@@ -60,6 +67,22 @@ extension FencingConfiguration.Standing {
 }
 
 extension Session {
+    /// What is known to go wrong when a node must be fenced, and what mends it; `nil` when nothing is, or there is no fencing at all.
+    func danger(in fencing: FencingConfiguration, _ status: ClusterStatus) -> String? {
+        guard status.summary.options.isFencingEnabled, status.summary.options.hasFencing else { return nil }
+        let nodes = status.nodes.filter { $0.kind == .member }.map(\.name)
+        if let node = nodes.first(where: { fencing.failedTrial(of: $0) != nil }) {
+            let devices = fencing.ways(toFence: node).joined().uniqued.joined(separator: " ")
+            return
+                "\(node) ran on when its fence device was tried: another machine may have gone off, and services could run twice. "
+                + "Compare address and plug: \(programName) configure edit \(devices)"
+        }
+        let bare = nodes.filter { fencing.standing(of: $0) == .impossible }
+        guard !bare.isEmpty else { return nil }
+        return "Nothing can switch \(list(bare, last: "or")) off: if \(bare.count == 1 ? "it fails" : "they fail"), "
+            + "services stay down. To set that up: \(programName) fencing setup"
+    }
+
     /// What is still to be done before one can rely on fencing; `nil` when it is proven, or switched off.
     func advice(on fencing: FencingConfiguration, _ status: ClusterStatus) throws(CommandFailure) -> String? {
         let activity = try connection().activity()
@@ -67,13 +90,8 @@ extension Session {
         guard status.summary.options.isFencingEnabled, status.summary.options.hasFencing,
             activity?.fencing.isEmpty != false
         else { return nil }
+        if let danger = danger(in: fencing, status) { return danger }
         let nodes = status.nodes.filter { $0.kind == .member }.map(\.name)
-        let bare = nodes.filter { fencing.standing(of: $0) == .impossible }
-        guard bare.isEmpty else {
-            return
-                "Nothing can switch \(list(bare, last: "or")) off: if \(bare.count == 1 ? "it fails" : "they fail"), "
-                + "services stay down. To set that up: \(programName) fencing setup"
-        }
         let unproven = nodes.filter { !fencing.standing(of: $0).isGood }
         guard let first = unproven.first, nodes.count > 1 else { return nil }
         // Who switches off the machine at which this is typed sees no end of it.

@@ -9,6 +9,7 @@ internal import ToolReports
 /// has it proven when that is wanted.
 func setUpFencing(_ session: Session, _ arguments: Arguments) throws {
     try session.requireCluster(for: "setting up fencing")
+    try session.refuseTrial(of: "fencing setup")
     guard !arguments.has("for-real") || arguments.has("yes") || session.console.isTerminal else {
         throw CommandFailure.usage(
             "fencing setup --for-real switches machines off, and nobody is here to ask",
@@ -21,7 +22,7 @@ func setUpFencing(_ session: Session, _ arguments: Arguments) throws {
     if bare.isEmpty {
         session.console.note("every node has a fence device")
     } else {
-        try giveDevices(to: bare, isPair: nodes.count == 2, session, arguments)
+        try giveDevices(to: bare, beside: fencing.devices, isPair: nodes.count == 2, session, arguments)
     }
     try offerTrials(session, arguments)
 }
@@ -54,11 +55,12 @@ private func offerTrials(_ session: Session, _ arguments: Arguments) throws {
 }
 
 private func giveDevices(
-    to nodes: [String], isPair: Bool, _ session: Session, _ arguments: Arguments
+    to nodes: [String], beside others: [FencingDevice], isPair: Bool, _ session: Session, _ arguments: Arguments
 ) throws(CommandFailure) {
     var setup = FencingSetup(session: session, nodes: nodes, answers: try FencingAnswers(arguments.words, nodes))
     try setup.chooseAgent()
     let devices = try setup.devices()
+    try setup.requireOwnMachines(devices, beside: others)
     for device in devices { try setup.check(device) }
     try session.requireConsent(
         "The cluster gets \(list(devices.map(\.id), last: "and")).",
@@ -179,7 +181,7 @@ private struct FencingSetup {
 
     /// What most machines are switched off by, for whoever has to choose.
     private func showAgents(_ installed: [String]) {
-        console.print("Nothing here tells how this machine can be switched off. Which of these can do it?")
+        console.printLines("Nothing here tells how this machine can be switched off. Which of these can do it?")
         for (agent, device) in FenceForm.usualAgents where installed.contains(agent) {
             console.printLines("  \(agent.padded(to: 18)) \(device)", hanging: 21)
         }
@@ -244,6 +246,24 @@ private struct FencingSetup {
     }
 
     // MARK: - Trying and writing
+
+    /// Refuses two devices that would switch the same machine: both answer well, and one node is never made sure to be off.
+    func requireOwnMachines(_ devices: [PlannedDevice], beside others: [FencingDevice]) throws(CommandFailure) {
+        guard let own = form?.questions.first(where: \.isForOneNode)?.parameter else { return }
+        var taken = others.map { (id: $0.id, agent: $0.agent, address: $0["ip"], machine: $0[own]) }
+        for device in devices {
+            let (address, machine) = (answers["ip", for: device.node], answers[own, for: device.node])
+            if let machine,
+                let twin = taken.first(where: { ($0.agent, $0.address, $0.machine) == (device.agent, address, machine) }
+                )
+            {
+                throw CommandFailure(
+                    .configuration, "\(own)=\(machine) for \(device.node) is the machine that \(twin.id) switches off",
+                    advice: "Each node needs its own: \(device.node):\(own)=…. Nothing was changed.")
+            }
+            taken.append((device.id, device.agent, address, machine))
+        }
+    }
 
     /// Has the device answer from here once: what does not work now is not written.
     func check(_ device: PlannedDevice) throws(CommandFailure) {

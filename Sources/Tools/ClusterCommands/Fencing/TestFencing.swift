@@ -31,7 +31,7 @@ func testFencing(_ session: Session, _ arguments: Arguments) throws {
     }
     guard problems == 0 else {
         throw CommandFailure(
-            .failure, "\(problems == 1 ? "a device does not answer" : "devices do not answer") as they should",
+            .failure, problems == 1 ? "a device does not answer as it should" : "devices do not answer as they should",
             advice: "While that is so, services of a node that fails may stay down.")
     }
     if let advice = try session.advice(on: fencing, status) { session.console.note(advice) }
@@ -119,7 +119,7 @@ struct FencingTrial {
         if wasGone { session.console.note("\(node) was gone when its device had answered: fencing works") }
         let isBack = try waitForReturn(limit, wasGone: wasGone)
         guard wasGone || isBack else { throw wrongMachine("ended its part in the cluster only when it heard of it") }
-        if !wasGone { try remember() }
+        if !wasGone { try remember(as: FencingProof.attribute) }
         guard isBack else {
             throw CommandFailure(
                 .timeout, "\(node) is not back after \(limit) s",
@@ -141,8 +141,11 @@ struct FencingTrial {
         throw wrongMachine("runs on")
     }
 
+    /// Has the cluster remember it too, so that nobody is sent to try the same again.
     private func wrongMachine(_ conduct: String) -> CommandFailure {
-        CommandFailure(
+        // The failure matters more than that the node which was asked may be gone with it.
+        try? remember(as: FencingProof.failureAttribute)
+        return CommandFailure(
             .failure, "the device answered that \(node) is off, but \(node) still ran then, and \(conduct)",
             advice: "Has another machine been switched off? Compare the device's address and plug with the machine.")
     }
@@ -221,10 +224,10 @@ struct FencingTrial {
         return false
     }
 
-    private func remember() throws(CommandFailure) {
+    private func remember(as attribute: String) throws(CommandFailure) {
         let proof = FencingProof(time: session.facilities.now().seconds, devices: fencing.devicesDigest(of: node))
         try session.connection().setAttribute(
-            node: node, name: FencingProof.attribute, value: proof.text, lifetime: .forever)
+            node: node, name: attribute, value: proof.text, lifetime: .forever)
     }
 }
 

@@ -69,6 +69,12 @@ extension Session {
         )
     }
 
+    /// Refuses `--confirm-within` before something is changed beside the configuration, where nothing takes it back.
+    func refuseTrial(of what: String) throws(CommandFailure) {
+        guard options.trialLimit != nil else { return }
+        throw .usage("--confirm-within cannot take back \(what): nothing was changed")
+    }
+
     /// That a change is on trial on this node; `nil` when none is.
     var trialReminder: String? {
         Trials(root: root).nextEnd.map { end in

@@ -37,6 +37,7 @@ func workOnSecret(_ words: [String], usesCIB: Bool = true, _ session: Session) t
         throw CommandFailure.usage(
             "expected set, get, check, stash, unstash or delete with RESOURCE PARAMETER, or sync")
     }
+    if verb != "get", verb != "check" { try session.refuseTrial(of: "the change of a secret") }
     let parameter = SecretParameter(session: session, resource: words[1], name: words[2], usesCIB: usesCIB)
     switch verb {
     case "set": try parameter.set(words.count == 4 ? words[3] : session.console.readSecret(prompt: "Secret: ") ?? "")

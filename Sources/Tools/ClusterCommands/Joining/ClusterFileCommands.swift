@@ -1,5 +1,6 @@
 internal import ClusterConfiguration
 internal import ClusterTypes
+internal import NetworkAddresses
 internal import ToolReports
 
 // What all nodes have alike in their files, and change together while services run.
@@ -29,11 +30,23 @@ let addressCommand = Command(
     }) {
         throw CommandFailure(.exists, "\(owner.name) has that address: \(owner.addresses[0].address)")
     }
+    for address in addresses {
+        // No daemon starts with a name that its machine does not know.
+        do { _ = try HostAddress.all(of: address) } catch {
+            throw CommandFailure(
+                .dataError, "\"\(address)\" is no address, and no name that this machine knows: \(error)")
+        }
+    }
     let step = ClusterFileChange.Step.setAddresses(NamedNode(id: node.id, name: node.name), addresses)
     let isOnline = try changeFiles(step, session)
     let places = addresses.joined(separator: " and ")
     session.console.note("\(name) is at \(places) now")
-    if isOnline {
+    guard isOnline else { return }
+    if try session.connection().activity()?.members.contains(name) == false {
+        session.console.note(
+            "\(name) has not heard of it, and cannot start with its old file: copy \(NodeDirectory(root: session.root).configuration) there"
+        )
+    } else {
         session.console.note("its former address may go once all hear it there: \(session.programName) corosync status")
     }
 }
@@ -76,6 +89,7 @@ let newKeyCommand = Command(
 @discardableResult private func changeFiles(
     _ step: ClusterFileChange.Step, _ session: Session
 ) throws(CommandFailure) -> Bool {
+    try session.refuseTrial(of: "a change of corosync.conf or of the key")
     let cluster = try PresentCluster(session)
     let change = ClusterFileChange(step, basis: cluster.settings.nodeListDigest)
     guard (try? session.connection().activity()) != nil else {

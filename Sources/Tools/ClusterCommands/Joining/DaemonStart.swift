@@ -29,21 +29,26 @@ func startDaemon(_ session: Session, enables: Bool) throws(CommandFailure) {
     } else {
         let program = try daemonProgram()
         let place = session.root.map { ["--root", $0] } ?? []
-        // What is wrong with the configuration is said here; the daemon in the background has no terminal.
-        guard succeeds(program, place + ["--check"]) else {
-            throw CommandFailure(.configuration, "lockstepd cannot start with this configuration")
-        }
+        // The daemon in the background has no terminal.
+        try requireStartableDaemon(session)
         _ = try BackgroundProcess.start([program] + place, program: program)
     }
-    if session.activity(within: 30, where: { _ in true }) != nil {
-        // What is typed next is about the cluster, and not only this node.
-        _ = session.activity(within: 10, where: { $0.controller != nil })
-        return
+    let advice = hasServiceManager(session) ? "Why: journalctl -u lockstepd -n 20" : "Why: tail \(session.logFile)"
+    guard session.activity(within: 30, where: { _ in true }) != nil else {
+        throw CommandFailure(.timeout, "lockstepd was started, and does not answer after 30 s", advice: advice)
     }
-    throw CommandFailure(
-        .timeout, "lockstepd was started, and does not answer after 30 s",
-        advice: hasServiceManager(session)
-            ? "Why: journalctl -u lockstepd -n 20" : "Why: tail \(session.logFile)")
+    // What is typed next is about the cluster, and not only this node.
+    if session.activity(within: 10, where: { $0.controller != nil }) != nil { return }
+    guard (try? session.connection().activity()) != nil else {
+        throw CommandFailure(.failure, "lockstepd was started, and has ended again", advice: advice)
+    }
+}
+
+/// Has the daemon look at its files as it does when it starts, and say on this terminal what is wrong.
+func requireStartableDaemon(_ session: Session) throws(CommandFailure) {
+    guard succeeds(try daemonProgram(), (session.root.map { ["--root", $0] } ?? []) + ["--check"]) else {
+        throw CommandFailure(.configuration, "lockstepd cannot start with this configuration")
+    }
 }
 
 /// The daemon that belongs to this program: beside it, or where `make install` puts it.

@@ -158,6 +158,7 @@ private func begin(_ session: Session, _ name: String, isQuiet: Bool) throws(Com
     if let status = try? session.status() {
         for obstacle in session.obstacles(status, activity) { session.console.note(obstacle) }
     }
+    if let clocks = session.clockWarning(activity) { session.console.note(clocks) }
 }
 
 // MARK: - By ssh

@@ -1,5 +1,6 @@
 internal import ClusterConfiguration
 internal import ClusterTypes
+internal import Fencing
 internal import Glibc
 internal import ToolReports
 
@@ -16,6 +17,7 @@ let removeCommand = Command(
     ] + foreignOptions.map(\.option), words: [.node]
 ) { session, arguments in
     try arguments.refuse(foreignOptions, of: "remove")
+    try session.refuseTrial(of: "the removal of a node")
     let names = arguments.words + arguments.all("cluster-node")
     if names.isEmpty, session.options.forces { return try giveUp(session) }
     guard !names.isEmpty else { throw CommandFailure.usage("cluster remove: which node?") }
@@ -54,6 +56,11 @@ private func remove(_ name: String, _ session: Session, isQuiet: Bool) throws(Co
     try forget(node.name, session)
     guard !isQuiet else { return }
     session.console.note("\(node.name) is no node any more")
+    let fencing = try session.presentState(of: session.connection().document()).fencing()
+    for device in fencing.devices where device["pcmk_host_list"] == node.name {
+        session.console.note(
+            "\(device.id) has nobody to switch off any more: \(program) --force configure delete \(device.id)")
+    }
     session.console.note(
         "that machine still has its configuration; to give it up, type there: \(program) cluster remove --force")
 }

@@ -92,8 +92,12 @@ private func showHealth(_ session: Session, _: Arguments) throws {
     try checkConfigurationFile(session)
     let draft = try session.currentDraft()
     try verify(session, draft)
-    let status = try session.status(of: draft.base)
-    var problems = status.nodes.filter { !$0.isOnline || $0.isUnclean }.map { "\($0.name): \($0.statusWords)" }
+    let present = try session.presentState(of: draft.base)
+    let (status, activity) = (present.status, try session.connection().activity())
+    var problems = session.obstacles(status, activity)
+    if let clocks = activity.flatMap(session.clockWarning) { problems.append(clocks) }
+    if let danger = session.danger(in: present.fencing(), status) { problems.append(danger) }
+    problems += status.nodes.filter { !$0.isOnline || $0.isUnclean }.map { "\($0.name): \($0.statusWords)" }
     problems += status.failures.map { "\($0.key) on \($0.node) failed" + ($0.exitReason.map { ": \($0)" } ?? "") }
     let members = status.nodes.filter { $0.kind == .member && $0.isOnline }.map(\.name)
     let (differences, silent) = session.comparedConfigurations(members)

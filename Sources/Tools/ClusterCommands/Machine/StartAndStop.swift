@@ -33,6 +33,8 @@ let clusterStopCommand = Command(
 let clusterRestartCommand = Command(
     "restart", "Stop this node cleanly, then start it again"
 ) { session, _ in
+    // Nothing is stopped that could not come back.
+    try requireStartableDaemon(session)
     try confirm(session, "The resources of this node move away, then come back.")
     if hasServiceManager(session) { return try runServiceManager("restart") }
     try session.connection().shutDown()

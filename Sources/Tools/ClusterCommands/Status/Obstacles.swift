@@ -14,6 +14,7 @@ extension Session {
             if let advice = try advice(on: present.fencing(), present.status) { lines.append(advice) }
             if activity.isSettled { lines += survivalWarnings(present) }
         }
+        if let clocks = clockWarning(activity) { lines.append(clocks) }
         if let trialReminder { lines.append(trialReminder) }
         return lines + forgottenMaintenance(present)
     }
@@ -39,7 +40,9 @@ extension Session {
         let options = status.summary.options
         let isJoining = activity.isJoining(status.nodes)
         guard options.isFencingEnabled, !options.hasFencing, !isJoining else {
-            return obstacles(among: status.nodes, activity) + (isJoining ? [] : vainFencings(status.nodes))
+            let separations = obstacles(among: status.nodes, activity)
+            if isJoining { return separations }
+            return (separations.isEmpty ? lostQuorum(status, activity) : separations) + vainFencings(status.nodes)
         }
         return [
             "Nothing is started or stopped: there is no fence device. To set one up: \(programName) fencing setup. For a cluster "
@@ -73,13 +76,26 @@ extension Session {
                     + "\(activity.isQuorate ? "its votes will be missing when a node fails" : "there is no quorum"). Look there "
                     + "for the reason: systemctl status corosync-qdevice; corosync-qdevice-tool -s")
         }
-        let clocks = activity.wrongClocks
-        if !clocks.isEmpty {
-            obstacles.append(
-                "Clocks differ: \(list(clocks, last: "and")). Logs do not fit together, and rules may mistake the time. Where the "
-                    + "clock is wrong, type: apt install chrony; chronyc makestep")
-        }
         return obstacles
+    }
+
+    /// That the members do not agree on the time; `nil` when they do.
+    func clockWarning(_ activity: ClusterActivity) -> String? {
+        let clocks = activity.wrongClocks
+        guard !clocks.isEmpty else { return nil }
+        return
+            "Clocks differ: \(list(clocks, last: "and")). Logs do not fit together, and rules may mistake the time. Where the "
+            + "clock is wrong, type: apt install chrony; chronyc makestep"
+    }
+
+    /// That too few are together, where nothing else says why.
+    private func lostQuorum(_ status: ClusterStatus, _ activity: ClusterActivity) -> [String] {
+        let missing = status.nodes.filter { $0.kind == .member && !activity.members.contains($0.name) }.map(\.name)
+        guard !activity.isQuorate, status.summary.options.quorumPolicy != "ignore", !missing.isEmpty else { return [] }
+        return [
+            "There is no quorum without \(list(missing, last: "and")), so nothing is started. Start \(missing.count == 1 ? "it" : "them"), or "
+                + "look at the network: \(programName) corosync status"
+        ]
     }
 
     /// Who is lost, and not certainly off because no device could do it: what ran there stands still.
@@ -114,16 +130,19 @@ extension Session {
 }
 
 extension ClusterActivity {
-    /// Whose clock does not show what those of most members do; with two, nobody knows which of them is right.
+    /// Whose clock differs from that of the node that answered; or that this one does from all others. Who is not named may agree with
+    /// it, or have said nothing yet.
     fileprivate var wrongClocks: [String] {
-        let leads = members.map { (node: $0, seconds: clockDifferences[$0] ?? 0) }
-        let isPair = leads.count <= 2
-        let usual = isPair ? 0 : leads.map(\.seconds).sorted()[leads.count / 2]
-        return leads.filter { abs($0.seconds - usual) > 2 }.map { clock in
-            let difference = clock.seconds - usual
-            return "\(clock.node) is \(roughly(difference)) \(difference > 0 ? "ahead of" : "behind") "
-                + (isPair ? node : "the others")
+        func sentence(_ subject: String, _ lead: Int64, _ other: String) -> String {
+            "\(subject) is \(roughly(lead)) \(lead > 0 ? "ahead of" : "behind") \(other)"
         }
+        let leads = members.compactMap { member in clockDifferences[member].map { (node: member, seconds: $0) } }
+        if leads.count > 1, leads.count == members.count - 1, let usual = leads.first?.seconds,
+            leads.allSatisfy({ abs($0.seconds - usual) <= 2 })
+        {
+            return [sentence(node, -usual, "the others")]
+        }
+        return leads.map { sentence($0.node, $0.seconds, node) }
     }
 
     /// Whether the node that answered is not in the cluster yet, or no controller has written down yet who is: then not even that

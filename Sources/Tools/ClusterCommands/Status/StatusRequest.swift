@@ -69,7 +69,8 @@ struct StatusRequest {
         if status.controller == nil { view.sections.insert(.controller) }
         let fencing = view.sections.isDisjoint(with: .fencing) ? [] : try session.connection().fencing()
         output.report(status, view, fencing: fencing, now: now.seconds, clock: .local)
-        if format == .text, let activity, !activity.isSettled {
+        // Fencing, for which everything else waits, is said on top already.
+        if format == .text, let activity, !activity.isSettled, activity.fencing.isEmpty || !speaksPlainly {
             output.spacer()
             output.begin(view.emphasis("In progress", .busy), .init("activity"))
             output.item(activity.progressText)
