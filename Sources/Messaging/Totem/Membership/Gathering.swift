@@ -24,6 +24,8 @@ struct Gathering: Sendable, Equatable {
     private var heardAt: [NodeID: Instant] = [:]
     /// Whom each node called failed last.
     private var accusations: [NodeID: NodeSet] = [:]
+    /// Who has been out of the installed ring since it was formed, such as a member whose daemon has ended and begun again.
+    private var returned = NodeSet()
     /// Set when this node cannot receive what the others send: it will go on alone.
     private(set) var isOnlyForItself = false
 
@@ -62,6 +64,9 @@ struct Gathering: Sendable, Equatable {
 
     mutating func heard(_ node: NodeID, at now: Instant) { heardAt[node] = now }
 
+    /// The node's machine has said that no daemon runs there: whatever speaks in its name from now on comes from elsewhere.
+    mutating func missDaemon(of node: NodeID) { returned.insert(node) }
+
     /// Merges what a join message says.
     ///
     /// - Parameters:
@@ -73,6 +78,8 @@ struct Gathering: Sendable, Equatable {
     ) -> JoinOutcome {
         heard.insert(join.sender)
         accusations[join.sender] = join.failed
+        // Who is still of the ring names all its members.
+        if !members.isSubset(of: join.processors) { returned.insert(join.sender) }
         if matches(join) {
             if !join.isLeave { agreeing.insert(join.sender) }
             return .agrees
@@ -110,7 +117,7 @@ struct Gathering: Sendable, Equatable {
             learn(NodeSet([accused]), .reported(by: accuser))
         } else if accusations[accused]?.contains(accuser) == true {
             func rank(_ node: NodeID) -> (Int, Int, NodeID) {
-                (members.contains(node) ? 0 : 1, accuserCount(of: node), node)
+                (members.contains(node) && !returned.contains(node) ? 0 : 1, accuserCount(of: node), node)
             }
             let isWorse = rank(accuser) < rank(accused)
             learn(NodeSet([isWorse ? accused : accuser]), .reported(by: isWorse ? accuser : accused))

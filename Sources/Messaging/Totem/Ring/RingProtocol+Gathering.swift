@@ -168,6 +168,7 @@ extension RingProtocol {
         guard node != settings.node, ringMembers.contains(node) else { return }
         guard addressesSettleAt <= now else { return }
         hearing.refused(node, at: now)
+        gathering.missDaemon(of: node)
         switch state {
         case .operational, .committing, .recovering:
             // Anybody can forge that answer; a new ring of the same members once a second is all the harm it does.
