@@ -22,7 +22,11 @@ enum HistoryChanges {
 
     /// Whether a resource that is kept for this node stays so: as long as it is stopped. `0` ends it, `nil` leaves it as it is.
     private static func shutdownLock(after result: OperationResult) -> String? {
-        guard let since = result.request.shutdownLock, result.status != .pending else { return nil }
+        // A monitor that recurs outlives the lock that it was ordered under.
+        guard let since = result.request.shutdownLock, result.status != .pending, result.request.interval == .zero
+        else {
+            return nil
+        }
         let isStopped =
             result.request.operation == "stop" && result.code == .ok
             || result.request.operation == "monitor" && result.code == .notRunning
