@@ -45,6 +45,20 @@ import XMLTree
         #expect(run.doneCount == 4)
     }
 
+    /// 2 and 3 tell that 1 is over, and 4 needs what 1 was to do.
+    @Test func aFailureIsToldOfAndNothingElseFollows() {
+        var graph = graph([[], [1], [2], [2]])
+        for index in 1...2 { graph.synapses[index].priority = 1_000_000 }
+        var run = TransitionRun(id: 1, graph: graph)
+        #expect(take(&run) == [1])
+        run.fail(.init(1))
+        for told in 2...3 {
+            #expect(run.takeOwed().map(\.id.rawValue) == [told])
+            run.confirm(.init(told))
+        }
+        #expect(take(&run) == [] && run.isFinished)
+    }
+
     @Test func aFailureHoldsBackWhatDependsOnIt() {
         var run = TransitionRun(id: 1, graph: graph([[], [1], []]))
         #expect(take(&run) == [1, 3])

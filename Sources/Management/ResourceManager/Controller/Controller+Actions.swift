@@ -30,9 +30,9 @@ extension Controller {
         self.run = run
     }
 
-    /// Starts what graphs that are given up still owe: who runs beside an instance that has started must hear of it.
+    /// Starts what graphs that are given up still owe: who runs beside an instance that has started, or failed to, must hear of it.
     mutating func startOwedActions(in surroundings: Surroundings, into effects: inout [Effect]) {
-        if isRunStopped, var run {
+        if isRunStopped || run?.owesForFailure == true, var run {
             self.run = nil
             _ = startOwedActions(of: &run, in: surroundings, into: &effects)
             self.run = run

@@ -37,6 +37,8 @@ struct TransitionRun: Sendable {
     private let owed: Set<TransitionGraph.ActionID>
     /// Those that have become ready.
     private var dueActions: [Int] = []
+    /// The owed actions that tell of something that has failed, by index. Nothing follows them but what is owed as well.
+    private var afterFailure: Set<Int> = []
     /// By the name of the node.
     private var loads: [String: Load] = [:]
     private(set) var runningCount = 0
@@ -111,6 +113,9 @@ struct TransitionRun: Sendable {
 
     /// Whether something may still come to be owed.
     var mayOwe: Bool { !owed.isEmpty && runningCount > 0 }
+
+    /// Whether something is owed for a failure, which holds up all else that concerns its resource.
+    var owesForFailure: Bool { !afterFailure.isEmpty }
 }
 
 // MARK: - Beginning
@@ -194,14 +199,27 @@ extension TransitionRun {
     mutating func confirm(_ action: TransitionGraph.ActionID) {
         guard let index = end(action, as: .done) else { return }
         doneCount += 1
-        for synapse in dependents[index] {
-            openInputs[synapse] -= 1
-            if openInputs[synapse] == 0 { open(synapse) }
+        if afterFailure.contains(index) { return openOwed(after: index) }
+        for synapse in dependents[index] { countInput(of: synapse) }
+    }
+
+    /// The action came to another end than the graph expects. Who was told that an agent's operation would come still hears that it is over.
+    mutating func fail(_ action: TransitionGraph.ActionID) {
+        guard let index = end(action, as: .failed), graph.actions[index].kind == .resource else { return }
+        openOwed(after: index)
+    }
+
+    private mutating func openOwed(after index: Int) {
+        for synapse in dependents[index] where graph.synapses[synapse].priority >= Self.owedPriority {
+            afterFailure.formUnion(synapseActions[synapse])
+            countInput(of: synapse)
         }
     }
 
-    /// The action came to another end than the graph expects.
-    mutating func fail(_ action: TransitionGraph.ActionID) { _ = end(action, as: .failed) }
+    private mutating func countInput(of synapse: Int) {
+        openInputs[synapse] -= 1
+        if openInputs[synapse] == 0 { open(synapse) }
+    }
 
     private mutating func end(_ action: TransitionGraph.ActionID, as state: State) -> Int? {
         guard let index = indices[action], states[index] == .running else { return nil }
