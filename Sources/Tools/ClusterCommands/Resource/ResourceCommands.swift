@@ -211,6 +211,11 @@ func restartResources(_ ids: [String], _ session: Session, wantedAsBefore: Bool)
     }
     if let obstacle = try session.unmanaged(ids, for: "restarted") { throw obstacle }
     let roles = wantedAsBefore ? try session.currentDraft().targetRoles(of: ids) : nil
+    func runningMembers() throws -> [String] {
+        try ids.flatMap(session.currentDraft().expandTag).flatMap(session.status().resources(named:))
+            .flatMap(\.instances).filter(\.isPartlyActive).map(\.configuredID)
+    }
+    let running = try runningMembers()
     session.options.waits = true
     session.facilities.interruptions.hold()
     defer {
@@ -227,6 +232,8 @@ func restartResources(_ ids: [String], _ session: Session, wantedAsBefore: Bool)
         if let draft = try? session.currentDraft(), !draft.isAnyStopped(ids) { throw error }
         throw startAgain(after: error, ids, roles, session)
     }
+    // Something else may have taken the place of a member meanwhile.
+    try requireRunning(Set(running).subtracting(runningMembers()).sorted(), session)
 }
 
 /// Wants resources started, or as they were wanted before.
