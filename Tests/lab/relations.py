@@ -70,9 +70,12 @@ class Relations:
         """Whether it matters which of two calls came first."""
         if "fencing" in (one.resource, other.resource):
             fencing, call = (one, other) if one.resource == "fencing" else (other, one)
-            is_ending = call.operation in ("stop", "demote") or call.operation == "notify" and call.details.startswith(("pre-stop", "pre-demote"))
+            is_ending = call.operation in ("stop", "demote") or call.operation == "notify" and call.details.startswith((" pre-stop", " pre-demote"))
             if (is_ending or call.is_probe) and call.node not in fencing.details.split():
                 # What ends, or is looked for, elsewhere waits for no fencing, and no fencing for it.
+                return False
+            if one.resource == other.resource and one.node != other.node and "0" not in (one.status, other.status):
+                # Who tries in vain first is a matter of time.
                 return False
             return one.resource != other.resource or one.details.split()[:1] == other.details.split()[:1]
         if one.node != other.node and {"monitor"} & {one.operation, other.operation}:
