@@ -348,7 +348,8 @@ final class Node {
                 log.error("this node was fenced by \(peer) and still runs: resetting the machine")
                 let reset = MachineReset(
                     trigger: settings.directory.machineReset,
-                    action: settings.cluster.lockstep.panicAction ?? IncumbentVariables.present.panicAction ?? .reboot)
+                    action: settings.cluster.lockstep.panicAction ?? IncumbentVariables.present.panicAction ?? .reboot,
+                    ownsMachine: settings.directory.root == nil)
                 log.error("the machine is not reset: \(reset.perform())")
             }
             failure = DaemonFailure(.fenced, "this node was fenced by \(peer)")
