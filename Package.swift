@@ -165,12 +165,18 @@ let package = Package(
                 library("ClientRights", ["Accounts", "CIB", "ResourceManager"]),
                 library(
                     "PacemakerServices",
-                    ["CIB", "ClusterTypes", "Fencing", "RegularExpressions", "ResourceManager", "XMLTree"]),
-                tests("PacemakerServices", ["CIB", "ClusterTypes", "Fencing", "ResourceManager", "XMLTree"]),
+                    [
+                        "Agents", "CIB", "ClusterTypes", "Executor", "Fencing", "RegularExpressions", "ResourceManager",
+                        "TransitionGraph", "XMLTree",
+                    ]),
+                tests(
+                    "PacemakerServices",
+                    ["Agents", "CIB", "ClusterTypes", "Executor", "Fencing", "ResourceManager", "XMLTree"]),
                 library(
                     "PacemakerIPC",
                     [
-                        "BZip2", "ClientRights", "ClusterTypes", "EventLoop", "LocalIPC", "PacemakerServices",
+                        "BZip2", "ClientRights", "ClusterTypes", "EventLoop", "Executor", "Fencing", "LocalIPC",
+                        "PacemakerServices",
                         "ResourceManager", "XMLTree",
                     ]),
                 tests("PacemakerIPC", ["BZip2", "ClusterTypes", "PacemakerServices", "XMLTree"]),
@@ -197,7 +203,8 @@ let package = Package(
                         "ClusterTypes", "CorosyncClient", "CorosyncIPC", "CorosyncMessaging", "EventLoop", "Executor",
                         "Fencing",
                         "KronosnetTransport", "LibknetTransport", "LocalAPI", "LocalIPC", "LocalServices", "Messaging",
-                        "NetworkAddresses", "PacemakerIPC", "RemoteExecution", "RemoteTransport", "ResourceManager",
+                        "NetworkAddresses", "PacemakerIPC", "PacemakerServices", "RemoteExecution", "RemoteTransport",
+                        "ResourceManager",
                         "Scheduler", "TLSSessions", "Totem", "TransitionGraph", "XMLTree",
                     ]),
                 tests(

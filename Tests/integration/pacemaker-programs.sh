@@ -4,7 +4,7 @@
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need_root
-need ip python3 /usr/sbin/crm_mon /usr/sbin/cibadmin /usr/sbin/attrd_updater /usr/sbin/stonith_admin \
+need ip cc python3 /usr/include/pacemaker/crm/lrmd.h /usr/sbin/crm_mon /usr/sbin/cibadmin /usr/sbin/attrd_updater /usr/sbin/stonith_admin \
     /usr/lib/ocf/resource.d/pacemaker/Dummy
 
 daemon_options=(--corosync-ipc)
@@ -88,6 +88,21 @@ wait_for 10 "crm_mon to write its page" grep -q "<html" "$scratch/monitor.html"
 must cibadmin -C -o resources -X '<primitive id="later" class="ocf" provider="pacemaker" type="Dummy"/>'
 wait_for 10 "crm_mon to show a new resource" grep -q later "$scratch/monitor.html"
 kill "$(cat "$scratch/monitor.pid")"
+
+# Programs that are linked with the libraries have an agent run for themselves, and a schedule computed.
+for name in executor scheduler; do
+    # shellcheck disable=SC2046
+    cc -I/usr/include/pacemaker $(pkg-config --cflags glib-2.0 libxml-2.0) -o "$scratch/$name" \
+        "$top/Tests/integration/programs/$name-session.c" -llrmd -lcrmcommon -lxml2 -lglib-2.0
+done
+ip netns exec "$(namespace_of n1)" timeout 60 "$scratch/executor" "$scratch/own.state" >"$scratch/output" || fail "no executor"
+diff "$top/Tests/integration/programs/executor-session.txt" "$scratch/output" || fail "the executor: Pacemaker's (<) and ours (>)"
+sed 's|<resources>|&<primitive id="new" class="lsb" type="x"/>|' "$scratch/cib.xml" >"$scratch/question.xml"
+ip netns exec "$(namespace_of n1)" timeout 60 "$scratch/scheduler" "$scratch/question.xml" >"$scratch/graph" || fail "no scheduler"
+must crm_simulate -x "$scratch/question.xml" -G "$scratch/expected"
+actions() { grep -o 'operation_key="[^"]*" on_node="[^"]*"' "$1" | sort; }
+grep -q new_start_0 "$scratch/graph" || fail "no start in the graph: $(cat "$scratch/graph")"
+diff <(actions "$scratch/expected") <(actions "$scratch/graph") || fail "the graph: crm_simulate's (<) and ours (>)"
 
 ip netns exec "$(namespace_of n1)" timeout 60 python3 "$top/Tests/integration/programs/pacemaker-strangers.py" || fail "rubbish on the sockets"
 shows 'Online: \[ n1 n2 \]' crm_mon -1

@@ -306,6 +306,9 @@ printf 'SBD_WATCHDOG_DEV=/dev/null\nSBD_MOVE_TO_ROOT_CGROUP=no\nSBD_OPTS=-R\n' |
 inside lockstep cluster init --yes >"$scratch/init.log" 2>&1 || fail "no cluster beside sbd: $(cat "$scratch/init.log"; inside journalctl -n 30)"
 sbd_is() { [ "$(inside systemctl is-active sbd)" = "$1" ]; }
 sbd_is active || fail "the node runs without its sbd"
+for name in corosync pacemaker; do
+    [ "$(inside systemctl is-active $name.service)" = active ] || fail "where no incumbent is, the node is not $name.service"
+done
 inside lockstep --force cluster stop
 wait_for 4 "sbd to end with the node" sbd_is inactive
 install install /packages/names.deb >"$scratch/install.log" 2>&1 || fail "no names: $(cat "$scratch/install.log")"

@@ -13,6 +13,9 @@ package struct ExecutorSettings: Sendable, Equatable {
     package var extraEnvironment: [AgentInvocation.Variable]
     /// Whether the node is a remote one: its agents run there, and every operation is handed over (`delegate`).
     package var isRemote = false
+    /// Whether a program orders the operations, not the cluster's controller, so that nothing is done on a controller's behalf: actions
+    /// and parameters stay as given, no meta-data is read, only a stop ends recurring operations, and each of their runs is reported.
+    package var isLiteral = false
 
     package init(
         nodeName: String, directories: AgentDirectories = AgentDirectories(),

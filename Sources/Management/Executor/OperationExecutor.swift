@@ -105,7 +105,9 @@ package struct OperationExecutor: Sendable {
         var queue = resources[request.resource] ?? ResourceOperations()
         var effects: [Effect] = []
         // What a monitor finds during a change of state, or expects of the former one, is no failure.
-        if request.changesState { effects += queue.cancelRecurring() }
+        if settings.isLiteral ? request.operation == "stop" : request.changesState {
+            effects += queue.cancelRecurring()
+        }
         if request.operation == "stop" { queue.running.restoreParameters(&request) }
         let operation = Operation(request: request, callID: nextCall(), phase: .waiting(since: moment.now))
         if request.isRecordedFromTheBeginning { effects.append(.began(pending(request, moment))) }
@@ -202,8 +204,8 @@ package struct OperationExecutor: Sendable {
             lastChange: operation.request.interval == .zero ? lastRun : operation.nextChange(at: moment.wallTime),
             executionTime: ran,
             queueTime: waited)
-        queue.running.learn(from: &result)
-        let isNews = queue.conclude(index, result)
+        if !settings.isLiteral { queue.running.learn(from: &result) }
+        let isNews = queue.conclude(index, result) || settings.isLiteral
         var effects: [Effect] = []
         if isNews, !metadata.hold(result) { effects.append(.finished(complete(result))) }
         if operation.request.interval > .zero {
@@ -215,7 +217,7 @@ package struct OperationExecutor: Sendable {
     // MARK: - Meta-data and digests
 
     private mutating func fetchMetadata(_ request: OperationRequest) -> [Effect] {
-        guard metadata.isWanted(for: request),
+        guard !settings.isLiteral, metadata.isWanted(for: request),
             let invocation = OperationInvocation(settings: settings).metadata(of: request.agent)
         else { return [] }
         metadata.fetchBegan(request.agent)

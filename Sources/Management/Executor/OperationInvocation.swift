@@ -58,7 +58,8 @@ struct OperationInvocation {
         environment.addOperation(request, settings: settings)
         let provider = request.agent.provider ?? ""
         // Schedules know one name for it, agents two.
-        let operation = request.isReload ? metadata?.reloadOperation ?? "reload-agent" : request.operation
+        let operation =
+            request.isReload && !settings.isLiteral ? metadata?.reloadOperation ?? "reload-agent" : request.operation
         var invocation = AgentInvocation(
             executables: settings.directories.ocfFolders.map { "\($0)/\(provider)/\(request.agent.type)" },
             arguments: [operation], environment: environment.all, timeout: request.timeout)

@@ -1,9 +1,11 @@
 internal import ClientRights
 internal import ClusterTypes
 package import EventLoop
+package import Executor
+package import Fencing
 internal import Glibc
 internal import LocalIPC
-internal import PacemakerServices
+package import PacemakerServices
 package import ResourceManager
 package import XMLTree
 
@@ -20,35 +22,42 @@ package final class PacemakerPrograms {
         case remoteSaid(XMLElement, of: String)
         /// The connection to a remote node has ended.
         case remoteLeft(String)
+        /// What came of `Outlets.work`.
+        case worked(ProgramWork.Outcome)
         /// This node ends: all connections are closed.
         case ended
     }
 
-    /// What goes to the resource manager's thread; all return at once.
-    package struct Outlets: Sendable {
+    /// What others do for programs; all return at once.
+    package struct Outlets {
         package var submit: @Sendable (RequestID, ClientRequest, ClientIdentity) -> Void
         /// What a program on a remote node is to be told.
         package var tellRemote: @Sendable (XMLElement, String) -> Void
+        /// Its outcome comes later, never from within the call.
+        package var work: (ProgramWork) -> Void
 
         package init(
             submit: @escaping @Sendable (RequestID, ClientRequest, ClientIdentity) -> Void,
-            tellRemote: @escaping @Sendable (XMLElement, String) -> Void
+            tellRemote: @escaping @Sendable (XMLElement, String) -> Void, work: @escaping (ProgramWork) -> Void
         ) {
             self.submit = submit
             self.tellRemote = tellRemote
+            self.work = work
         }
     }
 
     package struct Settings: Sendable {
-        /// The name of this node.
-        package var node: String
+        /// The name of this node, and how it runs resource agents.
+        package var executor: ExecutorSettings
+        package var fencer: FencerSettings
         /// Beside root and the daemon's own user, members of this group may connect.
         package var group: String
         /// Whether programs of this machine may connect.
         package var hasSockets: Bool
 
-        package init(node: String, group: String, hasSockets: Bool) {
-            self.node = node
+        package init(executor: ExecutorSettings, fencer: FencerSettings, group: String, hasSockets: Bool) {
+            self.executor = executor
+            self.fencer = fencer
             self.group = group
             self.hasSockets = hasSockets
         }
@@ -72,7 +81,7 @@ package final class PacemakerPrograms {
     package init(_ settings: Settings, loop: EventLoop, outlets: Outlets, report: @escaping (String) -> Void) {
         self.outlets = outlets
         self.report = report
-        daemons = PacemakerDaemons(node: settings.node)
+        daemons = PacemakerDaemons(executor: settings.executor, fencer: settings.fencer)
         rights = Rights(group: settings.group)
         if settings.hasSockets { open(loop) }
     }
@@ -113,6 +122,7 @@ package final class PacemakerPrograms {
             process(.responded(id, response))
         case .remoteSaid(let message, let remote): process(.remoteSaid(message, of: remote))
         case .remoteLeft(let remote): process(.remoteLeft(remote))
+        case .worked(let outcome): process(.worked(outcome))
         case .ended:
             host?.close()
             host = nil
@@ -163,7 +173,7 @@ package final class PacemakerPrograms {
 
     private func process(_ event: PacemakerDaemons.Event) {
         var effects: [PacemakerDaemons.Effect] = []
-        daemons.receive(event, at: .now(), into: &effects)
+        daemons.receive(event, at: .now(), wallTime: .now(), into: &effects)
         for effect in effects {
             switch effect {
             case .respond(let saying, let id, let number): say(saying, to: id, answering: number)
@@ -171,6 +181,7 @@ package final class PacemakerPrograms {
             case .ask(let id, let request, let identity): ask(id, request, identity)
             case .disconnect(let id, let reason): host?.disconnect(id, reason: reason)
             case .tellRemote(let message, let remote): outlets.tellRemote(message, remote)
+            case .work(let work): outlets.work(work)
             }
         }
     }

@@ -1,12 +1,15 @@
 internal import CIB
 package import ClusterTypes
+package import Executor
+package import Fencing
 package import ResourceManager
 package import XMLTree
 
 /// What programs written for Pacemaker reach: each of its daemons, answered for by the resource manager of this node.
 ///
 /// A value: programs' messages and the node's responses in, questions to the node and messages to programs out. Every question is one
-/// that clients of the local API ask as well, with the same rights.
+/// that clients of the local API ask as well, with the same rights. What programs have run or computed for themselves (`ProgramWork`)
+/// never reaches the resource manager.
 ///
 /// - Source: what the programs of Pacemaker 2.1.5 say to its daemons, and are told.
 package struct PacemakerDaemons: Sendable {
@@ -24,6 +27,8 @@ package struct PacemakerDaemons: Sendable {
         /// The answer to `.ask`.
         case responded(RequestID, ClientResponse)
         case published(ClusterEvent)
+        /// What came of `.work`.
+        case worked(ProgramWork.Outcome)
     }
 
     package enum Effect: Sendable {
@@ -34,6 +39,7 @@ package struct PacemakerDaemons: Sendable {
         case disconnect(UInt64, reason: String)
         /// For a program on a remote node.
         case tellRemote(XMLElement, of: String)
+        case work(ProgramWork)
     }
 
     /// A message that is being worked on.
@@ -45,6 +51,15 @@ package struct PacemakerDaemons: Sendable {
         var then: @Sendable (ClientResponse) -> Step
     }
 
+    /// A document that a program wants a schedule for.
+    private struct Computation {
+        var call: ProgramCall
+        var document: XMLElement
+        var then: @Sendable (ScheduleOutcome) -> Step
+    }
+
+    /// For how many schedules one program may wait: each keeps a whole document here.
+    private static let computationLimit = 8
     /// What one program may have asked for at a time.
     private static let questionLimit = 10_000
 
@@ -55,17 +70,28 @@ package struct PacemakerDaemons: Sendable {
     private var watches = DocumentWatches()
     /// The document that was last searched: programs that agents call ask several times, and the next one soon again.
     private var searched: XPathDocument?
+    private var executor: ProgramExecutor
+    /// In order of arrival; the first is being computed.
+    private var computations: [Computation] = []
+    private var lastSchedule: UInt64 = 0
     private var lastRequest = RequestID.firstOfPrograms
     private var time = WallTime(seconds: 0)
     private var effects: [Effect] = []
 
-    /// - Parameter node: the name of this node.
-    package init(node: String) { self.node = node }
+    /// - Parameters:
+    ///   - executor: the name of this node, and how it runs resource agents.
+    ///   - fencer: how it runs fence agents.
+    package init(executor: ExecutorSettings, fencer: FencerSettings) {
+        node = executor.nodeName
+        self.executor = ProgramExecutor(executor: executor, fencer: fencer)
+    }
 
     /// Applies one event and appends what must be done, in order.
-    package mutating func receive(_ event: Event, at time: WallTime, into effects: inout [Effect]) {
-        self.time = time
+    package mutating func receive(_ event: Event, at now: Instant, wallTime: WallTime, into effects: inout [Effect]) {
+        time = wallTime
+        (executor.now, executor.wallTime) = (now, wallTime)
         take(event)
+        passOnForExecutor()
         for effect in self.effects { effects.append(remotes.translate(effect)) }
         self.effects.removeAll(keepingCapacity: true)
     }
@@ -77,7 +103,9 @@ package struct PacemakerDaemons: Sendable {
             guard let program = programs[id] else { break }
             let call = ProgramCall(program: program, content: content, node: program.remote ?? node, time: time)
             proceed(Self.serve(call), call, number)
-        case .disconnected(let id): programs[id] = nil
+        case .disconnected(let id):
+            if programs.removeValue(forKey: id)?.service == .executor { executor.programLeft(id) }
+            computations = computations.prefix(1) + computations.dropFirst().filter { $0.call.program.id != id }
         case .identified(let identity, let id): programs[id]?.identity = identity
         case .remoteSaid(let message, let remote):
             switch remotes.take(message, of: remote) {
@@ -87,6 +115,9 @@ package struct PacemakerDaemons: Sendable {
         case .remoteLeft(let remote): for id in remotes.forget(remote) { programs[id] = nil }
         case .responded(let id, let response): take(response, to: id)
         case .published(let event): tellOfFencing(event)
+        case .worked(.agentFinished(let run, let outcome)): executor.agentFinished(run, outcome)
+        case .worked(.timerFired(let timer)): executor.timerFired(timer)
+        case .worked(.scheduleComputed(let outcome)): conclude(outcome)
         }
     }
 
@@ -97,6 +128,8 @@ package struct PacemakerDaemons: Sendable {
         case .attributes: AttributeCalls.serve(call)
         case .controller: ControllerCalls.serve(call)
         case .fencing: FencingCalls.serve(call)
+        case .executor: ExecutorCalls.serve(call)
+        case .scheduler: SchedulerCalls.serve(call)
         }
     }
 
@@ -142,6 +175,9 @@ package struct PacemakerDaemons: Sendable {
                     call: call, number: number, request: request, then: then)
                 return
             case .select(let expression, let root, let then): step = then(select(expression, in: root))
+            case .execute(let command): step = .answer(executor.take(command, by: id))
+            case .schedule(let document, let then):
+                return enqueue(Computation(call: call, document: document, then: then))
             case .answer(let saying, let next):
                 effects.append(number.map { .respond(saying, to: id, number: $0) } ?? .tell(saying, to: id))
                 (step, number) = (next, nil)
@@ -172,6 +208,49 @@ extension PacemakerDaemons {
         // Copies of the same document share their storage, which is looked at first.
         if searched?.root != root { searched = try? XPathDocument(root) }
         return (try? searched?.select(xpath: expression)) ?? []
+    }
+}
+
+// MARK: - Programs' own work
+
+extension PacemakerDaemons {
+    private mutating func passOnForExecutor() {
+        if executor.effects.isEmpty { return }
+        let listeners = programs.values.filter { $0.service == .executor && $0.topics.contains(ExecutorCalls.topic) }
+            .map(\.id).sorted()
+        for effect in executor.effects {
+            switch effect {
+            case .tell(let notice, let only):
+                for id in listeners where only ?? id == id { effects.append(.tell(.element(notice), to: id)) }
+            case .work(let work): effects.append(.work(work))
+            case .registerFencing(let device):
+                _ = ask(
+                    .registerFencing(device), by: ClientIdentity(user: "root", client: PacemakerService.executor.name))
+            }
+        }
+        executor.effects = []
+    }
+
+    private mutating func enqueue(_ computation: Computation) {
+        let id = computation.call.program.id
+        guard computations.count(where: { $0.call.program.id == id }) < Self.computationLimit else {
+            return effects.append(.disconnect(id, reason: "it asks for schedules without waiting for them"))
+        }
+        computations.append(computation)
+        if computations.count == 1 { computeFirst() }
+    }
+
+    private mutating func computeFirst() {
+        guard let first = computations.first else { return }
+        effects.append(.work(.computeSchedule(ScheduleID(lastSchedule), first.document)))
+        lastSchedule += 1
+    }
+
+    private mutating func conclude(_ outcome: ScheduleOutcome) {
+        guard !computations.isEmpty else { return }
+        let done = computations.removeFirst()
+        computeFirst()
+        if programs[done.call.program.id] != nil { proceed(done.then(outcome), done.call, nil) }
     }
 }
 

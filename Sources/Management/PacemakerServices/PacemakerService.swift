@@ -7,6 +7,8 @@ package enum PacemakerService: UInt32, Sendable, CaseIterable {
     case attributes
     case controller
     case fencing
+    case executor
+    case scheduler
 
     /// The name that libraries connect to.
     package var name: String {
@@ -17,8 +19,13 @@ package enum PacemakerService: UInt32, Sendable, CaseIterable {
         case .attributes: "attrd"
         case .controller: "crmd"
         case .fencing: "stonith-ng"
+        case .executor: "lrmd"
+        case .scheduler: "pengine"
         }
     }
+
+    /// Whether it works for programs of this machine only: nobody on a remote node has anything run here.
+    var isLocal: Bool { self == .executor || self == .scheduler }
 
     /// Whether whole documents are read here.
     package var tellsConfiguration: Bool { self == .configuration || self == .configurationToRead }

@@ -76,6 +76,10 @@ enum Step: Sendable {
     case ask(ClientRequest, then: @Sendable (ClientResponse) -> Step)
     /// Finds what an XPath expression selects in a document; nothing when it cannot be evaluated.
     case select(String, in: XMLElement, then: @Sendable ([XMLIndexPath]) -> Step)
+    /// Answers with what the executor of programs says to it.
+    case execute(ExecutorCommand)
+    /// Has the scheduler compute what a document asks for.
+    case schedule(XMLElement, then: @Sendable (ScheduleOutcome) -> Step)
     /// The answer: where the program waits for one, else an event.
     indirect case answer(Saying, then: Step = .end)
     /// That the message has come, where the program waits to hear it; what it wants to know comes as an event.

@@ -35,7 +35,7 @@ struct RemotePrograms: Sendable {
         switch message["lrmd_ipc_op"] {
         case "new":
             let wanted = message["lrmd_ipc_server"]
-            guard let service = PacemakerService.allCases.first(where: { $0.name == wanted }),
+            guard let service = PacemakerService.allCases.first(where: { $0.name == wanted && !$0.isLocal }),
                 numbers.keys.count(where: { $0.remote == remote }) < Self.limit
             else { return .refused(farewell(to: session)) }
             last += 1
@@ -96,7 +96,7 @@ struct RemotePrograms: Sendable {
             guard let session = sessions[id] else { return effect }
             _ = close(session)
             return .tellRemote(farewell(to: session), of: session.remote)
-        case .ask, .tellRemote: return effect
+        case .ask, .tellRemote, .work: return effect
         }
     }
 

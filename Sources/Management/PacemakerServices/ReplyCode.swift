@@ -8,12 +8,15 @@ enum ReplyCode: Int, Error, Sendable {
     case ioError = -5
     case notFound = -6
     case forbidden = -13
+    case busy = -16
     case exists = -17
     case noDevice = -19
     case invalid = -22
+    case noSpace = -28
     case timedOut = -62
     case notSupported = -95
     case notConnected = -107
+    case inProgress = -115
     case general = -201
     case schemaViolation = -203
     case olderVersion = -205

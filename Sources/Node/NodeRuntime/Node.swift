@@ -145,11 +145,12 @@ final class Node {
         ) { manager.post(.remoteLine($0)) }
         threads += remotes.threads
         let remoteLines = remotes.mailbox
-        let programThread = try PacemakerThread(settings, log: log, manager: manager)
+        let managerSettings = managerSettings()
+        let programThread = try PacemakerThread(settings, agents: managerSettings, log: log, manager: manager)
         threads.append(programThread.thread)
         let programs = programThread.mailbox
         try startManager(
-            station,
+            station, managerSettings,
             ManagerDriver.Outlets(
                 send: { messaging.send($0) },
                 store: { disk.post(DocumentToStore(id: $0, document: $1, lineage: $2)) },
@@ -288,14 +289,12 @@ final class Node {
     }
 
     private func startManager(
-        _ station: sending Station<ManagerDriver.Message>, _ outlets: ManagerDriver.Outlets
+        _ station: sending Station<ManagerDriver.Message>, _ managerSettings: ManagerSettings,
+        _ outlets: ManagerDriver.Outlets
     ) throws {
-        let worker = SchedulerWorker.Settings(
-            program: "/proc/self/exe",
-            arguments: ["lockstepd", DaemonOptions.schedulerWorkerWord, settings.directory.schedulerInputs],
-            evidenceFolder: settings.directory.schedulerInputs)
+        let worker = SchedulerWorker.Settings(inputFolder: settings.directory.schedulerInputs)
         let driver = ManagerDriver(
-            managerSettings(), worker: worker, secrets: SecretFolder(path: settings.directory.secrets),
+            managerSettings, worker: worker, secrets: SecretFolder(path: settings.directory.secrets),
             loop: station.loop,
             log: log, outlets: outlets)
         station.settle { driver.receive($0) }

@@ -1,5 +1,8 @@
+import Agents
 import CIB
 import ClusterTypes
+import Executor
+import Fencing
 import ResourceManager
 import XMLTree
 
@@ -7,13 +10,15 @@ import XMLTree
 
 /// Programs, the daemons that they believe in, and a resource manager that answers from a document.
 struct Conversation {
-    var daemons = PacemakerDaemons(node: "n1")
+    var daemons = PacemakerDaemons(executor: ExecutorSettings(nodeName: "n1"), fencer: FencerSettings(nodeName: "n1"))
     var document: CIBDocument
     /// What was asked of the resource manager besides the document.
     private(set) var requests: [ClientRequest] = []
     /// By program, what it was told: responses and events, in order.
     private(set) var told: [UInt64: [XMLElement]] = [:]
     private(set) var responses: [UInt64: Int] = [:]
+    /// What programs have ordered for themselves, until somebody takes it.
+    var work: [ProgramWork] = []
     private var waiting: [(id: RequestID, version: CIBVersion)] = []
 
     init(_ configuration: String = "") throws {
@@ -21,8 +26,9 @@ struct Conversation {
         document = try CIBDocument(parsing: Array("\(start)\(configuration)</cib>".utf8))
     }
 
-    mutating func connect(_ id: UInt64, to service: PacemakerService) {
-        let identity = ClientIdentity(user: "root", client: "program")
+    mutating func connect(_ id: UInt64, to service: PacemakerService, as user: String = "root") {
+        let identity = ClientIdentity(
+            user: user, client: "program", subject: AccessSubject(restricted: user, groups: []))
         receive(.connected(Program(id: id, service: service, processID: 7, identity: identity)))
     }
 
@@ -44,9 +50,27 @@ struct Conversation {
         for watch in due { receive(.responded(watch.id, .document(document.root, document.version))) }
     }
 
+    /// Ends the runs of agents that were ordered so far, and returns their calls.
+    @discardableResult mutating func finishAgents(_ ending: AgentOutcome.Ending = .exited(0)) -> [AgentInvocation] {
+        let due = work
+        work = []
+        return due.compactMap { order in
+            guard case .run(let run, let invocation) = order else { return nil }
+            receive(.worked(.agentFinished(run, AgentOutcome(ending))))
+            return invocation
+        }
+    }
+
+    /// Lets the timers that were armed so far fire.
+    mutating func wait() {
+        let due = work
+        work = []
+        for case .arm(let timer, _) in due { receive(.worked(.timerFired(timer))) }
+    }
+
     mutating func receive(_ event: PacemakerDaemons.Event) {
         var effects: [PacemakerDaemons.Effect] = []
-        daemons.receive(event, at: WallTime(seconds: 1000), into: &effects)
+        daemons.receive(event, at: .origin, wallTime: WallTime(seconds: 1000), into: &effects)
         for effect in effects {
             switch effect {
             case .respond(let saying, let id, _):
@@ -55,6 +79,7 @@ struct Conversation {
             case .tell(let saying, let id): told[id, default: []].append(saying.element)
             case .ask(let id, let request, _): respond(to: request, id)
             case .disconnect(let id, _): receive(.disconnected(id))
+            case .work(let order): work.append(order)
             case .tellRemote: break  // No program is on a remote node.
             }
         }
@@ -62,6 +87,8 @@ struct Conversation {
 
     private mutating func respond(to request: ClientRequest, _ id: RequestID) {
         switch request {
+        case .queryCIB(xpath: let expression?):
+            receive(.responded(id, .elements((try? document.query(xpath: expression)) ?? [])))
         case .queryCIB, .fencingConfiguration: receive(.responded(id, .elements([document.root])))
         case .awaitCIB(let version):
             if version == document.version {

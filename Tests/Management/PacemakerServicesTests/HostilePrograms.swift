@@ -1,5 +1,7 @@
+import Agents
 import ClusterTypes
 import Foundation
+import ResourceManager
 import Testing
 import XMLTree
 
@@ -28,7 +30,19 @@ import XMLTree
         "<stonith_command st_op='register' st_clientname='x'/>", "<stonith_command st_op='st_query' st_target='n2'/>",
         "<stonith_command st_op='st_fence' st_target='n2' st_device_action='reboot' st_timeout='9'><st_calldata/></stonith_command>",
         "<stonith_command st_op='st_fence_history' st_callopt='16'><st_calldata><st_history_list/></st_calldata></stonith_command>",
+        "<m crm_task='pe_calc' reference='r'><crm_xml><cib/></crm_xml></m>", "<c lrmd_op='register'/>",
+        executor("register", "lrmd_class='ocf' lrmd_provider='p' lrmd_type='T'"),
+        executor("register", "lrmd_class='stonith' lrmd_type='fence_x'"), executor("unregister"), executor("info"),
+        executor("exec", "lrmd_rsc_action='start' lrmd_timeout='9' lrmd_rsc_start_delay='0'"),
+        executor("exec", "lrmd_rsc_action='stop'"), executor("exec", "lrmd_rsc_action='monitor' lrmd_rsc_interval='5'"),
+        executor("cancel", "lrmd_rsc_action='monitor' lrmd_rsc_interval='5'"), "<c lrmd_op='lrmd_get_recurring'/>",
     ]
+
+    private static func executor(_ command: String, _ attributes: String = "") -> String {
+        "<c lrmd_op='lrmd_rsc_\(command)' lrmd_callopt='3'><lrmd_calldata><lrmd_rsc lrmd_rsc_id='x' \(attributes)>"
+            + "<attributes a='1'/></lrmd_rsc></lrmd_calldata></c>"
+    }
+
     private static let values = [
         "", "0", "1", "-1", "4354", "99999999999999999999", "n1", "n2", "//*", "//node[", "/cib/configuration", "all",
         "cib_query",
@@ -74,6 +88,9 @@ import XMLTree
             var message = messages[generator.below(messages.count)]
             if generator.chance(0.9) { damage(&message, messages, &generator) }
             talk.receive(.said(message, by: last, number: generator.chance(0.7) ? 1 : nil))
+            if generator.chance(0.2) { talk.finishAgents(generator.chance(0.7) ? .exited(0) : .timedOut) }
+            if generator.chance(0.1) { talk.wait() }
+            if generator.chance(0.1) { talk.receive(.worked(.scheduleComputed(.failed("none")))) }
             guard round % 100 == 0 else { continue }
             let answer = try talk.answer("<m crm_task='ping' crm_sys_to='pacemakerd' reference='r'/>", to: 1)
             #expect(answer != nil)

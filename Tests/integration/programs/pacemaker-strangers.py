@@ -5,9 +5,10 @@ import subprocess
 
 from misbehave import Ring, chance, connect, handshake
 
-SERVICES = ("cib_ro", "cib_rw", "attrd", "crmd", "stonith-ng", "pacemakerd")
+SERVICES = ("cib_ro", "cib_rw", "attrd", "crmd", "stonith-ng", "pacemakerd", "lrmd", "pengine")
 WORDS = ("cib_command", "cib_op", "cib_query", "cib_modify", "cib_callopt", "4352", "cib_section", "//*", "st_op", "st_query",
-         "crm_task", "node-info", "task", "update", "attr_name", "x", "attr_regex", "(((", "cib_calldata", "status", "-1")
+         "crm_task", "node-info", "task", "update", "attr_name", "x", "attr_regex", "(((", "cib_calldata", "status", "-1",
+         "lrmd_op", "lrmd_calldata", "lrmd_rsc", "pe_calc", "crm_xml")
 
 
 def frame(text, flags=0x200, version=1, plain=None, packed=0):

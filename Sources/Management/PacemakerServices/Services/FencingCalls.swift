@@ -165,6 +165,11 @@ enum FencingCalls {
                         {
                             executor = outcome.executor
                             if case .failed = result { result = FencingResult(outcome) }
+                            // Scripts tell a refusal from time that ran out.
+                            let spent = Duration.seconds(outcome.completed.seconds &- call.time.seconds)
+                            if case .failed = result, let timeout, spent >= timeout + (delay ?? .zero) {
+                                result = .timedOut
+                            }
                         }
                         return reply(call, result, [], ["st_delegate": executor])
                     }

@@ -2,6 +2,7 @@ internal import ClusterConfiguration
 internal import CorosyncIPC
 internal import EventLoop
 internal import PacemakerIPC
+internal import ResourceManager
 
 /// The thread that serves programs written for Pacemaker, on this machine and on remote nodes.
 struct PacemakerThread {
@@ -9,19 +10,24 @@ struct PacemakerThread {
     let mailbox: Mailbox<PacemakerPrograms.Message>
 
     init(
-        _ settings: NodeSettings, log: Log, manager: Mailbox<ManagerDriver.Message>
+        _ settings: NodeSettings, agents: ManagerSettings, log: Log, manager: Mailbox<ManagerDriver.Message>
     ) throws(SystemCallFailure) {
         let station = try Station<PacemakerPrograms.Message>()
-        mailbox = station.mailbox
+        let mailbox = station.mailbox
+        self.mailbox = mailbox
+        let workshop = ProgramWorkshop(loop: station.loop, log: log) { mailbox.post(.worked($0)) }
         let programs = PacemakerPrograms(
             .init(
-                node: settings.local.name, group: settings.cluster.lockstep.group,
+                executor: agents.executor, fencer: agents.fencer, group: settings.cluster.lockstep.group,
                 hasSockets: settings.servicePlaces.contains(.machine)), loop: station.loop,
             outlets: .init(
                 submit: { manager.post(.client($0, $1, by: $2)) },
-                tellRemote: { manager.post(.remoteProgramTold($0, of: $1)) }),
+                tellRemote: { manager.post(.remoteProgramTold($0, of: $1)) }, work: { workshop.perform($0) }),
             report: { log.warning($0) })
-        station.settle { programs.receive($0) }
+        station.settle { message in
+            programs.receive(message)
+            if case .ended = message { workshop.close() }
+        }
         thread = try Station.start(station, name: "programs")
     }
 }

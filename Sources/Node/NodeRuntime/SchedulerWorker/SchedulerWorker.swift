@@ -133,3 +133,15 @@ final class SchedulerWorker {
         } catch { log.warning("the document that the scheduler failed on cannot be kept: \(error)") }
     }
 }
+
+extension SchedulerWorker.Settings {
+    /// This program once more, as a worker.
+    ///
+    /// - Parameter inputFolder: where the documents are kept; `nil`: nowhere.
+    init(inputFolder: String?) {
+        self.init(
+            program: "/proc/self/exe",
+            arguments: ["lockstepd", DaemonOptions.schedulerWorkerWord] + (inputFolder.map { [$0] } ?? []),
+            evidenceFolder: inputFolder)
+    }
+}

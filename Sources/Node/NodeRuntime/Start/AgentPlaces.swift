@@ -7,7 +7,9 @@ enum AgentPlaces {
     /// Our agents are in the tree that the program was built in, or under the prefix where it was installed.
     static func directories(_ settings: LockstepSettings) -> AgentDirectories {
         var directories = AgentDirectories(
-            ownFolder: buildTreeFolder, ocfRoot: settings.ocfRoot, fenceFolders: settings.fenceAgentDirectories)
+            ownFolder: buildTreeFolder, ocfRoot: settings.ocfRoot, fenceFolders: settings.fenceAgentDirectories,
+            // A systemd that runs has a unit for each init script, too.
+            serviceStandard: access("/run/systemd/system", F_OK) == 0 ? .systemd : .lsb)
         for folder in ancestors.prefix(2).dropFirst() {
             add(folder + "/lib/ocf/resource.d", to: &directories.ocfFolders)
             add(folder + "/sbin", to: &directories.fenceFolders)

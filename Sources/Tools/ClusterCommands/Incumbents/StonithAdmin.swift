@@ -84,10 +84,15 @@ private func fence(_ session: Session, _ arguments: Arguments) throws(CommandFai
             return FencingRequest.time(seconds: arguments.value(option))
         }
         let (timeout, delay) = (try time("timeout"), try time("delay"))
+        let began = session.facilities.now()
         do {
             try session.connection().fence(node: node, action: action, isTrial: false, timeout: timeout, delay: delay)
         } catch {
-            throw CommandFailure(error.code, "Couldn't fence \(node): \(error.message)", advice: error.advice)
+            // Scripts tell a refusal from time that ran out by the status.
+            let spent = Duration.seconds(session.facilities.now().seconds - began.seconds)
+            let isLate = timeout.map { spent >= $0 + (delay ?? .zero) } ?? false
+            throw CommandFailure(
+                isLate ? .timeout : error.code, "Couldn't fence \(node): \(error.message)", advice: error.advice)
         }
         return true
     }

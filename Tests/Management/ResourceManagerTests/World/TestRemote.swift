@@ -1,4 +1,6 @@
 import ClusterTypes
+import Executor
+import Fencing
 import PacemakerServices
 import RemoteExecution
 import ResourceManager
@@ -98,14 +100,16 @@ extension TestCluster {
     /// Programs on remote nodes, answered for by a member.
     func hearPrograms(_ event: PacemakerDaemons.Event, _ member: Int) {
         var effects: [PacemakerDaemons.Effect] = []
-        daemons[member, default: PacemakerDaemons(node: "n\(member)")].receive(
-            event, at: WallTime(seconds: 0), into: &effects)
+        let name = "n\(member)"
+        let fresh = PacemakerDaemons(executor: ExecutorSettings(nodeName: name), fencer: FencerSettings(nodeName: name))
+        daemons[member, default: fresh].receive(
+            event, at: .origin, wallTime: WallTime(seconds: 0), into: &effects)
         for effect in effects {
             switch effect {
             case .ask(let id, let request, let identity):
                 schedule(.zero, member, .clientRequested(id, request, by: identity))
             case .tellRemote(let message, let name): schedule(.zero, member, .remoteProgramTold(message, of: name))
-            case .respond, .tell, .disconnect: break  // There are no others.
+            case .respond, .tell, .disconnect, .work: break  // There are no others.
             }
         }
     }

@@ -1,0 +1,76 @@
+import Agents
+import ClusterTypes
+import ResourceManager
+import XMLTree
+
+/// The words of Pacemaker's executor, with which a program has agents run for resources of its own.
+enum ExecutorCalls {
+    /// What programs are told of: commands and results.
+    static let topic = "lrmd_notify"
+
+    static func serve(_ call: ProgramCall) -> Step {
+        // Whoever runs an agent is root in effect, and parameters may be secret.
+        let isTrusted = call.program.identity.subject == nil
+        let subject = call.content.child("lrmd_calldata")?.child("lrmd_rsc")
+        let options = call["lrmd_callopt"].flatMap { Int($0) } ?? 0
+        switch call["lrmd_op"] {
+        case "register":
+            var reply = ExecutorMessage.reply(call["lrmd_is_ipc_provider"] == "true" ? .notSupported : .ok)
+            reply["lrmd_op"] = "register"
+            reply["lrmd_clientid"] = call.program.uuid
+            reply["lrmd_protocol_version"] = "1.1"
+            return .introduce(
+                name: call["lrmd_clientname"] ?? call.program.identity.client,
+                then: .follow(topic: topic, isTrusted, then: .answer(reply)))
+        case "lrmd_rsc_poke":
+            return .answer(
+                .element(ExecutorMessage.reply(.ok)), then: .tell(ExecutorMessage.notice(of: "lrmd_rsc_poke")))
+        case _ where !isTrusted: return refuse(.forbidden)
+        case "lrmd_get_recurring": return .execute(.listRecurring(subject?["lrmd_rsc_id"]))
+        case "lrmd_rsc_exec":
+            return ExecutorCommand.Order(subject, options: options).map { .execute(.execute($0)) } ?? refuse(.invalid)
+        case "lrmd_rsc_cancel":
+            return ExecutorCommand.Order(subject, options: options).map { .execute(.cancel($0)) } ?? refuse(.invalid)
+        case "lrmd_rsc_register":
+            guard let name = subject?["lrmd_rsc_id"], let agent = subject.flatMap(agent) else {
+                return refuse(.invalid)
+            }
+            return unlessOfCluster(name, .register(name, agent, dropsRecurring: options & 3 == 3))
+        case "lrmd_rsc_unregister":
+            return subject?["lrmd_rsc_id"].map { unlessOfCluster($0, .unregister($0)) } ?? refuse(.noDevice)
+        case "lrmd_rsc_info":
+            guard let name = subject?["lrmd_rsc_id"] else { return refuse(.noDevice) }
+            return unlessOfCluster(name, .describe(name)) {
+                ExecutorMessage.description(of: name, standard: $0["class"], provider: $0["provider"], type: $0["type"])
+            }
+        default: return refuse(.notSupported)
+        }
+    }
+
+    private static func refuse(_ code: ReplyCode) -> Step { .answer(ExecutorMessage.reply(code)) }
+
+    private static func agent(_ element: XMLElement) -> AgentReference? {
+        guard let standard = element["lrmd_class"].flatMap({ AgentStandard(rawValue: $0.lowercased()) }),
+            let type = element["lrmd_type"]
+        else { return nil }
+        return AgentReference(standard, provider: standard == .ocf ? element["lrmd_provider"] : nil, type)
+    }
+
+    /// A resource of the cluster is the cluster's alone: what a program did to it would happen behind its back.
+    ///
+    /// - Parameter instead: the reply when the configuration has a primitive of that name, or one whose instance has it.
+    private static func unlessOfCluster(
+        _ name: String, _ command: ExecutorCommand,
+        instead: @escaping @Sendable (XMLElement) -> XMLElement = { _ in ExecutorMessage.reply(.busy) }
+    ) -> Step {
+        let id = String(name.prefix { $0 != ":" })
+        guard id.isXMLName else { return .execute(command) }
+        return .ask(.queryCIB(xpath: "/cib/configuration/resources//primitive[@id='\(id)']")) { response in
+            if case .elements(let found) = response, let primitive = found.first, primitive.id == id {
+                return .answer(instead(primitive))
+            }
+            let code = ReplyCode(response)
+            return code == .ok || code == .notFound ? .execute(command) : refuse(code)
+        }
+    }
+}

@@ -1,0 +1,60 @@
+internal import AgentRunner
+internal import Agents
+internal import ClusterTypes
+internal import EventLoop
+internal import Executor
+internal import PacemakerServices
+internal import ResourceManager
+
+/// Runs the agents and computes the schedules that programs want for themselves.
+///
+/// Confined to the programs' thread, with a scheduler's process of its own that exists once somebody has asked: the cluster never waits
+/// for any of it.
+final class ProgramWorkshop {
+    private let loop: EventLoop
+    private let log: Log
+    private let answer: (ProgramWork.Outcome) -> Void
+    private var timers: [OperationExecutor.Timer: TimerID] = [:]
+    private lazy var agents = AgentRunner<ProgramWork.Run>(loop: loop) { [unowned self] in
+        answer(.agentFinished($0, $1))
+    }
+    private lazy var scheduler = SchedulerWorker(.init(inputFolder: nil), loop: loop, log: log) { [unowned self] in
+        if case .failed(let reason) = $1 { log.warning("no schedule for the document of a program: \(reason)") }
+        answer(.scheduleComputed($1))
+    }
+
+    /// - Parameter answer: called on the loop, also from within `perform`.
+    init(loop: EventLoop, log: Log, answer: @escaping (ProgramWork.Outcome) -> Void) {
+        self.loop = loop
+        self.log = log
+        self.answer = answer
+    }
+
+    func perform(_ work: ProgramWork) {
+        switch work {
+        case .run(let run, var invocation):
+            // Secrets belong to the cluster's resources.
+            if invocation.secretsOwner != nil, let missing = invocation.reveal({ _ in nil }) {
+                return answer(.agentFinished(run, AgentOutcome(.notStarted(.secretMissing(missing)))))
+            }
+            agents.run(run, invocation)
+        case .terminate(let run): agents.terminate(run)
+        case .arm(let timer, let delay):
+            timers[timer].map(loop.cancel)
+            timers[timer] = loop.schedule(after: delay) { [unowned self] in
+                timers[timer] = nil
+                answer(.timerFired(timer))
+            }
+        case .cancel(let timer): timers.removeValue(forKey: timer).map(loop.cancel)
+        case .computeSchedule(let id, let document): scheduler.compute(id, document: document, now: .now())
+        }
+    }
+
+    /// Agents that still run are killed; what they started stays as it is.
+    func close() {
+        for timer in timers.values { loop.cancel(timer) }
+        timers = [:]
+        agents.killAll()
+        scheduler.close()
+    }
+}
