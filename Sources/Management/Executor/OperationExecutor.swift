@@ -105,9 +105,9 @@ package struct OperationExecutor: Sendable {
         var queue = resources[request.resource] ?? ResourceOperations()
         var effects: [Effect] = []
         // What a monitor finds during a change of state, or expects of the former one, is no failure.
-        if settings.isLiteral ? request.operation == "stop" : request.changesState {
-            effects += queue.cancelRecurring()
-        }
+        let endsRecurring =
+            settings.isLiteral ? request.operation == "stop" && request.interval == .zero : request.changesState
+        if endsRecurring { effects += queue.cancelRecurring() }
         if request.operation == "stop" { queue.running.restoreParameters(&request) }
         let operation = Operation(request: request, callID: nextCall(), phase: .waiting(since: moment.now))
         if request.isRecordedFromTheBeginning { effects.append(.began(pending(request, moment))) }

@@ -72,7 +72,8 @@ struct OperationInvocation {
     }
 
     private func lsb(_ request: OperationRequest) -> Result<AgentInvocation, Refusal> {
-        guard let verb = ["start": "start", "stop": "stop", "monitor": "status"][request.operation] else {
+        let known = ["start": "start", "stop": "stop", "monitor": "status"][request.operation]
+        guard let verb = known ?? (settings.isLiteral ? request.operation : nil) else {
             return .failure(unknown(request))
         }
         return .success(

@@ -5,6 +5,9 @@ internal import ClusterTypes
 struct DeviceRunner: Sendable {
     typealias Effect = Fencer.Effect
 
+    /// Between two attempts for an order, as Pacemaker has it for all: a device that takes one session may be busy with another.
+    private static let pause = Duration.seconds(1)
+
     private let settings: FencerSettings
     private var generator: SeededGenerator
     /// In order of arrival.
@@ -24,7 +27,8 @@ struct DeviceRunner: Sendable {
 
     // MARK: - Taking in
 
-    mutating func fence(_ step: FencingStep, _ world: World, _ numbers: inout RunNumbers) -> [Effect] {
+    /// - Parameter isPatient: see `DeviceTask.isPatient`.
+    mutating func fence(_ step: FencingStep, isPatient: Bool, _ world: World, _ numbers: inout RunNumbers) -> [Effect] {
         guard world.configuration.device(step.device) != nil else {
             return [.reportStep(step.id, .unable(reason: "there is no fence device \(step.device)"))]
         }
@@ -36,6 +40,7 @@ struct DeviceRunner: Sendable {
                 continue
             }
             if !steps.contains(step.id) { steps.append(step.id) }
+            if !isPatient { tasks[index].isPatient = false }
             tasks[index].kind = .fence(
                 target: step.target, life: life, action: step.action, steps: steps, delay: delay)
             return []
@@ -43,6 +48,7 @@ struct DeviceRunner: Sendable {
         let kind = DeviceTask.Kind.fence(
             target: step.target, life: step.life, action: step.action, steps: [step.id], delay: step.delay)
         tasks.append(DeviceTask(id: nextTask(), device: step.device, kind: kind, timeout: step.timeout))
+        tasks[tasks.count - 1].isPatient = isPatient
         return prepare(tasks.count - 1, world, &numbers)
     }
 
@@ -118,7 +124,7 @@ struct DeviceRunner: Sendable {
 
     mutating func delayOver(_ id: DeviceTask.ID, _ world: World, _ numbers: inout RunNumbers) -> [Effect] {
         guard let index = index(id), case .delayed = tasks[index].phase else { return [] }
-        tasks[index].attempts = 0
+        if tasks[index].began == nil { tasks[index].attempts = 0 }
         tasks[index].phase = .queued
         return serve(tasks[index].device, world, &numbers)
     }
@@ -333,8 +339,9 @@ struct DeviceRunner: Sendable {
         let attempts = world.options(task.device)?.attempts(task.action) ?? 1
         // Another attempt must have a fair part of the time left.
         if outcome.ending != .timedOut, task.attempts < attempts, spent < task.timeout * 7 / 10, !task.isSpared {
-            tasks[index].phase = .queued
-            return []
+            let pauses = task.isPatient && spent + Self.pause < task.timeout
+            tasks[index].phase = pauses ? .delayed : .queued
+            return pauses ? [.arm(.delay(task: task.id.rawValue), after: Self.pause)] : []
         }
         if outcome.ending == .timedOut { return finish(index, .timedOut, outcome) }
         return finish(index, .failed(reason: Self.words(outcome)), outcome)

@@ -43,6 +43,8 @@ struct DeviceTask: Sendable {
     var isAbandoned = false
     /// The node to be fenced is heard again: no agent is run for it any more.
     var isSpared = false
+    /// Only somebody's order waits for it, no service: a device that fails is given a moment before it is tried again.
+    var isPatient = false
 
     init(id: ID, device: String, kind: Kind, timeout: Duration) {
         self.id = id

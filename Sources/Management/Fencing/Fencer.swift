@@ -56,7 +56,7 @@ package struct Fencer: Sendable {
         case answer(FencingStep.ID)
         /// The watchdog of a node has reset it by now.
         case reset(FencingStep.ID)
-        /// The delay before a task's agent runs is over.
+        /// The delay before a task's agent runs, or runs again, is over.
         case delay(task: UInt64)
     }
 
@@ -106,7 +106,10 @@ package struct Fencer: Sendable {
         case .stepRequested(let step, let executor):
             coordinator.stepRequested(step, executor)
             guard executor == settings.nodeName else { return [] }
-            guard step.device == FencingConfiguration.watchdog else { return runner.fence(step, world, &numbers) }
+            guard step.device == FencingConfiguration.watchdog else {
+                let purpose = operations.first { $0.request.id == step.id.request }?.request.purpose
+                return runner.fence(step, isPatient: purpose == .order, world, &numbers)
+            }
             resets.append(step)
             return [.arm(.reset(step.id), after: step.timeout)]
         case .outcomeAnnounced(let outcome): return learn(outcome, world)

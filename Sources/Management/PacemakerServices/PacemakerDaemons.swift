@@ -58,7 +58,7 @@ package struct PacemakerDaemons: Sendable {
         var then: @Sendable (ScheduleOutcome) -> Step
     }
 
-    /// For how many schedules one program may wait: each keeps a whole document here.
+    /// For how many schedules all programs together may wait: each keeps a whole document here.
     private static let computationLimit = 8
     /// What one program may have asked for at a time.
     private static let questionLimit = 10_000
@@ -233,8 +233,8 @@ extension PacemakerDaemons {
 
     private mutating func enqueue(_ computation: Computation) {
         let id = computation.call.program.id
-        guard computations.count(where: { $0.call.program.id == id }) < Self.computationLimit else {
-            return effects.append(.disconnect(id, reason: "it asks for schedules without waiting for them"))
+        guard computations.count < Self.computationLimit else {
+            return effects.append(.disconnect(id, reason: "programs wait for \(computations.count) schedules already"))
         }
         computations.append(computation)
         if computations.count == 1 { computeFirst() }

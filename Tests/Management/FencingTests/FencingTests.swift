@@ -193,6 +193,17 @@ func devices(_ devices: FencingDevice..., levels: [TopologyLevel] = []) -> Fenci
         #expect(site.timers.isEmpty)
     }
 
+    @Test(arguments: [FencingRequest.Purpose.safety, .order])
+    func onlyAnOrderGivesADeviceAMomentBeforeItIsTriedAgain(purpose: FencingRequest.Purpose) throws {
+        var site = Site(["a"], devices(device("d", ["pcmk_host_list": "b"])))
+        site.fence("b", purpose: purpose)
+        try site.endRun(.exited(1), error: "busy")
+        #expect(site.runs.isEmpty == (purpose == .order))
+        if purpose == .order { try site.fireNext() }
+        try site.endRun(.exited(1), error: "busy")
+        #expect(site.outcomes.map(\.result) == [.failed(reason: "busy")])
+    }
+
     @Test func nothingCountsAsFencedWithoutADevice() {
         var site = Site(["a"], devices(device("d", ["pcmk_host_list": "x"])))
         site.fence("b")

@@ -1,4 +1,5 @@
 import Agents
+import Fencing
 import ResourceManager
 import Testing
 import XMLTree
@@ -84,9 +85,38 @@ import XMLTree
         #expect(try ask("info", of: "web") == "0" && talk.told[1]?.last?["lrmd_type"] == "apache")
         for name in ["web", "web:1"] {
             #expect(try ask("register", Self.agent, of: name) == "-16")
-            #expect(try ask("exec", "lrmd_rsc_action='stop'", of: name) == "-19")
+            #expect(try ask("exec", "lrmd_rsc_action='stop'", of: name) == "-16")
+            #expect(try ask("unregister", of: name) == "-16")
         }
         #expect(talk.work.isEmpty)
+    }
+
+    @Test mutating func aNameThatTheClusterTakesIsNoLongerThePrograms() throws {
+        try ask("register", Self.agent)
+        try talk.change(
+            .create(XMLElement("primitive", ["id": "own", "class": "lsb", "type": "x"]), in: .section(.resources)))
+        #expect(try ask("exec", "lrmd_rsc_action='stop'") == "-16")
+        #expect(try ask("unregister") == "0")
+    }
+
+    @Test mutating func operationsThatAreAnsweredAtOnceMayBeAsManyAsAreAccepted() throws {
+        try ask("register", "lrmd_class='stonith' lrmd_type='fence_x'")
+        try ask("exec", "lrmd_rsc_action='start'")
+        for _ in 1..<1000 { try ask("exec", "lrmd_rsc_action='monitor'") }
+        #expect(try ask("exec", "lrmd_rsc_action='monitor'") == "-28")
+        while !talk.finishAgents().isEmpty {}
+        #expect(results().count == 1000)
+    }
+
+    @Test mutating func whatRecursAndIsOrderedAgainEndsWithItsResource() throws {
+        try ask("register", Self.agent)
+        for _ in 0..<2 {
+            try ask("exec", "lrmd_rsc_action='stop' lrmd_rsc_interval='200'")
+            talk.finishAgents()
+        }
+        try ask("unregister")
+        talk.wait()
+        #expect(talk.finishAgents().isEmpty && results().last == "stop 0 1")
     }
 
     @Test mutating func whatWaitsEndsWithItsResourceAndWhatRunsIsStillTold() throws {
@@ -115,6 +145,15 @@ import XMLTree
         }
         #expect(results() == ["start 0 0", "stop 0 0"])
         #expect(talk.requests == ["fence_x", nil].map { .registerFencing(.fenceDevice("own", agent: $0)) })
+    }
+
+    @Test mutating func onlyAFewDocumentsWaitForTheScheduler() throws {
+        for id: UInt64 in 10..<20 {
+            talk.connect(id, to: .scheduler)
+            try talk.say("<m crm_task='pe_calc' reference='r'><crm_xml><cib/></crm_xml></m>", by: id)
+        }
+        for _ in 0..<10 { talk.receive(.worked(.scheduleComputed(.failed("it is no CIB")))) }
+        #expect(talk.work.count == 8)
     }
 
     @Test mutating func schedulesAreComputedOneAfterTheOther() throws {

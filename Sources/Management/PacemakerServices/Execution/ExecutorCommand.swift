@@ -7,12 +7,15 @@ import XMLTree
 enum ExecutorCommand: Sendable {
     /// `dropsRecurring`: recurring operations end with the connection that ordered them.
     case register(String, AgentReference, dropsRecurring: Bool)
-    case unregister(String)
+    /// `isOfCluster`: the cluster has a resource of that name.
+    case unregister(String, isOfCluster: Bool = false)
     case describe(String)
     case execute(Order)
     case cancel(Order)
     /// Of one resource, or of all.
     case listRecurring(String?)
+    /// Has all programs hear that the executor lives.
+    case poke
 
     /// An operation, in the program's words.
     struct Order: Sendable {

@@ -26,14 +26,15 @@ struct ProgramExecutor: Sendable {
     private struct Call {
         var order: ExecutorCommand.Order
         var request: OperationRequest
+        var key: OperationKey
         var program: UInt64
         /// Of a recurring operation.
         var lastResult: OperationResult?
         var isOrphan = false
     }
 
-    /// Of resources, and of operations that have not ended.
-    private static let limit = 10_000
+    /// Of resources, and of operations that have not ended: their agents take descriptors that the cluster's need, too.
+    private static let limit = 1000
 
     private var executor: OperationExecutor
     private var fencer: Fencer
@@ -42,6 +43,8 @@ struct ProgramExecutor: Sendable {
     private var devices: [FencingDevice] = []
     private var calls: [Int32: Call] = [:]
     private var lastCall: Int32 = 0
+    /// What the executor is told once it has done with the event before.
+    private var inbox: [OperationExecutor.Event] = []
     /// The clocks, to be set before each event.
     var now = Instant.origin
     var wallTime = WallTime(seconds: 0)
@@ -69,7 +72,9 @@ struct ProgramExecutor: Sendable {
             }
             effects.append(.tell(ExecutorMessage.notice(of: "lrmd_rsc_register", resource: name), to: nil))
             return ExecutorMessage.reply(.ok)
-        case .unregister(let name):
+        case .unregister(let name, let isOfCluster):
+            // The cluster may have got a resource of that name since the program registered its own.
+            if isOfCluster, resources[name] == nil { return ExecutorMessage.reply(.busy) }
             forget(name)
             effects.append(.tell(ExecutorMessage.notice(of: "lrmd_rsc_unregister", resource: name), to: nil))
             return ExecutorMessage.reply(numbers(of: name).isEmpty ? .ok : .inProgress)
@@ -83,6 +88,9 @@ struct ProgramExecutor: Sendable {
             let before = calls.count
             cancel(order.request(of: agent, call: 0).key)
             return ExecutorMessage.reply(calls.count < before ? .ok : .notSupported)
+        case .poke:
+            effects.append(.tell(ExecutorMessage.notice(of: "lrmd_rsc_poke"), to: nil))
+            return ExecutorMessage.reply(.ok)
         case .listRecurring(let name): return recurringOperations(of: name)
         }
     }
@@ -90,7 +98,7 @@ struct ProgramExecutor: Sendable {
     mutating func programLeft(_ program: UInt64) {
         for (_, call) in calls.sorted(by: { $0.key < $1.key }) where call.program == program {
             if call.order.interval > 0, resources[call.order.resource]?.dropsRecurring == true {
-                cancel(call.request.key)
+                cancel(call.key)
             }
         }
     }
@@ -104,9 +112,10 @@ struct ProgramExecutor: Sendable {
         guard calls.count < Self.limit else { return ExecutorMessage.reply(.noSpace) }
         lastCall = lastCall == .max ? 1 : lastCall + 1
         let request = order.request(of: agent, call: lastCall)
+        let key = request.key
         // A recurring operation that is ordered again goes on under the new number.
-        if order.interval > 0 { calls = calls.filter { $0.value.request.key != request.key } }
-        calls[lastCall] = Call(order: order, request: request, program: program)
+        if order.interval > 0 { calls = calls.filter { $0.value.key != key } }
+        calls[lastCall] = Call(order: order, request: request, key: key, program: program)
         tellExecutor(.executionRequested(request))
         return ExecutorMessage.reply(number: Int(lastCall))
     }
@@ -119,8 +128,9 @@ struct ProgramExecutor: Sendable {
         let open = numbers(of: name)
         for number in open { calls[number]?.isOrphan = true }
         // The last first: none that waits may begin because one before it is gone.
-        for number in open.reversed() { if let key = calls[number]?.request.key { cancel(key) } }
-        if devices.contains(where: { $0.id == name }) { forgetDevice(name) }
+        for number in open.reversed() { if let key = calls[number]?.key { cancel(key) } }
+        // A device that is still being asked goes when it has answered.
+        if numbers(of: name).isEmpty { forgetDevice(name) }
     }
 
     private func recurringOperations(of name: String?) -> XMLElement {
@@ -153,8 +163,18 @@ struct ProgramExecutor: Sendable {
 
     mutating func timerFired(_ timer: OperationExecutor.Timer) { tellExecutor(.timerFired(timer)) }
 
+    /// An operation that is answered at once lets the next begin, and so on: a loop, where calls within calls would use up the stack.
     private mutating func tellExecutor(_ event: OperationExecutor.Event) {
-        for effect in executor.receive(event, at: now, wallTime: wallTime) {
+        inbox.append(event)
+        guard inbox.count == 1 else { return }
+        while let first = inbox.first {
+            perform(executor.receive(first, at: now, wallTime: wallTime))
+            inbox.removeFirst()
+        }
+    }
+
+    private mutating func perform(_ orders: [OperationExecutor.Effect]) {
+        for effect in orders {
             switch effect {
             case .run(let id, let invocation): effects.append(.work(.run(.resource(id), invocation)))
             case .terminate(let id): effects.append(.work(.terminate(.resource(id))))
@@ -168,7 +188,7 @@ struct ProgramExecutor: Sendable {
             case .began: break
             case .finished(let result): conclude(result)
             case .cancelled(let key) where key.interval > .zero:
-                if let number = calls.first(where: { $0.value.request.key == key })?.key { concludeCancelled(number) }
+                if let number = calls.first(where: { $0.value.key == key })?.key { concludeCancelled(number) }
             case .cancelled: break  // If it had not begun, it is abandoned too.
             case .abandoned(let request): if let number = Int32(request.transitionKey) { concludeCancelled(number) }
             }
@@ -178,7 +198,9 @@ struct ProgramExecutor: Sendable {
     private mutating func conclude(_ result: OperationResult) {
         guard let number = Int32(result.request.transitionKey), let call = calls[number] else { return }
         if call.order.interval > 0 { calls[number]?.lastResult = result } else { calls[number] = nil }
-        if result.request.agent.standard == .stonith, !call.isOrphan { noteDevice(result, call.order) }
+        if result.request.agent.standard == .stonith {
+            if call.isOrphan { forgetDevice(call.order.resource) } else { noteDevice(result, call.order) }
+        }
         let isKnown = call.lastResult.map { ($0.status, $0.code) == (result.status, result.code) } ?? false
         if !(isKnown && call.order.tellsOnlyChanges) { tell(result, of: call, number) }
     }
@@ -220,13 +242,14 @@ struct ProgramExecutor: Sendable {
             effects.append(
                 .registerFencing(.fenceDevice(order.resource, agent: result.request.agent.type, parameters: parameters))
             )
-        } else if order.action == "stop", devices.contains(where: { $0.id == order.resource }) {
+        } else if order.action == "stop" {
             forgetDevice(order.resource)
         }
     }
 
     private mutating func forgetDevice(_ name: String) {
-        devices.removeAll { $0.id == name }
+        guard let index = devices.firstIndex(where: { $0.id == name }) else { return }
+        devices.remove(at: index)
         tellFencer(.configurationChanged(FencingConfiguration(devices: devices)))
         effects.append(.registerFencing(.fenceDevice(name, agent: nil)))
     }

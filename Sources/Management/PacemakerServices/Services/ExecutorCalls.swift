@@ -22,13 +22,12 @@ enum ExecutorCalls {
             return .introduce(
                 name: call["lrmd_clientname"] ?? call.program.identity.client,
                 then: .follow(topic: topic, isTrusted, then: .answer(reply)))
-        case "lrmd_rsc_poke":
-            return .answer(
-                .element(ExecutorMessage.reply(.ok)), then: .tell(ExecutorMessage.notice(of: "lrmd_rsc_poke")))
+        case "lrmd_rsc_poke": return .execute(.poke)
         case _ where !isTrusted: return refuse(.forbidden)
         case "lrmd_get_recurring": return .execute(.listRecurring(subject?["lrmd_rsc_id"]))
         case "lrmd_rsc_exec":
-            return ExecutorCommand.Order(subject, options: options).map { .execute(.execute($0)) } ?? refuse(.invalid)
+            guard let order = ExecutorCommand.Order(subject, options: options) else { return refuse(.invalid) }
+            return unlessOfCluster(order.resource, .execute(order))
         case "lrmd_rsc_cancel":
             return ExecutorCommand.Order(subject, options: options).map { .execute(.cancel($0)) } ?? refuse(.invalid)
         case "lrmd_rsc_register":
@@ -37,11 +36,14 @@ enum ExecutorCalls {
             }
             return unlessOfCluster(name, .register(name, agent, dropsRecurring: options & 3 == 3))
         case "lrmd_rsc_unregister":
-            return subject?["lrmd_rsc_id"].map { unlessOfCluster($0, .unregister($0)) } ?? refuse(.noDevice)
+            guard let name = subject?["lrmd_rsc_id"] else { return refuse(.noDevice) }
+            return unlessOfCluster(name, .unregister(name)) { _ in .execute(.unregister(name, isOfCluster: true)) }
         case "lrmd_rsc_info":
             guard let name = subject?["lrmd_rsc_id"] else { return refuse(.noDevice) }
             return unlessOfCluster(name, .describe(name)) {
-                ExecutorMessage.description(of: name, standard: $0["class"], provider: $0["provider"], type: $0["type"])
+                .answer(
+                    ExecutorMessage.description(
+                        of: name, standard: $0["class"], provider: $0["provider"], type: $0["type"]))
             }
         default: return refuse(.notSupported)
         }
@@ -58,17 +60,17 @@ enum ExecutorCalls {
 
     /// A resource of the cluster is the cluster's alone: what a program did to it would happen behind its back.
     ///
-    /// - Parameter instead: the reply when the configuration has a primitive of that name, or one whose instance has it.
+    /// - Parameter instead: gets the element that names the agent, when the cluster has a resource or an instance of that name.
     private static func unlessOfCluster(
         _ name: String, _ command: ExecutorCommand,
-        instead: @escaping @Sendable (XMLElement) -> XMLElement = { _ in ExecutorMessage.reply(.busy) }
+        instead: @escaping @Sendable (XMLElement) -> Step = { _ in refuse(.busy) }
     ) -> Step {
         let id = String(name.prefix { $0 != ":" })
         guard id.isXMLName else { return .execute(command) }
-        return .ask(.queryCIB(xpath: "/cib/configuration/resources//primitive[@id='\(id)']")) { response in
-            if case .elements(let found) = response, let primitive = found.first, primitive.id == id {
-                return .answer(instead(primitive))
-            }
+        // What a bundle is made of stands only in the history.
+        let places = "/cib/configuration/resources//primitive[@id='\(id)'] | /cib/status//lrm_resource[@id='\(id)']"
+        return .ask(.queryCIB(xpath: places)) { response in
+            if case .elements(let found) = response, let element = found.first { return instead(element) }
             let code = ReplyCode(response)
             return code == .ok || code == .notFound ? .execute(command) : refuse(code)
         }

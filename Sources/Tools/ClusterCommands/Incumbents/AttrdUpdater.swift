@@ -25,10 +25,10 @@ let attrdUpdaterProgram = Command(
         CommandOption(
             "delay", "d", value: "SECONDS", "With -B and -Y: so long nothing may change before the CIB tells of it"),
         CommandOption("set", "s", value: "ID", "The set that holds a new attribute in the CIB"),
-        CommandOption("section", "S", value: "SECTION", "Accepted, has no effect"),
+        CommandOption("section", "S", value: "SECTION", choices: lifetimes, "The same as --lifetime"),
         CommandOption("node", "N", value: "NODE", "Of this node; the local one when none is named"),
         CommandOption("all", "A", "Of all nodes"),
-        CommandOption("lifetime", "l", value: "TIME", "Accepted, has no effect"),
+        CommandOption("lifetime", "l", value: "TIME", choices: lifetimes, "With each, it lives until the node leaves"),
         CommandOption("utilization", "z", "It says how much the node can bear; the CIB tells of it at once"),
         CommandOption("private", "p", "A new attribute never enters the CIB"),
         CommandOption(
@@ -44,9 +44,16 @@ let attrdUpdaterProgram = Command(
     try session.show(&output, arguments)
 }
 
+private let lifetimes = ["reboot", "status", "forever", "nodes"]
+
 private func updateAttribute(_ session: Session, _ arguments: Arguments, _ output: inout ToolOutput) throws {
-    let update = arguments.value("update") ?? arguments.value("value") ?? arguments.value("update-both")
-    if arguments.has("refresh"), update == nil {
+    // Of several commands the last one counts: Hawk asks with `-R -Q`.
+    let commands = ["update", "value", "update-both", "update-delay", "query", "delete", "refresh"]
+    let command = arguments.values.last { commands.contains($0.option) }?.option
+    let update =
+        command == "delete"
+        ? nil : arguments.value("update") ?? arguments.value("value") ?? arguments.value("update-both")
+    if command == "refresh" {
         let node = try session.localNodeName()
         for name in try session.knownAttributes().map(\.name).uniqued {
             try session.connection().setAttribute(
@@ -84,9 +91,7 @@ private func updateAttribute(_ session: Session, _ arguments: Arguments, _ outpu
         output.remark("Warning: '\(letter)' command given without required --delay")
         return
     }
-    // Of several commands the last one counts.
-    let commands = ["update", "value", "update-both", "update-delay", "query", "delete"]
-    let isQuery = arguments.values.last { commands.contains($0.option) }?.option == "query"
+    let isQuery = command == "query"
     if isQuery || update == nil && !arguments.has("delete") {
         if arguments.has("update-delay"), !isQuery {
             let node = try arguments.value("node") ?? session.localNodeName()
