@@ -1,4 +1,5 @@
 import Agents
+import CIB
 import Fencing
 import ResourceManager
 import Testing
