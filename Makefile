@@ -56,7 +56,7 @@ beside:
 
 lint: ## check the format of the sources and the scripts
 	@$(SWIFT) format lint --strict --recursive --parallel Package.swift Sources Tests
-	@shellcheck -x tools/packages packaging/build packaging/install packaging/*-generator packaging/debian/*.p* Tests/integration/run Tests/integration/*.sh Tests/lab/machine Tests/lab/node Tests/lab/agents/* Tests/peers/*-suite*
+	@shellcheck -x tools/packages packaging/build packaging/install packaging/*-generator packaging/debian/*.p* Tests/integration/run Tests/integration/*.sh Tests/lab/machine Tests/lab/node Tests/lab/agents/* Tests/peers/*-suites Tests/peers/executor-suite
 
 unit: ## run the unit tests
 	@$(SWIFT) test

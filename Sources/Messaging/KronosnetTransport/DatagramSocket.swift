@@ -32,13 +32,14 @@ final class DatagramSocket {
     init(_ local: SocketAddress) throws(TransportFailure) {
         self.local = local
         endpoint = local.endpoint
-        try local.checkIsFree()
         descriptor = lockstep_open_datagrams(local.family, Self.bufferSize)
         if descriptor < 0 { throw .latest("socket for \(local)") }
         let isBound = local.withAddress { bind(descriptor, $0, $1) == 0 }
         guard isBound else {
             let failure = TransportFailure.latest("bind \(local)")
             Glibc.close(descriptor)
+            // For its words, and not before: an agent that starts just then would keep the port of the check for a moment.
+            try local.checkIsFree()
             throw failure
         }
         // Without it datagrams come one by one.

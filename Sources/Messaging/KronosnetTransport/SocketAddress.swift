@@ -93,7 +93,12 @@ package struct SocketAddress: Sendable, Hashable, CustomStringConvertible {
                 bind(descriptor, $0, socklen_t(bytes.count))
             }
         }
-        if result == 0 { return }
+        if result == 0 {
+            // An agent that starts just now has a copy of this socket for a moment, which must not keep libknet from the port.
+            var yes: Int32 = 1
+            _ = setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &yes, socklen_t(MemoryLayout<Int32>.size))
+            return
+        }
         switch errno {
         case EADDRINUSE:
             throw TransportFailure("\(self) is in use by another process; is a cluster daemon running already?")

@@ -8,15 +8,22 @@ package final class NodeLock {
     package init(path: String) throws(DaemonFailure) {
         descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o644)
         if descriptor < 0 { throw DaemonFailure(.system, "\(path): \(String(cString: strerror(errno)))") }
-        guard flock(descriptor, LOCK_EX | LOCK_NB) == 0 else {
+        var patience = 200
+        while flock(descriptor, LOCK_EX | LOCK_NB) != 0 {
             let reason = errno
             var holder = [UInt8](repeating: 0, count: 32)
-            let count = max(0, read(descriptor, &holder, holder.count))
+            let count = max(0, pread(descriptor, &holder, holder.count, 0))
+            let process = String(decoding: holder[..<count].prefix { $0 != UInt8(ascii: "\n") }, as: UTF8.self)
+            // A daemon that died while it started an agent has left its descriptors with that, for a moment: two seconds are plenty.
+            if reason == EWOULDBLOCK, patience > 0, let id = pid_t(process), id > 0, kill(id, 0) != 0, errno == ESRCH {
+                patience -= 1
+                usleep(10_000)
+                continue
+            }
             close(descriptor)
             guard reason == EWOULDBLOCK else {
                 throw DaemonFailure(.system, "lock \(path): \(String(cString: strerror(reason)))")
             }
-            let process = String(decoding: holder[..<count].prefix { $0 != UInt8(ascii: "\n") }, as: UTF8.self)
             throw DaemonFailure(
                 .unavailable, "another lockstepd (process \(process)) serves this node already: it holds \(path)")
         }
