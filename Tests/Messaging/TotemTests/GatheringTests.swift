@@ -39,11 +39,15 @@ import Testing
                 gathering.apply(join(of: 2, failed: [3]), node: NodeID(1), members: members, silentSince: moment)
                     == .changed)
         }
-        // Who has just begun to listen believes only those with whom it was.
-        var early = gathering(hearing: [2])
-        #expect(
-            early.apply(join(of: 2, failed: [3]), node: NodeID(1), members: strangers, silentSince: nil) == .nothingNew)
-        #expect(early.apply(join(of: 2, failed: [3]), node: NodeID(1), members: members, silentSince: nil) == .changed)
+    }
+
+    @Test func whoHasJustBegunToListenBelievesNobody() {
+        for members in [strangers, members] {
+            var early = gathering(hearing: [2])
+            #expect(
+                early.apply(join(of: 2, failed: [3]), node: NodeID(1), members: members, silentSince: nil)
+                    == .nothingNew)
+        }
     }
 
     /// Whatever comes first, the same one of the two stays out.

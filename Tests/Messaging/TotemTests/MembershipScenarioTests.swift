@@ -229,6 +229,23 @@ struct MembershipScenarioTests {
         network.expectConverged()
     }
 
+    /// Found by chaos: its one neighbour believed it, and both left a healthy majority without quorum.
+    @Test(
+        "A member that hears one other only takes nobody out of the ring with it",
+        arguments: 1...20 as ClosedRange<UInt64>)
+    func memberThatHearsBadly(seed: UInt64) {
+        var network = converged(5, seed: seed)
+        let healthy = network.ids.dropLast()
+        let before = healthy.map { network.histories.last(of: $0)?.stretches.count ?? 0 }
+        for other in healthy where other != Self.two { network.cut(NodeID(5), other) }
+        network.run(for: .seconds(5))
+        for (node, count) in zip(healthy, before) {
+            let rings = network.histories.last(of: node)?.stretches.dropFirst(count) ?? []
+            #expect(!rings.isEmpty)
+            #expect(rings.allSatisfy { healthy.allSatisfy($0.configuration.members.contains) })
+        }
+    }
+
     @Test("A node that leaves is gone at once and not reported as failed")
     func leave() {
         var network = converged(3)

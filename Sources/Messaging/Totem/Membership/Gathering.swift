@@ -101,7 +101,8 @@ struct Gathering: Sendable, Equatable {
 
     /// Whether to believe that a node failed.
     ///
-    /// One that is heard has not, unless most do without it. If it calls its accuser failed in turn, the two don't hear each other, and no
+    /// Nobody is believed before this node has listened for itself: a member that hears badly would take its followers out of the ring with it.
+    /// One that is heard has not failed, unless most do without it. If it calls its accuser failed in turn, the two don't hear each other, and no
     /// ring can have both: out stays who comes from elsewhere, or else the one that more nodes do without. All who hear both decide alike then;
     /// were the first word believed, each side would find followers, who call the other side failed, and so on: of many nodes all would soon
     /// have somebody against them.
@@ -111,7 +112,7 @@ struct Gathering: Sendable, Equatable {
         if accused == accuser {
             learn(NodeSet([accused]), .leftItself)
         } else if !isHeard(accused, since: silentSince ?? .origin) {
-            guard members.contains(accuser) || silentSince != nil && !members.contains(accused) else { return }
+            guard silentSince != nil, members.contains(accuser) || !members.contains(accused) else { return }
             learn(NodeSet([accused]), .reported(by: accuser))
         } else if accuserCount(of: accused) * 2 > processors.count {
             learn(NodeSet([accused]), .reported(by: accuser))
