@@ -18,7 +18,7 @@ extension ResourceManagerNode {
             hello.fencing = unsettledFencing.tell(fencer.operations, absent: fencer.absent(except: present))
             let meetsOthers = groupMembers.contains { other in !roster.members.contains { $0.node == other.node } }
             // Who tells what it knows makes up for a leader that knows nothing.
-            if meetsOthers, settings.relapse != .emptyNodeLeads {
+            if meetsOthers || !unwritten.joined.isEmpty, settings.relapse != .emptyNodeLeads {
                 hello.history = ownHistory.tell(from: document, node: settings.node)
             }
             send(.hello(hello))
@@ -77,8 +77,9 @@ extension ResourceManagerNode {
         if phase == .leaving { markShutdown() }
         settleAttributes()
         guard controller == settings.node else {
-            unwritten = UnsettledMembership()
-            unwritten.formerController = controller
+            // The controller may go before it has written down who joined, and a node that is back would keep the history of
+            // its last life.
+            unwritten = UnsettledMembership(joined: unwritten.joined, formerController: controller)
             control(.deactivated)
             if startWait == .armed {
                 emit(.cancel(.startWait))

@@ -140,6 +140,7 @@ extension ResourceManagerNode {
             publishActivity(announcement.activity, from: sender.node)
             self.announcement = announcement
             // It has written down who joined.
+            if sender != settings.member { unwritten.joined = [] }
             settings.startsInStandby = nil
             startWait = .over
             recordLateHistory()

@@ -50,6 +50,28 @@ import XMLTree
         #expect(cluster[2].document.transientAttribute("pingd", of: NodeID(1)) == "5")
     }
 
+    /// Found by the simulator: the service stayed down, and the document said that it ran.
+    @Test func whoIsBackAtOnceIsProbedAlthoughTheControllerGoesBeforeItWrites() throws {
+        let cluster = TestCluster(3)
+        for number in [2, 3, 1] {
+            cluster.start(number)
+            cluster.run(.milliseconds(100))
+        }
+        try cluster.addWeb()
+        cluster.request(
+            3, .setAttribute(NodeAttributeChange(node: "n3", name: "pingd", value: "5", lifetime: .reboot)))
+        cluster.run(.seconds(1))
+        #expect(cluster.nodes[0].active == ["web"])
+        cluster.crash(1)
+        cluster.nodes[2].events = []
+        cluster.start(1)
+        cluster.run { cluster.nodes[2].events.contains { $0.kind == .nodeJoined(node: "n1") } }
+        cluster.crash(2)
+        cluster.run(.seconds(3))
+        #expect(cluster.nodes[0].active == ["web"])
+        #expect(cluster[3].document.transientAttribute("pingd", of: NodeID(3)) == "5")
+    }
+
     @Test func whatEndsBetweenIsRecordedAgain() {
         var history = OwnHistory()
         history.settled(history.note([.bump], of: "a"))

@@ -239,6 +239,12 @@ final class TestCluster {
         now = end
     }
 
+    /// Runs until the moment at which something holds, for a second at most.
+    func run(until isReached: () -> Bool) {
+        let end = now + .seconds(1)
+        while !isReached(), step(until: end) {}
+    }
+
     private func step(until end: Instant) -> Bool {
         // Events at the same instant first, so that group changes are seen before later messages.
         if let next = queue.first, next.at <= now {
