@@ -1,4 +1,5 @@
 """Which fencings were needed: those of nodes that others had reason to give up."""
+import itertools
 import re
 from dataclasses import dataclass
 
@@ -56,12 +57,16 @@ def _silence(cluster, strain, target, by, moment):
     """Whether somebody on the side of the one who fenced had not heard the target for as long as the token may take."""
     limit = cluster.token_timeout() * 0.9
 
-    def are_apart(one, other, memory=MEMORY):
+    def are_apart(one, other, memory=MEMORY, limit=limit):
         return one != other and _longest(_silences(cluster, strain, one, other), moment, memory) >= limit
 
     # Who was away a while ago, and is back, has a say again.
     side = [name for name in cluster.names if name != target and not are_apart(by, name, memory=0)]
-    deaf = [name for name in side if are_apart(target, name)]
+    # While another fault holds the token up, a node is heard by its pings only, four in a token timeout: the last may be that old.
+    others = [name for name in cluster.names if name != target]
+    is_ring_still = any(are_apart(*pair, memory=0) for pair in itertools.combinations(others, 2))
+    head_start = cluster.token_timeout() / 4 if is_ring_still else 0
+    deaf = [name for name in side if are_apart(target, name) or are_apart(target, name, 0, limit - head_start)]
     return f"{', '.join(deaf)} did not hear it" if deaf else None
 
 

@@ -1,4 +1,4 @@
-"""A bridge, a namespace for each node, and whatever can be wrong between them."""
+"""A bridge for each link, a namespace for each node, and whatever can be wrong between them."""
 import contextlib
 import itertools
 import subprocess
@@ -30,8 +30,10 @@ class Network:
         self.silences = []
         # Since when that is so now, for each such pair.
         self.deaf = {}
-        run("ip", "link", "add", "name", "bridge", "type", "bridge")
-        run("ip", "link", "set", "bridge", "up")
+        # On one bridge any interface of a node would answer for all its addresses, and packets would go round a cut.
+        for link in range(links):
+            run("ip", "link", "add", "name", f"bridge{link}", "type", "bridge")
+            run("ip", "link", "set", f"bridge{link}", "up")
         self.addresses = {name: [f"10.76.{link}.{name[1:]}" for link in range(links)] for name in names}
         for name in names:
             run("ip", "netns", "add", name)
@@ -39,7 +41,7 @@ class Network:
             for link in range(links):
                 port = self.port(name, link)
                 run("ip", "link", "add", port, "type", "veth", "peer", "name", f"eth{link}", "netns", name)
-                run("ip", "link", "set", port, "master", "bridge", "up")
+                run("ip", "link", "set", port, "master", f"bridge{link}", "up")
                 run("ip", "-n", name, "link", "set", f"eth{link}", "up")
                 run("ip", "-n", name, "address", "add", f"{self.addresses[name][link]}/24", "dev", f"eth{link}")
         self._load([f"add table {RULES}", f"add chain {RULES} forward {{ type filter hook forward priority 0; }}"])

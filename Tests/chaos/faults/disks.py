@@ -1,6 +1,8 @@
 """Disks that fill, hang, become read-only, fail, lose what was on them, and are replaced."""
 import os
+import time
 
+from changes import setting
 from faults.kind import kind
 from faults.machines import wait_until_back
 
@@ -53,18 +55,23 @@ def failing_disk(fault, cluster):
 
 
 def with_bare_disk(fault, cluster, text, work):
-    """Turns a node off and does something to its disk, but only when all others are together: else it may be the last to know of a
-    change that was rightly acknowledged, and no cluster could keep it."""
+    """Turns a node off and does something to its disk, but only when all others are together and have written what they know: else it
+    may be the last to know of a change that was rightly acknowledged, and no cluster could keep it."""
     machine = cluster.machines[fault.node]
     machine.cut_power(None)
+    names = [name for name in cluster.names if name != fault.node]
+
+    def have_others_written():
+        """The answer to a change comes when it is on the disk of every member."""
+        return cluster.change(names[0], [setting("before-bare-disk", time.monotonic())], timeout=2)[0]
 
     def are_others_together():
-        others = [cluster.status(name) for name in cluster.names if name != fault.node]
+        others = [cluster.status(name) for name in names]
         return all(status and status["phase"] == "member" and status["quorate"] and len(status["members"]) == len(others)
                    for status in others)
     try:
         for _ in range(100):
-            if are_others_together():
+            if are_others_together() and have_others_written():
                 fault.note(cluster, text)
                 work(machine)
                 break
