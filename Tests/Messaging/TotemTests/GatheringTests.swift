@@ -62,7 +62,7 @@ import Testing
         for stranger: UInt32 in 2...3 {
             var gathering = gathering(hearing: [2, 3, 4])
             let members = NodeSet([NodeID(1), NodeID(5 - stranger), NodeID(4)])
-            for word in words { _ = gathering.apply(word, node: NodeID(1), members: members, silentSince: nil) }
+            for word in words { _ = gathering.apply(word, node: NodeID(1), members: members, silentSince: moment) }
             #expect(gathering.failed == NodeSet([NodeID(stranger)]))
         }
         // Two do without node 2, one without node 3.

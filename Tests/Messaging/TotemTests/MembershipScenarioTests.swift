@@ -230,14 +230,13 @@ struct MembershipScenarioTests {
     }
 
     /// Found by chaos: its one neighbour believed it, and both left a healthy majority without quorum.
-    @Test(
-        "A member that hears one other only takes nobody out of the ring with it",
-        arguments: 1...20 as ClosedRange<UInt64>)
-    func memberThatHearsBadly(seed: UInt64) {
-        var network = converged(5, seed: seed)
-        let healthy = network.ids.dropLast()
+    @Test("A member that hears one other only takes nobody out of the ring with it", arguments: 0..<5, 1..<5)
+    func memberThatHearsBadly(place: Int, distance: Int) {
+        var network = converged(5, seed: UInt64(place * 5 + distance))
+        let (member, neighbour) = (network.ids[place], network.ids[(place + distance) % 5])
+        let healthy = network.ids.filter { $0 != member }
         let before = healthy.map { network.histories.last(of: $0)?.stretches.count ?? 0 }
-        for other in healthy where other != Self.two { network.cut(NodeID(5), other) }
+        for other in healthy where other != neighbour { network.cut(member, other) }
         network.run(for: .seconds(5))
         for (node, count) in zip(healthy, before) {
             let rings = network.histories.last(of: node)?.stretches.dropFirst(count) ?? []

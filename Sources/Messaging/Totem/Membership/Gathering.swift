@@ -109,10 +109,10 @@ struct Gathering: Sendable, Equatable {
     private mutating func judge(
         _ accused: NodeID, accusedBy accuser: NodeID, members: NodeSet, silentSince: Instant?
     ) {
-        if accused == accuser {
-            learn(NodeSet([accused]), .leftItself)
-        } else if !isHeard(accused, since: silentSince ?? .origin) {
-            guard silentSince != nil, members.contains(accuser) || !members.contains(accused) else { return }
+        if accused == accuser { return learn(NodeSet([accused]), .leftItself) }
+        guard let silentSince else { return }
+        if !isHeard(accused, since: silentSince) {
+            guard members.contains(accuser) || !members.contains(accused) else { return }
             learn(NodeSet([accused]), .reported(by: accuser))
         } else if accuserCount(of: accused) * 2 > processors.count {
             learn(NodeSet([accused]), .reported(by: accuser))
