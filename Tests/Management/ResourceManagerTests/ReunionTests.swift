@@ -72,6 +72,26 @@ import XMLTree
         #expect(cluster[3].document.transientAttribute("pingd", of: NodeID(3)) == "5")
     }
 
+    /// The document that the node has by then says that `web` runs on it.
+    @Test func whatWasStoppedMeanwhileIsToldToASecondControllerToo() throws {
+        let cluster = TestCluster(3)
+        for number in [2, 3, 1] {
+            cluster.start(number)
+            cluster.run(.milliseconds(100))
+        }
+        try cluster.addWeb()
+        cluster.run(.seconds(1))
+        cluster.cut(1)
+        cluster.run(.seconds(2))
+        #expect(cluster.nodes[0].active.isEmpty)
+        cluster.nodes[2].events = []
+        cluster.mend()
+        cluster.run { cluster.nodes[2].events.contains { $0.kind == .nodeJoined(node: "n1") } }
+        cluster.crash(2)
+        cluster.run(.seconds(3))
+        #expect(cluster.nodes[0].active == ["web"])
+    }
+
     @Test func whatEndsBetweenIsRecordedAgain() {
         var history = OwnHistory()
         history.settled(history.note([.bump], of: "a"))

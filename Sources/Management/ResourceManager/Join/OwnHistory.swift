@@ -14,13 +14,14 @@ struct OwnHistory: Sendable {
     /// Edits that are on their way into the document, in the order in which they were made.
     private var underWay: [(number: UInt64, edits: [CIBOperation])] = []
     private var lastNumber: UInt64 = 0
-    /// Edits that what the node said does not have, and that the document of the members may lack; `nil` when that is no question.
-    private var late: [CIBOperation]?
+    /// What the node has said and no controller has written down yet; and the edits that this does not have, and that the document of the
+    /// members may lack.
+    private var unwritten: (told: [XMLElement], late: [CIBOperation])?
 
     /// Remembers an edit of the node's history; returns the number under which `settled(_:)` wants to hear of it.
     mutating func note(_ edits: [CIBOperation], of resource: String) -> UInt64 {
         resources.insert(resource)
-        late?.append(contentsOf: edits)
+        unwritten?.late.append(contentsOf: edits)
         lastNumber += 1
         underWay.append((lastNumber, edits))
         return lastNumber
@@ -30,9 +31,17 @@ struct OwnHistory: Sendable {
     mutating func settled(_ number: UInt64) { underWay.removeAll { $0.number == number } }
 
     /// What the node says to others that it has not met: `lrm_resource` elements and `transient_attributes`.
+    ///
+    /// Until that is written down it says the same again: the document may be another side's by then.
     mutating func tell(from document: CIBDocument, node: NodeID) -> [XMLElement] {
+        if let unwritten { return unwritten.told }
+        let told = read(from: document, node: node)
         // What has not arrived yet comes before the designated controller writes down what is told here, and would be lost.
-        late = (late ?? []) + underWay.flatMap(\.edits)
+        unwritten = (told, underWay.flatMap(\.edits))
+        return told
+    }
+
+    private func read(from document: CIBDocument, node: NodeID) -> [XMLElement] {
         let histories = document.histories(of: node)?.children.filter { resources.contains($0.id ?? "") } ?? []
         guard isMember, var attributes = document.nodeState(of: node)?.child("transient_attributes") else {
             return histories
@@ -47,7 +56,7 @@ struct OwnHistory: Sendable {
     /// The designated controller has written down what the node said: what must be recorded again since then.
     mutating func wasWritten() -> [CIBOperation] {
         isMember = true
-        defer { late = nil }
-        return late ?? []
+        defer { unwritten = nil }
+        return unwritten?.late ?? []
     }
 }
