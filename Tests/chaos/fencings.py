@@ -9,6 +9,8 @@ MEMORY = 15
 GAP = 0.3
 # How long after the end of a daemon, which its machine tells at once, the fencing may begin although the daemon is there again.
 NOTICE = 2
+# Within so many token timeouts after a fault a new ring turns: one for the token, and 1.2 for consensus at most.
+NEW_RING = 2.2
 
 
 @dataclass
@@ -64,7 +66,8 @@ def _silence(cluster, strain, target, by, moment):
     side = [name for name in cluster.names if name != target and not are_apart(by, name, memory=0)]
     # While another fault holds the token up, a node is heard by its pings only, four in a token timeout: the last may be that old.
     others = [name for name in cluster.names if name != target]
-    is_ring_still = any(are_apart(*pair, memory=0) for pair in itertools.combinations(others, 2))
+    is_ring_still = any(are_apart(*pair, 0) and not are_apart(*pair, 0, cluster.token_timeout() * NEW_RING)
+                        for pair in itertools.combinations(others, 2))
     head_start = cluster.token_timeout() / 4 if is_ring_still else 0
     deaf = [name for name in side if are_apart(target, name) or are_apart(target, name, 0, limit - head_start)]
     return f"{', '.join(deaf)} did not hear it" if deaf else None
