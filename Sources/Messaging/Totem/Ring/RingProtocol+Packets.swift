@@ -158,7 +158,9 @@ extension RingProtocol {
     }
 
     private mutating func apply(_ join: JoinMessage) -> Gathering.JoinOutcome {
-        let hasListened = state == .gathering && silentSince > gatheringSince
+        // Who accuses waits for the others to agree, and gives them up after the consensus timeout: most of that must be left.
+        let listening = min(joinInterval * 3, settings.timeouts.consensus / 4)
+        let hasListened = state == .gathering && now > gatheringSince + listening
         return gathering.apply(
             join, node: settings.node, members: installed.members, silentSince: hasListened ? silentSince : nil)
     }
