@@ -168,11 +168,12 @@ extension KronosnetProtocol {
 
     private mutating func updateFragmentLength(into effects: inout [Effect]) {
         let shortest = peers.indices.compactMap { peers[$0].fragmentLimit }.min()
-        if let shortest { setFragmentLength(shortest, into: &effects) }
+        // A search during a cut takes every lost probe for too large, and may end with next to nothing.
+        if let shortest { setFragmentLength(max(shortest, WireFormat.shortestFragment), into: &effects) }
     }
 
     private mutating func setFragmentLength(_ length: Int, into effects: inout [Effect]) {
-        guard length != fragmentLength, length > 0 else { return }
+        guard length != fragmentLength else { return }
         fragmentLength = length
         effects.append(.mtuChanged(length))
     }

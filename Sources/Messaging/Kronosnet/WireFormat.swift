@@ -18,6 +18,8 @@ package enum WireFormat {
     package static let contentLimit = 65536
     /// Fragments are numbered from 1 in one byte.
     static let fragmentLimit = 255
+    /// The shortest content of a fragment with which the largest packet can still be sent, in bytes.
+    static let shortestFragment = (contentLimit + fragmentLimit - 1) / fragmentLimit
 
     enum Kind: UInt8 {
         case data = 0

@@ -72,6 +72,19 @@ import Testing
         #expect(discovery.deadline != nil)
     }
 
+    /// Found by chaos: a document could not be sent until the next search, and the cluster stood still for 30 s.
+    @Test("the largest packet passes after a cut that the link outlasted during a search", arguments: 1...8)
+    func cutDuringSearch(seconds: Int) {
+        var wire = SimulatedWire { $0.peers[0].links[0].pingTimeout = .seconds(10) }
+        wire.run(.seconds(30))
+        wire.cut = [0]
+        wire.run(.seconds(seconds))
+        wire.cut = []
+        wire.run(.seconds(1))
+        wire.send(Array(repeating: 7, count: WireFormat.contentLimit), from: 0)
+        #expect(wire.delivered[1].map(\.count) == [WireFormat.contentLimit])
+    }
+
     @Test("an answer to another probe, or none, changes nothing")
     func strangeAnswers() {
         var discovery = PathDiscovery()
