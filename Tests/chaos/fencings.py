@@ -25,17 +25,20 @@ class Fencing:
 def fencings(cluster, strain, since):
     """All fencings that succeeded since a moment, with the reason of each."""
     records = list(cluster.outside.log(since - MEMORY - 30))
-    begun, result = {}, []
+    begun, former, result = {}, {}, []
     for moment, text in records:
         found = re.match(r"FENCE (begins|done) (\w+) by (\w+)", text)
         if found and found[1] == "begins":
             begun[found[2], found[3]] = moment
-        elif found and moment >= since:
+        elif found:
             target, by = found[2], found[3]
             begin = begun.get((target, by), moment)
-            reason = (_stop_failure(records, target, begin) or _death(cluster.machines[target], begin)
-                      or _silence(cluster, strain, target, by, begin))
-            result.append(Fencing(begin, target, by, reason))
+            if moment >= since:
+                reason = (_stop_failure(records, target, begin) or _death(cluster.machines[target], begin)
+                          or _silence(cluster, strain, target, by, begin)
+                          or _late_strike(cluster.story, target, former.get(target), begin))
+                result.append(Fencing(begin, target, by, reason))
+            former[target] = begin, moment
     return result
 
 
@@ -53,6 +56,18 @@ def _death(machine, moment):
         if absence.is_death and absence.begin <= moment <= (absence.end or moment) + NOTICE:
             return f"{machine.name}: {absence.why}"
     return None
+
+
+def _late_strike(story, target, former, moment):
+    """A node that joined while a device was at work on it, and ended then: nobody in the cluster can tell that the device did that.
+
+    `former`: begin and end of the last fencing of the target before that moment, or None."""
+    if former is None or moment > former[1] + MEMORY:
+        return None
+    begin, end = (each - story.began for each in former)
+    joins = [second for second, who, text in story.told(begin, moment - story.began)
+             if who != target and text == f"node-joined node={target}"]
+    return f"{target} had joined when the device struck" if joins and max(joins) <= end + GAP else None
 
 
 def _silence(cluster, strain, target, by, moment):
