@@ -27,6 +27,25 @@ import XMLTree
         return cluster
     }
 
+    /// Three nodes of which the second is controller, with `web` configured for the first.
+    private func ledByTheSecond() throws -> TestCluster {
+        let cluster = TestCluster(3)
+        for number in [2, 3, 1] {
+            cluster.start(number)
+            cluster.run(.milliseconds(100))
+        }
+        try cluster.addWeb()
+        return cluster
+    }
+
+    /// The second node dies when the members know that the first is back, and before it has written that down.
+    private func loseControllerAsTheFirstJoins(_ cluster: TestCluster) {
+        cluster.nodes[2].events = []
+        cluster.run { cluster.nodes[2].events.contains { $0.kind == .nodeJoined(node: "n1") } }
+        cluster.crash(2)
+        cluster.run(.seconds(3))
+    }
+
     @Test func whatWasRemovedMeanwhileIsStopped() throws {
         let cluster = try parted()
         cluster.request(
@@ -52,43 +71,27 @@ import XMLTree
 
     /// Found by the simulator: the service stayed down, and the document said that it ran.
     @Test func whoIsBackAtOnceIsProbedAlthoughTheControllerGoesBeforeItWrites() throws {
-        let cluster = TestCluster(3)
-        for number in [2, 3, 1] {
-            cluster.start(number)
-            cluster.run(.milliseconds(100))
-        }
-        try cluster.addWeb()
+        let cluster = try ledByTheSecond()
         cluster.request(
             3, .setAttribute(NodeAttributeChange(node: "n3", name: "pingd", value: "5", lifetime: .reboot)))
         cluster.run(.seconds(1))
         #expect(cluster.nodes[0].active == ["web"])
         cluster.crash(1)
-        cluster.nodes[2].events = []
         cluster.start(1)
-        cluster.run { cluster.nodes[2].events.contains { $0.kind == .nodeJoined(node: "n1") } }
-        cluster.crash(2)
-        cluster.run(.seconds(3))
+        loseControllerAsTheFirstJoins(cluster)
         #expect(cluster.nodes[0].active == ["web"])
         #expect(cluster[3].document.transientAttribute("pingd", of: NodeID(3)) == "5")
     }
 
     /// The document that the node has by then says that `web` runs on it.
     @Test func whatWasStoppedMeanwhileIsToldToASecondControllerToo() throws {
-        let cluster = TestCluster(3)
-        for number in [2, 3, 1] {
-            cluster.start(number)
-            cluster.run(.milliseconds(100))
-        }
-        try cluster.addWeb()
+        let cluster = try ledByTheSecond()
         cluster.run(.seconds(1))
         cluster.cut(1)
         cluster.run(.seconds(2))
         #expect(cluster.nodes[0].active.isEmpty)
-        cluster.nodes[2].events = []
         cluster.mend()
-        cluster.run { cluster.nodes[2].events.contains { $0.kind == .nodeJoined(node: "n1") } }
-        cluster.crash(2)
-        cluster.run(.seconds(3))
+        loseControllerAsTheFirstJoins(cluster)
         #expect(cluster.nodes[0].active == ["web"])
     }
 
