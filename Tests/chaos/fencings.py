@@ -9,6 +9,8 @@ MEMORY = 15
 GAP = 0.3
 # How long after the end of a daemon, which its machine tells at once, the fencing may begin although the daemon is there again.
 NOTICE = 2
+# Who is not heard for so many token timeouts may be given up.
+SILENT = 0.9
 # Within so many token timeouts after a fault a new ring turns: one for the token, and 1.2 for consensus at most.
 NEW_RING = 2.2
 
@@ -34,7 +36,7 @@ def fencings(cluster, strain, since):
             target, by = found[2], found[3]
             begin = begun.get((target, by), moment)
             if moment >= since:
-                reason = (_stop_failure(records, target, begin) or _death(cluster.machines[target], begin)
+                reason = (_stop_failure(records, target, begin) or _death(cluster, strain, target, begin)
                           or _silence(cluster, strain, target, by, begin)
                           or _late_strike(cluster.story, target, former.get(target), begin))
                 result.append(Fencing(begin, target, by, reason))
@@ -50,12 +52,21 @@ def _stop_failure(records, target, moment):
     return None
 
 
-def _death(machine, moment):
+def _death(cluster, strain, target, moment):
     """A daemon that was killed has left its services alone, however short its absence."""
-    for absence in machine.absences:
-        if absence.is_death and absence.begin <= moment <= (absence.end or moment) + NOTICE:
-            return f"{machine.name}: {absence.why}"
+    # Nobody acts on a death before there is a ring again.
+    notice = NOTICE + (cluster.token_timeout() * NEW_RING if _was_ring_still(cluster, strain, target, moment) else 0)
+    for absence in cluster.machines[target].absences:
+        if absence.is_death and absence.begin <= moment <= (absence.end or moment) + notice:
+            return f"{target}: {absence.why}"
     return None
+
+
+def _was_ring_still(cluster, strain, target, moment):
+    """Whether a fault between other nodes than the target has held the token up until just now."""
+    others = [name for name in cluster.names if name != target]
+    silences = (_longest(_silences(cluster, strain, *pair), moment, 0) for pair in itertools.combinations(others, 2))
+    return any(SILENT <= seconds / cluster.token_timeout() < NEW_RING for seconds in silences)
 
 
 def _late_strike(story, target, former, moment):
@@ -72,7 +83,7 @@ def _late_strike(story, target, former, moment):
 
 def _silence(cluster, strain, target, by, moment):
     """Whether somebody on the side of the one who fenced had not heard the target for as long as the token may take."""
-    limit = cluster.token_timeout() * 0.9
+    limit = cluster.token_timeout() * SILENT
 
     def are_apart(one, other, memory=MEMORY, limit=limit):
         return one != other and _longest(_silences(cluster, strain, one, other), moment, memory) >= limit
@@ -80,10 +91,7 @@ def _silence(cluster, strain, target, by, moment):
     # Who was away a while ago, and is back, has a say again.
     side = [name for name in cluster.names if name != target and not are_apart(by, name, memory=0)]
     # While another fault holds the token up, a node is heard by its pings only, four in a token timeout: the last may be that old.
-    others = [name for name in cluster.names if name != target]
-    is_ring_still = any(are_apart(*pair, 0) and not are_apart(*pair, 0, cluster.token_timeout() * NEW_RING)
-                        for pair in itertools.combinations(others, 2))
-    head_start = cluster.token_timeout() / 4 if is_ring_still else 0
+    head_start = cluster.token_timeout() / 4 if _was_ring_still(cluster, strain, target, moment) else 0
     deaf = [name for name in side if are_apart(target, name) or are_apart(target, name, 0, limit - head_start)]
     return f"{', '.join(deaf)} did not hear it" if deaf else None
 

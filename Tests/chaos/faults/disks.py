@@ -58,6 +58,7 @@ def with_bare_disk(fault, cluster, text, work):
     """Turns a node off and does something to its disk, but only when all others are together and have written what they know: else it
     may be the last to know of a change that was rightly acknowledged, and no cluster could keep it."""
     machine = cluster.machines[fault.node]
+    fault.note(cluster, f"{fault.node} is turned off")
     machine.cut_power(None)
     names = [name for name in cluster.names if name != fault.node]
 

@@ -115,7 +115,7 @@ extension RingProtocol {
         highestSequence = max(highestSequence, join.ringSequence)
         switch state {
         case .operational:
-            if join.failed.contains(settings.node) { return }
+            if isAgainstRing(join) { return }
             if !join.isLeave, shunning.isShunned(join.sender, now: now) || letsWait(join.sender) { return }
             if installed.members.contains(join.sender), join.ringSequence < currentRing.sequence { return }
             merge(
@@ -139,6 +139,13 @@ extension RingProtocol {
         case .idle, .left:
             return
         }
+    }
+
+    /// The sender has given up this node or, coming from elsewhere, any member: it has to form its own ring first, and may ask anew then.
+    /// A node that was left alone gives up those who don't answer. Were it heard at that moment, it would be left alone again, and for longer.
+    private func isAgainstRing(_ join: JoinMessage) -> Bool {
+        installed.members.contains(join.sender)
+            ? join.failed.contains(settings.node) : !join.failed.intersection(installed.members).isEmpty
     }
 
     /// A member that the commit token has not reached yet would else take this node's silence for its death, or never learn what was

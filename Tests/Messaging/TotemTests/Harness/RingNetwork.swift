@@ -245,7 +245,7 @@ struct RingNetwork {
 
     // MARK: Effects
 
-    private mutating func apply(_ event: PackedRing.Event, to id: NodeID) {
+    mutating func apply(_ event: PackedRing.Event, to id: NodeID) {
         var effects: [PackedRing.Effect] = []
         nodes[id]?.ring.receive(event, at: now, into: &effects)
         for effect in effects { perform(effect, of: id) }
