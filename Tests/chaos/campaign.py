@@ -71,7 +71,8 @@ class Campaign:
                 with open(f"{place.folder}/rounds", encoding="utf-8") as rounds:
                     self.rounds += map(json.loads, rounds)
             self.group.empty()
-            if is_right and not self.keeps_all:
+            # What is in doubt is not wrong, but somebody has to look at it.
+            if is_right and not self.keeps_all and not os.path.exists(f"{place.folder}/violations"):
                 shutil.rmtree(place.folder, ignore_errors=True)
         self.is_wrong |= not is_right
         return is_right

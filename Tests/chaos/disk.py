@@ -1,4 +1,5 @@
 """A node's disk: a file system of its own, in a file. It can lose what was not brought to disk, fill up, fail, and be replaced."""
+import contextlib
 import fcntl
 import os
 import struct
@@ -57,14 +58,19 @@ class Disk:
         return subprocess.run(["mount", "-o", option, self.place], stderr=subprocess.DEVNULL, check=False).returncode == 0
 
     def fill(self):
-        """Writes a file until nothing more fits."""
-        for size in (1 << 16, 1 << 9):
-            try:
-                with open(f"{self.place}/filler", "ab", buffering=0) as filler:
-                    while filler.write(b"x" * size):
-                        pass
-            except OSError:
-                pass
+        """Writes a file until nothing more fits; nothing while the disk is not attached, when its place is a folder of this machine."""
+        try:
+            with open(f"{self.place}/filler", "ab", buffering=0) as filler:
+                # Asked of the open file, since another fault may take the disk away at any moment.
+                system = os.fstatvfs(filler.fileno())
+                if not 0 < system.f_blocks * system.f_frsize <= SIZE:
+                    return
+                for size in (1 << 16, 1 << 9):
+                    with contextlib.suppress(OSError):
+                        while filler.write(b"x" * size):
+                            pass
+        except OSError:
+            pass
 
     def empty(self):
         """Removes what `fill` wrote."""

@@ -23,6 +23,8 @@ def report(trial, command):
         print(f"and {len(violations) - MOST} more")
     for name, machine in trial.cluster.machines.items():
         shutil.copytree(machine.disk.place, f"{trial.cluster.place.folder}/{name}/state", dirs_exist_ok=True, symlinks=True)
+    with open(f"{trial.cluster.place.folder}/violations", "w", encoding="utf-8") as file:
+        file.writelines(f"{violation.text}\n" for violation in violations)
     print(f"Everything is in {trial.cluster.place.folder}. Again: {command}", flush=True)
     return int(any(violation.doubt is None for violation in violations))
 

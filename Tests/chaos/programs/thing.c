@@ -37,7 +37,8 @@ static void look_elsewhere(const char *moment, const char *suffix) {
     }
 }
 
-static void prefer_promotion(const char *score) {
+static void prefer_promotion(void) {
+    const char *score = strcmp(node, "n1") == 0 ? "20" : "10";
     pid_t child = fork();
     if (child == 0) {
         int nowhere = open("/dev/null", O_RDWR);
@@ -50,10 +51,12 @@ static void prefer_promotion(const char *score) {
     waitpid(child, &status, 0);
 }
 
-static int monitor(int is_unlucky) {
+static int monitor(const char *copies, int is_unlucky) {
     int result = !exists(mark) ? NOT_RUNNING : is_unlucky ? FAILURE : exists(promotion_mark) ? PROMOTED : SUCCESS;
     int is_probe = strcmp(value_of("OCF_RESKEY_CRM_meta_interval", "0"), "0") == 0;
     if (is_probe || (result != SUCCESS && result != PROMOTED)) report("%s %s monitor: %d", node, service, result);
+    // A score lasts as long as the node's daemon. So, like the agents of the field, a probe that finds the service says it again.
+    if (is_probe && (result == SUCCESS || result == PROMOTED) && strcmp(copies, "promoted") == 0) prefer_promotion();
     return result;
 }
 
@@ -71,7 +74,7 @@ static int start(int duration, const char *copies, int is_unlucky) {
     // After the mark: of two that start at the same time at least one sees the other.
     if (is_alone) look_elsewhere("is up", "");
     report("%s %s up", node, service);
-    if (strcmp(copies, "promoted") == 0) prefer_promotion(strcmp(node, "n1") == 0 ? "20" : "10");
+    if (strcmp(copies, "promoted") == 0) prefer_promotion();
     return SUCCESS;
 }
 
@@ -119,8 +122,9 @@ int main(int count, char **words) {
     int duration = atoi(value_of("OCF_RESKEY_duration", "100"));
     int is_unlucky = random() % 1000 < control("failures-in-1000");
 
-    if (strcmp(action, "monitor") == 0) return monitor(is_unlucky);
-    if (strcmp(action, "start") == 0) return start(duration, value_of("OCF_RESKEY_copies", "one"), is_unlucky);
+    const char *copies = value_of("OCF_RESKEY_copies", "one");
+    if (strcmp(action, "monitor") == 0) return monitor(copies, is_unlucky);
+    if (strcmp(action, "start") == 0) return start(duration, copies, is_unlucky);
     if (strcmp(action, "stop") == 0) return stop(duration);
     if (strcmp(action, "promote") == 0) return promote(duration);
     if (strcmp(action, "demote") == 0) return demote(duration);
