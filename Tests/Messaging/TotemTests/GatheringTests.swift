@@ -50,6 +50,17 @@ import Testing
         }
     }
 
+    /// Found by the simulator: a node gave up the same failed ones at every timeout, and waited for ever for one that it heard.
+    @Test func everyTimeoutGivesUpAnotherCandidate() {
+        var gathering = gathering(hearing: [2])
+        gathering.restartAgreement(of: NodeID(1))
+        for expected in [[NodeID(3), NodeID(4)], [NodeID(2)]] {
+            let unreliable = gathering.unreliable(silentSince: moment)
+            #expect(unreliable.nodes == expected)
+            gathering.fail(unreliable, .disagreed)
+        }
+    }
+
     /// Whatever comes first, the same one of the two stays out.
     @Test func ofTwoThatDoNotHearEachOtherOneStaysOut() {
         let words = [join(of: 2, failed: [3]), join(of: 3, failed: [2])]

@@ -37,9 +37,6 @@ struct Gathering: Sendable, Equatable {
     /// Every candidate is known to have the same lists.
     var isAgreed: Bool { candidates.isSubset(of: agreeing) }
 
-    /// The processors that have not said that they agree.
-    var silent: NodeSet { processors.subtracting(agreeing) }
-
     mutating func restartAgreement(of node: NodeID) {
         agreeing = NodeSet([node])
     }
@@ -129,10 +126,12 @@ struct Gathering: Sendable, Equatable {
 
     private func isHeard(_ node: NodeID, since moment: Instant) -> Bool { heardAt[node].map { moment <= $0 } ?? false }
 
-    /// Of those who did not agree in time the ones that say nothing; where all say something, all of them.
+    /// Of the candidates who did not agree in time the ones that say nothing; where all say something, all of them. So every consensus
+    /// timeout without agreement leaves fewer candidates, and the forming of a ring comes to an end.
     func unreliable(silentSince: Instant) -> NodeSet {
-        let quiet = silent.filter { !isHeard($0, since: silentSince) }
-        return quiet.isEmpty ? silent : quiet
+        let disagreeing = candidates.subtracting(agreeing)
+        let quiet = disagreeing.filter { !isHeard($0, since: silentSince) }
+        return quiet.isEmpty ? disagreeing : quiet
     }
 
     /// Counts the sender as agreeing when its message says exactly what this node now believes.
