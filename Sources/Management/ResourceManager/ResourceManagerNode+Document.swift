@@ -76,16 +76,19 @@ extension ResourceManagerNode {
 
     mutating func request(_ change: CIBChange, for asker: OpenRequests.Asker) {
         let id = requests.openChange(for: asker)
-        perform(replica.receive(.changeRequested(id, change)))
+        perform(replica.receive(.changeRequested(id, change, isForPresentGroup: asker == .verdict)))
     }
 
     private mutating func acknowledged(_ id: CIBRequestID, _ outcome: CIBOutcome) {
         guard let asker = requests.closeChange(id) else { return }
         switch asker {
         case .client(let client, let request): answer(client, request, outcome)
-        case .controller:
+        case .controller, .verdict:
             if case .refused(let failure) = outcome {
+                if asker == .verdict, failure.code == .superseded { return }
                 report(.error, "a change of the cluster's state failed: \(failure)")
+            } else {
+                judgeLateMembers()
             }
             control(.changesSettled)
         case .ownHistory, .nobody:

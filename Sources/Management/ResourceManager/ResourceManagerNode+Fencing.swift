@@ -138,7 +138,7 @@ extension ResourceManagerNode {
         // Who is not controller yet writes it down when it begins to act.
         guard controller.isActive else { return }
         if let ended {
-            change(NodeStates.fenced(.init(id: ended, name: outcome.target)), for: .controller)
+            change(NodeStates.fenced(.init(id: ended, name: outcome.target)), for: .verdict)
             inFlight.removeAll(on: ended)
         }
         // The machine may be back before its device has answered.

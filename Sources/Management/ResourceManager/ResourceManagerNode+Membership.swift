@@ -28,7 +28,8 @@ extension ResourceManagerNode {
             unsettled.add(establishment)
             unwritten.add(establishment)
             for node in establishment.lost {
-                if inFlight.entries.contains(where: { $0.node == node }) { unwritten.interrupted.append(node) }
+                let isInterrupted = inFlight.entries.contains { $0.node == node }
+                if isInterrupted, !establishment.joined.contains(node) { unwritten.interrupted.append(node) }
                 inFlight.removeAll(on: node)
             }
             forgetReturned(establishment)
@@ -79,7 +80,8 @@ extension ResourceManagerNode {
         guard controller == settings.node else {
             // The controller may go before it has written down who joined, and a node that is back would keep the history of
             // its last life.
-            unwritten = UnsettledMembership(joined: unwritten.joined, formerController: controller)
+            unwritten = UnsettledMembership(
+                joined: unwritten.joined, interrupted: unwritten.interrupted, formerController: controller)
             control(.deactivated)
             if startWait == .armed {
                 emit(.cancel(.startWait))
@@ -109,11 +111,12 @@ extension ResourceManagerNode {
         case .armed: return
         }
         let changes = unwritten
-        unwritten = UnsettledMembership()
-        unwritten.formerController = settings.node
+        // The verdict on those who were interrupted may have to be written again.
+        unwritten = UnsettledMembership(interrupted: changes.interrupted, formerController: settings.node)
         // A schedule waits for what is written of the members, and so sees the names that come before it.
         change(document.corrections(of: settings.nodes))
-        writeMembership(changes)
+        writeMembers(changes)
+        writeAbsent()
         recordAttributes(renewed: changes.documentWasReplaced ? roster.members.map(\.node) : changes.joined)
         correctStandingFacts()
         if controller.isActive {
@@ -142,7 +145,7 @@ extension ResourceManagerNode {
         }
     }
 
-    private mutating func writeMembership(_ changes: UnsettledMembership) {
+    private mutating func writeMembers(_ changes: UnsettledMembership) {
         let isNew = changes.formerController != settings.node
         var operations: [CIBOperation] = []
         for member in roster.members {
@@ -165,27 +168,56 @@ extension ResourceManagerNode {
                 operations.append(NodeStates.setAttribute("shutdown", to: time, of: member.node))
             }
         }
+        change(operations, for: .controller)
+    }
+
+    private mutating func writeAbsent() {
         let ended = nodesEndedUnwritten
-        operations += ended.flatMap { NodeStates.fenced(configured($0)) }
-        for state in document.status.children("node_state") where state["in_ccm"] == "true" {
-            guard let id = state.id.flatMap({ UInt32($0) }), !ended.contains(NodeID(id)),
-                !roster.members.contains(where: { $0.node.rawValue == id })
-            else { continue }
-            let node = configured(NodeID(id))
+        var operations = shutdownRetractions + ended.flatMap { NodeStates.fenced(configured($0)) }
+        for (id, state) in absentMembers where !ended.contains(id) {
+            let node = configured(id)
             // What was let go, and yet had something to do, may have left it half done.
-            let isInterrupted = changes.interrupted.contains(node.id)
-            let isClean = state["expected"] == "down" && !isInterrupted
-            let edits = isClean ? NodeStates.departed(node) : NodeStates.lost(node, isInterrupted: isInterrupted)
+            let isClean = state["expected"] == "down" && !unwritten.interrupted.contains(id)
+            let edits = isClean ? NodeStates.departed(node) : NodeStates.lost(node)
             operations += edits.prefix(settings.relapse == .leftoverAttributes ? 1 : edits.count)
         }
-        change(operations, for: .controller)
+        change(operations, for: .verdict)
+    }
+
+    /// The word that a node has joined may be held up until it has gone again, and the absent were judged.
+    mutating func judgeLateMembers() {
+        guard controller.isActive, isSettledController, !requests.awaitsControllerChanges, !absentMembers.isEmpty else {
+            return
+        }
+        writeAbsent()
+        control(.reconsider(reason: "the membership changed", isUrgent: true))
+    }
+
+    /// The nodes that are members by the document only, with their `node_state`.
+    private var absentMembers: [(id: NodeID, state: XMLElement)] {
+        document.status.children("node_state").compactMap { state in
+            guard state["in_ccm"] == "true", state["remote_node"] != "true", let id = state.id.flatMap({ UInt32($0) }),
+                !roster.members.contains(where: { $0.node.rawValue == id })
+            else { return nil }
+            return (NodeID(id), state)
+        }
+    }
+
+    /// Takes back the wish to shut down of nodes that went before any controller wrote that they were there. With that mark the
+    /// scheduler would take them for stopped cleanly and not fence them, although nobody has looked at what runs there.
+    private var shutdownRetractions: [CIBOperation] {
+        settings.nodes.filter { node in
+            !roster.members.contains { $0.node == node.id }
+                && document.nodeState(of: node.id)?["in_ccm"] != "true"
+                && document.transientAttribute("shutdown", of: node.id) != nil
+        }.map { NodeStates.removeAttribute("shutdown", of: $0.id) }
     }
 
     /// Nodes that were fenced, which the document does not say yet: the controller was lost, or was the one.
     private var nodesEndedUnwritten: [NodeID] {
         fencer.endedNodes.compactMap { node(named: $0) }.sorted().filter { node in
             let state = document.nodeState(of: node)
-            return state?["expected"] != "down" || state?["in_ccm"] == "true"
+            return state?["expected"] != "down" || state?["in_ccm"] == "true" || state?.child("lrm") != nil
         }
     }
 

@@ -77,6 +77,34 @@ private func fencedCluster(_ count: Int) throws -> TestCluster {
         #expect(fenced < started)
     }
 
+    /// Found by the simulator: all that the document said of the node was that it shuts down, and its service was started a second time.
+    @Test func aNodeThatIsLostWhileItShutsDownIsFencedAlthoughNoControllerHasActedYet() throws {
+        let cluster = try fencedCluster(3)
+        for node in [3, 2, 1] { cluster.killDaemon(node) }
+        for node in [2, 1] { cluster.start(node) }
+        cluster.run(.milliseconds(100))
+        cluster.shutDown(1)
+        cluster.run(.milliseconds(100))
+        cluster.killDaemon(1)
+        cluster.start(3)
+        cluster.run(.seconds(3))
+        #expect(cluster.operations.contains { $0.hasSuffix("fences n1") })
+        #expect(cluster.nodes.count { $0.active.contains("web") } == 1)
+    }
+
+    @Test func aNodeThatIsLostBeforeItsJoiningIsWrittenIsFenced() throws {
+        let cluster = try fencedCluster(2)
+        cluster.shutDown(2)
+        cluster.run(.seconds(2))
+        cluster.nodes[0].events = []
+        cluster.start(2)
+        cluster.run { cluster.nodes[0].events.contains { $0.kind == .nodeJoined(node: "n2") } }
+        cluster.crash(2)
+        cluster.run(.seconds(2))
+        #expect(cluster.operations.contains("n1 fences n2"))
+        #expect(cluster[1].status.activity == .idle)
+    }
+
     @Test func nothingIsRecoveredWhileFencingFailsAndItIsTriedAgain() throws {
         let cluster = try fencedCluster(2)
         var attempts = 0

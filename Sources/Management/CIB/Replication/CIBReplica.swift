@@ -31,7 +31,8 @@ package struct CIBReplica: Sendable {
         /// A message that a `multicast` effect of some member carried, at its place in the agreed order.
         case messageDelivered(from: GroupMember, [UInt8])
         /// A client or another part of the node wants a change. `acknowledge` with the same number follows.
-        case changeRequested(CIBRequestID, CIBChange)
+        /// `isForPresentGroup`: it is refused as `.superseded`, and applied nowhere, if the group changes first.
+        case changeRequested(CIBRequestID, CIBChange, isForPresentGroup: Bool = false)
         /// The document of that `store` effect is on disk and will survive a power cut.
         case stored(CIBStoreID)
         /// It is not, for a reason in words; the replica asks again at the next change.
@@ -87,7 +88,7 @@ package struct CIBReplica: Sendable {
     /// Changes that were delivered before the members are synchronised, in the agreed order.
     private var waiting: [(sender: GroupMember, request: CIBRequestID, change: CIBChange)] = []
     /// Requests of this node that are not applied yet, in the order in which they were made.
-    private var open: [(request: CIBRequestID, change: CIBChange)] = []
+    private var open: [(request: CIBRequestID, change: CIBChange, isForPresentGroup: Bool)] = []
     private var stability: Stability
     /// A mended fault put back, for tests; `nil` otherwise.
     package var relapse: Relapse?
@@ -128,7 +129,8 @@ package struct CIBReplica: Sendable {
             othersAreOff = areOff
             advance(&effects)
         case .messageDelivered(let sender, let payload): deliver(payload, from: sender, &effects)
-        case .changeRequested(let request, let change): send(request, change, &effects)
+        case .changeRequested(let request, let change, let isForPresentGroup):
+            send(request, change, isForPresentGroup: isForPresentGroup, &effects)
         case .stored(let store):
             guard stability.storeEnded(store, succeeded: true) != nil else { break }
             reportStability(&effects)
@@ -144,7 +146,9 @@ package struct CIBReplica: Sendable {
 // MARK: - Requests
 
 extension CIBReplica {
-    private mutating func send(_ request: CIBRequestID, _ change: CIBChange, _ effects: inout [Effect]) {
+    private mutating func send(
+        _ request: CIBRequestID, _ change: CIBChange, isForPresentGroup: Bool, _ effects: inout [Effect]
+    ) {
         let message = ReplicaMessage.change(request, change)
         let body = message.body
         guard body.count <= MessagePiece.messageLimit else {
@@ -152,7 +156,7 @@ extension CIBReplica {
             effects.append(.acknowledge(request, .refused(failure)))
             return
         }
-        open.append((request, change))
+        open.append((request, change, isForPresentGroup))
         multicast(message, as: body, &effects)
     }
 
@@ -171,6 +175,11 @@ extension CIBReplica {
         copies = [:]
         experienced = []
         waiting = []
+        for lapsed in open where lapsed.isForPresentGroup {
+            let failure = CIBFailure(.superseded, "the group changed before the change was applied")
+            effects.append(.acknowledge(lapsed.request, .refused(failure)))
+        }
+        open.removeAll(where: \.isForPresentGroup)
         guard configuration.members.contains(member) else {
             membership.leave()
             state = .outside
@@ -182,7 +191,7 @@ extension CIBReplica {
         nextLineage = nil
         state = .comparing
         multicast(.copy(ownCopy(digest: common ?? document.replicaDigest)), &effects)
-        for (request, change) in open { multicast(.change(request, change), &effects) }
+        for (request, change, _) in open { multicast(.change(request, change), &effects) }
     }
 
     private func ownCopy(digest: String) -> ReportedCopy {

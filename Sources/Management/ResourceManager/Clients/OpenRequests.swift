@@ -15,6 +15,9 @@ struct OpenRequests: Sendable {
         case client(RequestID, ClientRequest)
         /// The designated controller of this node: its next schedule must see the change.
         case controller
+        /// The same, saying what has become of a node: lost, gone or fenced. Other members may know better, so it does not outlive the
+        /// group; whoever leads the next one judges anew.
+        case verdict
         /// An edit of this node's own history, by its number (see `OwnHistory`).
         case ownHistory(UInt64)
         /// Another record of facts: nobody waits for it.
@@ -53,7 +56,7 @@ struct OpenRequests: Sendable {
     }
 
     /// Whether the controller waits for changes of its own.
-    var awaitsControllerChanges: Bool { changes.contains { $0.asker == .controller } }
+    var awaitsControllerChanges: Bool { changes.contains { $0.asker == .controller || $0.asker == .verdict } }
 
     /// The number under which the members get what a client wants: an attribute, a secret, a fence device.
     mutating func openMessage(for client: RequestID) -> UInt64 {

@@ -27,13 +27,11 @@ enum NodeStates {
             }
     }
 
-    /// A node that left without saying so: what was expected of it stays, so that a member counts as unclean; and one that
-    /// was interrupted counts so whatever was expected. Its transient attributes go: one that wanted to shut down when it
-    /// was lost has not done so.
-    static func lost(_ node: NamedNode, isInterrupted: Bool = false) -> [CIBOperation] {
+    /// A node that left without being let go, or with something half done: it is expected to be a member, and so counts as unclean.
+    /// Its transient attributes go: one that wanted to shut down when it was lost has not done so.
+    static func lost(_ node: NamedNode) -> [CIBOperation] {
         let state = element(
-            node, inMembership: false, isOnline: false, join: "down", expected: isInterrupted ? "member" : nil,
-            origin: "node_lost")
+            node, inMembership: false, isOnline: false, join: "down", expected: "member", origin: "node_lost")
         let id = String(node.id.rawValue)
         return [
             .modify(state, in: .section(.status), allowsCreation: true),
@@ -67,7 +65,7 @@ enum NodeStates {
     }
 
     private static func element(
-        _ node: NamedNode, inMembership: Bool, isOnline: Bool, join: String, expected: String?,
+        _ node: NamedNode, inMembership: Bool, isOnline: Bool, join: String, expected: String,
         origin: String
     ) -> XMLElement {
         XMLElement(

@@ -4,7 +4,7 @@ import ClusterTypes
 struct UnsettledMembership: Sendable {
     var joined: [NodeID] = []
     var lost: [NodeID] = []
-    /// Those of the lost where operations had not ended.
+    /// The nodes that were lost while operations had not ended there, and have not joined since.
     var interrupted: [NodeID] = []
     /// The document came from elsewhere: what it says about the members' resources may be old.
     var documentWasReplaced = false

@@ -49,6 +49,22 @@ import XMLTree
         #expect(world.document(1) == world.document(2))
     }
 
+    @Test func aChangeForThePresentGroupDoesNotOutliveIt() {
+        var world = ReplicaWorld(2)
+        world.installGroup()
+        world.settle()
+        world.give(.changeRequested(CIBRequestID(1), creation("a"), isForPresentGroup: true), to: NodeID(1))
+        world.request(CIBRequestID(2), creation("b"), at: NodeID(1))
+        world.installGroup()
+        world.settle()
+        #expect(world.document(2)?.resourceIDs == ["b"])
+        guard case .refused(let failure) = world.outcomes[CIBRequestID(1)] else {
+            Issue.record("the first creation must lapse")
+            return
+        }
+        #expect(failure.code == .superseded)
+    }
+
     @Test func requestsBeforeTheGroupAreKept() {
         var world = ReplicaWorld(1)
         world.request(CIBRequestID(1), creation("a"), at: NodeID(1))
