@@ -45,10 +45,17 @@ def fencings(cluster, strain, since):
 
 
 def _stop_failure(records, target, moment):
-    """A service that cannot be stopped leaves no other way."""
-    for when, text in records:
-        if moment - MEMORY <= when <= moment and re.fullmatch(rf"{target} \S+ stop failed", text):
+    """A service that cannot be stopped leaves no other way, for however long the devices fail."""
+    wanted = moment
+    for when, text in reversed(records):
+        if not wanted - MEMORY <= when <= moment:
+            continue
+        if re.fullmatch(rf"{target} \S+ stop failed", text):
             return text
+        if text.startswith(f"FENCE done {target} "):
+            break
+        if text.startswith(f"FENCE failed {target} "):
+            wanted = when
     return None
 
 
