@@ -16,15 +16,17 @@ typedef const xmlError *lockstep_xml_error_ptr;
 typedef xmlErrorPtr lockstep_xml_error_ptr;
 #endif
 
-void lockstep_xml_free(void *memory);
+void lockstep_xml_free(void *_Nullable memory);
 
-static inline void lockstep_xml_ignore(void *context, lockstep_xml_error_ptr error) {
+static inline void lockstep_xml_ignore(void *_Nullable context, lockstep_xml_error_ptr _Nullable error) {
     (void)context;
     (void)error;
 }
 
 /// Keeps the errors of an evaluation from being printed to standard error.
-static inline void lockstep_xpath_silence(xmlXPathContextPtr context) { context->error = lockstep_xml_ignore; }
+static inline void lockstep_xpath_silence(xmlXPathContextPtr _Nonnull context) {
+    context->error = lockstep_xml_ignore;
+}
 
 /// The first errors of a validation, in the order in which they were found.
 typedef struct {
@@ -35,7 +37,7 @@ typedef struct {
     } items[24];
 } lockstep_xml_errors;
 
-static inline void lockstep_xml_collect(void *_Nullable context, lockstep_xml_error_ptr error) {
+static inline void lockstep_xml_collect(void *_Nullable context, lockstep_xml_error_ptr _Nullable error) {
     lockstep_xml_errors *errors = (lockstep_xml_errors *)context;
     if (errors == NULL || error == NULL || errors->count >= 24) return;
     int index = errors->count++;
