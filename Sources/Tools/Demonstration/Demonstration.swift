@@ -70,6 +70,9 @@ struct Demonstration {
         output.done(
             "http://127.0.0.1:\(cluster.port)/ answers from n1, \(DemoOutput.seconds(answer.at - begin)) after the start"
         )
+        // The service answers before its agent has ended: the status would show it as starting, and its start would be told as if it
+        // came after the death of its node.
+        try succeed(first, ["crm_resource", "--wait"])
         try succeed(first, ["status"], isShown: true)
     }
 
