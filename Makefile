@@ -10,7 +10,7 @@ MINUTES ?= 5
 JOBS ?= $(shell nproc)
 
 # The products are linked statically: a node then needs no Swift installation, and need not look for libraries beside themselves. The
-# unit tests are an ordinary debug build.
+# demonstration and the unit tests are an ordinary debug build.
 BUILD = $(SWIFT) build -c release --static-swift-stdlib --disable-local-rpath
 BIN = .build/release
 # Stories that failed are told again at the end, below all that ran beside them.
@@ -26,8 +26,11 @@ INSTALLED = node $(NAMES)
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-demo: programs ## start a pair on loopback, kill the active node, watch the service come back
-	@$(BIN)/lockstep demo
+# Not optimised: that takes a third of the time, one service does not show the difference, and the unit tests go on from this build.
+demo: compiler ## start a pair on loopback, kill the active node, watch the service come back
+	@$(SWIFT) build --product lockstepd
+	@$(SWIFT) build --product lockstep
+	@.build/debug/lockstep demo
 
 compiler:
 	@tools/packages build
