@@ -1,7 +1,9 @@
 """The two systems under one interface: a pair of nodes with one Dummy resource `app` and an instant fence agent."""
 import os
 import shutil
+import statistics
 import subprocess
+import sys
 
 import namespaces as ns
 
@@ -189,6 +191,38 @@ exec {self.binaries}/lockstepd --root {here} --foreground"""
 
     def set_standby(self, node, on):
         return self.command(node, "node", "standby" if on else "online", node)[0]
+
+
+def add_side_options(parser):
+    parser.add_argument("--only", choices=("lockstep", "incumbent"))
+    parser.add_argument("--build", action="append", default=[], metavar="NAME=FOLDER", help="measure another build too")
+
+
+def sides(options):
+    """What is measured in turn, by name: each makes a pair in a folder. All are compared with the first."""
+    builds = dict([("lockstep", f"{os.path.dirname(HERE)}/.build/release")] + [build.split("=", 1) for build in options.build])
+    found = {} if options.only == "incumbent" else {
+        name: lambda folder, binaries=binaries: Lockstep(folder, binaries) for name, binaries in builds.items()}
+    if options.only != "lockstep":
+        if Incumbent.missing():
+            print(f"The incumbent is not measured: not installed: {' '.join(Incumbent.missing())}.", file=sys.stderr)
+        else:
+            found["incumbent"] = Incumbent
+    return found
+
+
+def medians(figures, rounds):
+    """Of each side's rounds, each a value by figure."""
+    return {name: {figure: statistics.median(one[figure] for one in some) for figure in figures} for name, some in rounds.items()}
+
+
+def show(title, figures, rounds):
+    """Prints the medians of all sides, and how many times that of the first each is."""
+    table = medians(figures, rounds)
+    print(f"{title:20}" + "".join(f"{name:>{18 if place else 10}}" for place, name in enumerate(table)))
+    for figure in figures:
+        first, *others = (side[figure] for side in table.values())
+        print(f"  {figure:18}{first:10.3f}" + "".join(f"{value:10.3f}{value / first:6.1f} x" for value in others), flush=True)
 
 
 class InstantFenceAgent:
