@@ -61,4 +61,22 @@ import TransitionGraph
         recovery.holdRestartsForProbes()
         #expect(recovery == before)
     }
+
+    /// A node is back from maintenance, where the database may still be promoted.
+    @Test(arguments: [("database", "database"), ("database:0", "database:1")])
+    func aPromotionWaitsUntilItsServiceWasLookedForEverywhere(probed: String, promoted: String) {
+        let probes = [action(1, "storage", "monitor"), action(2, probed, "monitor")]
+        var plan = graph(probes + [action(3, promoted, "promote")], [2: [1]])
+        plan.holdPromotionsForProbes()
+        #expect(inputs(plan) == [[], [1], [2]])
+    }
+
+    @Test func aPromotionDoesNotWaitForAProbeThatFollowsOne() {
+        let promotions = [action(1, "storage", "promote"), action(2, "database", "promote")]
+        let probes = [action(3, "storage", "monitor"), action(4, "database", "monitor")]
+        var plan = graph(promotions + probes, [3: [2], 4: [1]])
+        let before = plan
+        plan.holdPromotionsForProbes()
+        #expect(plan == before)
+    }
 }

@@ -42,13 +42,14 @@ import XMLTree
 
     private func decide(
         _ resources: String, constraints: String = "", status: String, options: [String: String] = [:],
-        hasQuorum: Bool = true, repeatsIncumbent: Bool = true
+        hasQuorum: Bool = true, repeatsIncumbent: Bool = true, secondNode: String = ""
     ) throws -> SchedulerOutput {
         let pairs = options.map { #"<nvpair id="\#($0.key)" name="\#($0.key)" value="\#($0.value)"/>"# }.joined()
         let text = """
             <cib have-quorum="\(hasQuorum ? 1 : 0)" dc-uuid="1" crm_feature_set="3.16.1"><configuration><crm_config>
             <cluster_property_set id="o">\(pairs)</cluster_property_set></crm_config>
-            <nodes><node id="1" uname="n1"/><node id="2" uname="n2"/></nodes><resources>\(resources)</resources>
+            <nodes><node id="1" uname="n1"/><node id="2" uname="n2">\(secondNode)</node></nodes>
+            <resources>\(resources)</resources>
             <constraints>\(constraints)</constraints></configuration><status>\(status)</status></cib>
             """
         var choices = SchedulerOptions(collectsScores: true)
@@ -64,6 +65,35 @@ import XMLTree
     }
 
     private let unfenced = ["stonith-enabled": "false"]
+
+    @Test(
+        "an instance that was left promoted on a node in maintenance counts for promoted-max",
+        arguments: [
+            (last: "promote", code: 0, most: 1, inMaintenance: true, promotes: false),
+            (last: "monitor", code: 8, most: 1, inMaintenance: true, promotes: false),
+            (last: "demote", code: 1, most: 1, inMaintenance: true, promotes: false),
+            (last: "demote", code: 0, most: 1, inMaintenance: true, promotes: true),
+            (last: "promote", code: 0, most: 2, inMaintenance: true, promotes: true),
+            (last: "promote", code: 0, most: 1, inMaintenance: false, promotes: true),
+        ])
+    func leftPromoted(story: (last: String, code: Int, most: Int, inMaintenance: Bool, promotes: Bool)) throws {
+        let left = result("q", story.last, story.code, call: 5, on: "n2")
+        let output = try decide(
+            """
+            <clone id="b"><meta_attributes id="m"><nvpair id="m1" name="promotable" value="true"/>
+            <nvpair id="m2" name="promoted-max" value="\(story.most)"/></meta_attributes>
+            \(primitive("q", type: "Stateful"))</clone>
+            """,
+            constraints: #"<rsc_location id="l" rsc="b" role="Promoted" node="n1" score="50"/>"#,
+            status: state(1, history("q", result("q", "start", 0, call: 2), type: "Stateful"))
+                + state(2, history("q", left, type: "Stateful"), isUp: false),
+            options: unfenced, repeatsIncumbent: false,
+            secondNode: """
+                <instance_attributes id="a"><nvpair id="a1" name="maintenance" value="\(story.inMaintenance)"/>
+                </instance_attributes>
+                """)
+        #expect(output.graph.actions.contains { $0.kind == .resource && $0.operation == "promote" } == story.promotes)
+    }
 
     @Test("an instance that is not managed counts for dependents with the score of its node, not with its stickiness")
     func unmanagedInstances() throws {

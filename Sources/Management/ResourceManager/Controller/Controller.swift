@@ -274,6 +274,7 @@ extension Controller {
     ) {
         var graph = schedule.graph
         graph.holdRestartsForProbes()
+        graph.holdPromotionsForProbes()
         takeOver(from: surroundings, for: Int(clamping: id.rawValue), &graph)
         let run = TransitionRun(
             id: Int(clamping: id.rawValue), graph: graph, conductor: surroundings.settings.nodeName)

@@ -1,5 +1,6 @@
 import CIB
 import ClusterTypes
+import Scheduler
 import XMLTree
 
 /// Which resources can influence each other: the connected components of the configuration under membership in groups,
@@ -36,9 +37,7 @@ struct ResourceDependencies: Sendable {
     /// what the configuration does not know any more is one of its own.
     func component(of resource: String) -> Int {
         if let index = componentOf[resource] { return parents[index] }
-        if let colon = resource.lastIndex(of: ":"), let index = componentOf[String(resource[..<colon])] {
-            return parents[index]
-        }
+        if let index = componentOf[baseName(resource)] { return parents[index] }
         if let prefix = bundlePrefixes.first(where: { resource.hasPrefix($0.text) }),
             let index = componentOf[prefix.bundle]
         {

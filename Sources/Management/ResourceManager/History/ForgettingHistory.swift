@@ -2,6 +2,7 @@ import Agents
 import CIB
 import ClusterTypes
 import Executor
+import Scheduler
 import XMLTree
 
 /// Finds what a cleanup or refresh has to forget.
@@ -65,14 +66,9 @@ struct ForgettingHistory {
         state.child("lrm")?.child("lrm_resources")?.children.compactMap(\.id) ?? []
     }
 
-    /// The id in the configuration of what a history names: without the number of an instance.
-    private static func configuredName(of resource: String) -> String {
-        resource.lastIndex(of: ":").map { String(resource[..<$0]) } ?? resource
-    }
-
     /// The primitives that a name stands for: itself, or everything in the group, clone or bundle.
     private func members(of resource: String) throws(ClientFailure) -> [String] {
-        let name = Self.configuredName(of: resource)
+        let name = baseName(resource)
         var names: [String] = []
         if let element = document.section(.resources)?.firstDescendant(id: name) {
             element.forEachDescendant { if $0.name == "primitive", let id = $0.id { names.append(id) } }

@@ -26,6 +26,8 @@ struct ClusterState: Sendable {
     var failedOperations: [FailedOperation] = []
     /// What runs on, unwatched, on nodes in maintenance whose daemons were stopped.
     var leftRunning: [(resource: ResourceIndex, node: NodeIndex)] = []
+    /// Of those nodes, the ones on which a clone has a promoted instance, by the clone.
+    var leftPromoted: [ResourceIndex: Set<NodeIndex>] = [:]
     /// Containers of bundles to stop once all history is read.
     var stopNeeded: [ResourceIndex] = []
     /// Checks of parameters that wait for the placement of a container.

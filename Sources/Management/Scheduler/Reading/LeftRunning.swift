@@ -2,7 +2,8 @@ import ClusterTypes
 import XMLTree
 
 extension ClusterReader {
-    /// Notes what was running on nodes in maintenance when their daemons were stopped: it runs on, and must not be started elsewhere.
+    /// Notes what was running on nodes in maintenance when their daemons were stopped: it runs on, and must not be started elsewhere,
+    /// nor another be promoted in its place.
     ///
     /// Deviation from Pacemaker, which forgets it as soon as it plans anew.
     mutating func noteWhatWasLeftRunning(_ status: XMLElement) {
@@ -14,6 +15,11 @@ extension ClusterReader {
             else { continue }
             for entry in element.child("lrm")?.child("lrm_resources")?.children ?? [] {
                 let history = newestFirst(entry).mergeSorted(by: compareHistory)
+                // The instances of an anonymous clone are recorded without their numbers.
+                if endsPromoted(history), let id = entry.id, let instance = findResource(id) ?? findResource(id + ":0")
+                {
+                    state.leftPromoted[state.resources[instance].top, default: []].insert(node)
+                }
                 let range = activeRange(history)
                 guard range.start > range.stop, ["0", "8"].contains(history[range.start]["rc-code"]), let id = entry.id,
                     let resource = findResource(id), placement[resource].lockNode == nil
@@ -22,4 +28,18 @@ extension ClusterReader {
             }
         }
     }
+}
+
+/// Whether the last record that says something of a role, in a history with the oldest first, leaves the instance promoted, or may do so.
+private func endsPromoted(_ history: [XMLElement]) -> Bool {
+    for record in history.reversed() {
+        switch record["operation"] {
+        case "promote": return true
+        case "demote": return record["rc-code"] != "0"
+        case "start", "stop": return false
+        case "monitor" where record["op-status"] == "0": return ["8", "9", "191"].contains(record["rc-code"])
+        default: continue
+        }
+    }
+    return false
 }

@@ -23,9 +23,27 @@ extension Placer {
     mutating func setInstanceRoles(_ clone: ResourceIndex) {
         for node in state.nodeOrder { placement[clone, node].count = 0 }
         for instance in children(of: clone) { setInstancePriority(instance, clone) }
+        var promoted = placesTakenByAbsent(clone)
+        if promoted > 0, promoted == state.cloneTraits(clone).promotedMaximum { forbidPromotion(clone) }
         sortPromotable(clone)
-        var promoted = 0
         for instance in children(of: clone) { setInstanceRole(instance, &promoted) }
+    }
+
+    /// How much of `promoted-max` is used by instances that were left promoted on nodes in maintenance; never so much that one which is
+    /// promoted here would have to be demoted.
+    private func placesTakenByAbsent(_ clone: ResourceIndex) -> Int {
+        guard let nodes = state.leftPromoted[clone] else { return 0 }
+        let present = children(of: clone).count { role(of: $0, current: true) == .promoted }
+        return max(0, min(nodes.count, state.cloneTraits(clone).promotedMaximum - present))
+    }
+
+    /// As a score, so that `explain` names the reason.
+    private mutating func forbidPromotion(_ clone: ResourceIndex) {
+        for instance in children(of: clone) {
+            guard let node = location(of: instance, .assigned) else { continue }
+            placement[instance].promotionPriority = .minusInfinity
+            notes.ledger?.recordPromotion(instance, node, .minusInfinity, .leftRunning)
+        }
     }
 
     // MARK: - Scores
