@@ -34,6 +34,18 @@ on n1 configure primitive good ocf:lockstep:Dummy op monitor interval=1s
 wait_for 20 "the good resource to run" sh -c "'$bin/lockstep' --root '$scratch/n1' status | grep -q 'good.*Started'"
 before=$(on n1 configure show)
 
+# The signals that ask the incumbents for their flight recorders, sent by name, and so to the scheduler's worker too.
+daemons() { for pid in $(processes_of "$scratch/n1") $(processes_of "$scratch/n2"); do grep -qs '^lockstepd' "/proc/$pid/comm" && echo "$pid"; done | sort; }
+signalled=$(daemons || true)
+for signal in USR1 USR2 TRAP; do
+    # shellcheck disable=SC2086
+    kill -s "$signal" $signalled
+done
+took_all_signals() { [ "$(cat "$scratch"/n[12]/daemon.log | grep -c 'has no meaning here')" = 6 ]; }
+wait_for 10 "both daemons to say that the signals mean nothing" took_all_signals
+[ "$signalled" = "$(daemons || true)" ] || fail "a process of the daemons ended by a signal that means nothing"
+checks=$((checks + 1))
+
 # CIBs.
 echo '<cib><configuration><resources></cib>' >"$scratch/broken.xml"
 refused "broken XML" 'line 1' on n1 cib replace "$scratch/broken.xml"

@@ -17,7 +17,10 @@ package enum Daemon {
             switch options.mode {
             case .help: print(DaemonOptions.helpText, terminator: "")
             case .version: print("lockstepd \(version)")
-            case .schedulerWorker: return WorkerProgram.run(inputFolder: options.inputFolder)
+            case .schedulerWorker:
+                // It has the daemon's name, so `killall` reaches it too; but a shutdown needs its schedules.
+                try? EventLoop.blockSignals(Node.signals)
+                return WorkerProgram.run(inputFolder: options.inputFolder)
             case .check: try check(options)
             case .run: return try run(options)
             }

@@ -46,8 +46,9 @@ final class Node {
         case changeFiles(ClusterFileOrder)
     }
 
-    /// The signals that the node takes as events.
-    static let signals = [SIGTERM, SIGINT, SIGHUP]
+    /// The signals that the node takes as events. With the last three people ask the incumbents' daemons for their flight recorders and
+    /// statistics, which must not cost a node. A trap of the program itself ends it all the same.
+    static let signals = [SIGTERM, SIGINT, SIGHUP, SIGUSR1, SIGUSR2, SIGTRAP]
     /// How long the end may take once the resource manager is done: messages still to be sent, links to be closed.
     private static let endLimit: Duration = .seconds(5)
 
@@ -304,13 +305,14 @@ final class Node {
     // MARK: End
 
     private func take(signal: Int32) {
-        if signal == SIGHUP {
+        switch signal {
+        case SIGTERM, SIGINT: leave()
+        case SIGHUP:
             log.reopen()
             log.notice("asked to read the configuration again")
             reload(requester: 0)
-            return
+        default: log.notice("signal \(signal) has no meaning here; to see what has happened: crm history events")
         }
-        leave()
     }
 
     private func leave() {
