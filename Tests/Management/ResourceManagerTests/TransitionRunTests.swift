@@ -45,6 +45,15 @@ import XMLTree
         #expect(run.doneCount == 4)
     }
 
+    /// In a switch of many services each would else be away for as long as the first monitors of all those before it take.
+    @Test func aStartGoesBeforeAMonitorThatHasWaitedLonger() {
+        var graph = graph([[], [], []])
+        graph.actions[0].operation = "monitor"
+        graph.actions[0].attributes = [.init("CRM_meta_interval", "10000")]
+        var run = TransitionRun(id: 1, graph: graph)
+        #expect(take(&run) == [2, 3, 1])
+    }
+
     /// 2 and 3 tell that 1 is over, and 4 needs what 1 was to do.
     @Test func aFailureIsToldOfAndNothingElseFollows() {
         var graph = graph([[], [1], [2], [2]])

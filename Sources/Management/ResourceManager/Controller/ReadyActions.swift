@@ -8,6 +8,8 @@ struct ReadyActions: Sendable {
         case operation(node: String)
         /// The same, and one among its live migrations.
         case migration(node: String)
+        /// A free place on a node that no other operation waits for: to watch a service is less urgent than to bring the next one back.
+        case monitor(node: String)
         /// That a node has nothing left to do.
         case departure(node: String)
         /// That no other graph operates on resources of this component.

@@ -153,6 +153,8 @@ extension TransitionRun {
             limits.admitOperation(on: node, isMigration: false, besides: load(of: node), runningCount: runningCount)
         case .migration(let node):
             limits.admitOperation(on: node, isMigration: true, besides: load(of: node), runningCount: runningCount)
+        case .monitor(let node):
+            ready.first(of: .operation(node: node)) == nil && isOpen(.operation(node: node), limits, mayLeave)
         case .departure(let node) where node == conductor: runningCount == 0 && readyCount == 1 && mayLeave(node)
         case .departure(let node): load(of: node).open == 0 && mayLeave(node)
         case .component: false
@@ -242,6 +244,7 @@ extension TransitionGraph.Action {
     fileprivate var queue: ReadyActions.Queue {
         if operation == "do_shutdown" { return .departure(node: node ?? "") }
         guard kind == .resource, let node else { return .nothing }
+        if operation == "monitor", !isProbe { return .monitor(node: node) }
         return isMigration ? .migration(node: node) : .operation(node: node)
     }
 }
