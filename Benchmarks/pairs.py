@@ -219,6 +219,8 @@ def medians(figures, rounds):
 def show(title, figures, rounds):
     """Prints the medians of all sides, and how many times that of the first each is."""
     table = medians(figures, rounds)
+    if not table:
+        return
     print(f"{title:20}" + "".join(f"{name:>{18 if place else 10}}" for place, name in enumerate(table)))
     for figure in figures:
         first, *others = (side[figure] for side in table.values())
