@@ -1,3 +1,4 @@
+import Agents
 import ClusterTypes
 import XMLTree
 
@@ -33,11 +34,12 @@ extension ClusterReader {
 /// Whether the last record that says something of a role, in a history with the oldest first, leaves the instance promoted, or may do so.
 private func endsPromoted(_ history: [XMLElement]) -> Bool {
     for record in history.reversed() {
+        let result = HistoryEntry.recordedResult(record).withoutDegradation
         switch record["operation"] {
         case "promote": return true
-        case "demote": return record["rc-code"] != "0"
+        case "demote": return result != .ok
         case "start", "stop": return false
-        case "monitor" where record["op-status"] == "0": return ["8", "9", "191"].contains(record["rc-code"])
+        case "monitor" where record["op-status"] == "0": return result == .runningPromoted || result == .failedPromoted
         default: continue
         }
     }
