@@ -120,6 +120,19 @@ import XMLTree
         }
     }
 
+    /// The scheduler still counts on the device, so nothing waits for a new one.
+    @Test func whatGoesWithItsFenceDeviceStopsAtOnce() throws {
+        let device = StatusWorld.history("f", "fence_test", "start 0 0 0 11 0")
+            .replacing(#"class="ocf" provider="heartbeat""#, with: #"class="stonith""#)
+        let cluster = try TestCluster()
+        cluster.stored = try StatusWorld.document(
+            second: #"in_ccm="true" crmd="online" join="member" expected="member""#,
+            history: StatusWorld.running + device)
+        #expect(try run("configure primitive f stonith:fence_test", on: cluster).status == 0)
+        let told = try run("configure erase --force", on: cluster).errors
+        #expect(told.contains("WARNING: this stops") && !told.contains("as soon as"), "\(told)")
+    }
+
     @Test func theLastNodeIsNotBanned() throws {
         let cluster = try cluster("node standby n2")
         let count = cluster.changes.count

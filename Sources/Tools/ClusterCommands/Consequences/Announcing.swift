@@ -88,14 +88,11 @@ extension Session {
     }
 
     /// Whether the cluster would do nothing at all with a configuration, until a way to fence nodes is there.
+    ///
+    /// The scheduler is asked, not the configuration: a device that was taken out of it counts as long as it has a history.
     private func waitsForFencing(_ document: CIBDocument) throws(CommandFailure) -> Bool {
-        guard Bool(flagText: document.root["have-watchdog"] ?? "") != true else { return false }
-        var hasDevice = false
-        document.configuration.child("resources")?.forEachDescendant {
-            hasDevice = hasDevice || $0["class"] == "stonith"
-        }
-        guard !hasDevice else { return false }
-        return try status(of: document).summary.options.isFencingEnabled
+        let options = try status(of: document).summary.options
+        return options.isFencingEnabled && !options.hasFencing
     }
 
     /// A document with which the cluster would act without fencing.
