@@ -36,3 +36,4 @@ wait_for 5 "the restart to stop it" role Stopped
 kill -KILL $terminal
 wait_for 5 "slow to be wanted started after its terminal was closed" role Started
 wait_for 20 "slow to start again" sh -c "'$bin/lockstep' --root '$scratch/n1' resource locate slow | grep -q 'running on'"
+echo "two signals and a closed terminal left nothing stopped"
