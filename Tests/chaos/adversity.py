@@ -74,21 +74,25 @@ def mend(cluster):
 
 
 def tidy(cluster):
-    """What an operator does after a bad day: everything may run everywhere again, and old failures are forgotten."""
+    """What an operator does after a bad day: everything may run everywhere again, and old failures are forgotten.
+
+    Whether all of it was taken. The node may have only just started, or be fenced meanwhile for a stop that failed while no device worked.
+    """
     node = cluster.names[0]
-    for _ in range(50):
-        status, text = cluster.ask(node, "GET", "/v1/cib")
-        if status == 200:
-            break
-        time.sleep(0.2)  # It has only just started.
+    status, text = cluster.ask(node, "GET", "/v1/cib")
+    if status != 200:
+        return False
     document = ElementTree.fromstring(text)
+    commands = []
     for member in document.iter("node"):
         if any(value.get("name") == "standby" for value in member.iter("nvpair")):
-            cluster.operate(node, "node", "online", member.get("uname"))
+            commands.append(("node", "online", member.get("uname")))
     for constraint in document.iter("rsc_location"):
         if constraint.get("id", "").startswith("cli-"):
-            cluster.operate(node, "resource", "clear", constraint.get("rsc"))
+            commands.append(("resource", "clear", constraint.get("rsc")))
     for service in services.ALONE:
         if any(value.get("name") == "target-role" for value in document.iterfind(f".//primitive[@id='{service}']//nvpair")):
-            cluster.operate(node, "resource", "start", service)
-    cluster.ask(node, "POST", "/v1/resources/cleanup")
+            commands.append(("resource", "start", service))
+    if any(cluster.operate(node, *command)[0] != 0 for command in commands):
+        return False
+    return 200 <= cluster.ask(node, "POST", "/v1/resources/cleanup")[0] < 300

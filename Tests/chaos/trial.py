@@ -43,7 +43,8 @@ class Trial:
         healed = time.monotonic()
         adversity.mend(cluster)
         if cluster.wait(RECOVERY, cluster.is_whole):
-            adversity.tidy(cluster)
+            if not cluster.wait(healed + RECOVERY - time.monotonic(), lambda: adversity.tidy(cluster)):
+                self.judge.violated(f"an operator's commands are not taken {RECOVERY} s after everything was mended", is_timing=True)
             if cluster.settle(max(1, healed + RECOVERY - time.monotonic()), "after everything was mended"):
                 self._judge_documents()
         else:
