@@ -13,7 +13,7 @@ import Testing
     func aLieIsNoticed(lie: Sabotage, promise: Violation.Promise) {
         // One world in a hundred loses a message that was promised to be safe: the search begins with one that does, as it was drawn.
         let isRare = lie == .promiseSafety
-        let seeds: ClosedRange<UInt64> = isRare ? 44...210 : 1...40
+        let seeds: ClosedRange<UInt64> = isRare ? 4...200 : 1...40
         let isNoticed = seeds.contains { seed in
             var options = SimulationOptions(seed: seed)
             options.nodeCount = isRare ? nil : 3

@@ -192,8 +192,20 @@ extension RingProtocol {
             return
         }
         expectToken(into: &effects)
-        if keeps { timers.set(.tokenHold, at: now + holdTime, now: now, into: &effects) }
+        if keeps {
+            timers.set(.tokenHold, at: now + holdTime, now: now, into: &effects)
+        } else if token.isHeld, token.forwardedTo == currentRing.representative {
+            timers.set(.tokenHold, at: now + overdueTime, now: now, into: &effects)
+        }
         watchForOtherRings(into: &effects)
+    }
+
+    /// After which the node before the representative sends it a token once more that it should have let go by then.
+    ///
+    /// An idle token is nearly always there. If that daemon dies, nobody has anything to send it until the next ping, and only a
+    /// packet makes its machine say that nobody listens. Who is alive ignores a token that it has had.
+    private var overdueTime: Duration {
+        settings.timeouts.idleHold + .milliseconds(10) + (token.shortestRotation ?? .zero) * 2
     }
 
     mutating func forward(_ visiting: Token, keeping: Bool = false, into effects: inout [Effect]) {

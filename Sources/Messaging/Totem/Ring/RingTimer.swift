@@ -4,7 +4,7 @@ package enum RingTimer: UInt8, Sendable, CaseIterable {
     case tokenLoss
     /// The forwarded token showed no sign of having arrived.
     case tokenRetransmit
-    /// The held token must move on.
+    /// The held token must move on: its holder lets it go, and who gave it to the holder repeats it.
     case tokenHold
     /// Send the join message again.
     case join

@@ -39,6 +39,8 @@ struct RingNetwork {
         var ring: PackedRing
         var incarnation = 0
         var isAlive = true
+        /// Its machine runs without it, and answers each packet that nobody listens.
+        var isRefusing = false
         /// Survives a crash.
         var storedSequence: UInt64 = 0
         var armed: [UInt64] = Array(repeating: 0, count: RingTimer.allCases.count)
@@ -82,6 +84,7 @@ struct RingNetwork {
         node.ring = PackedRing(settings: settings)
         node.incarnation += 1
         node.isAlive = true
+        node.isRefusing = false
         node.barriers = []
         node.seenUp = []
         node.armed = Array(repeating: 0, count: RingTimer.allCases.count)
@@ -96,6 +99,11 @@ struct RingNetwork {
     mutating func crash(_ id: NodeID) {
         nodes[id]?.isAlive = false
         observeLinks()
+    }
+
+    mutating func crashDaemon(_ id: NodeID) {
+        nodes[id]?.isRefusing = true
+        crash(id)
     }
 
     mutating func leave(_ id: NodeID) {
@@ -296,6 +304,9 @@ struct RingNetwork {
 
     private mutating func transmit(_ packet: [UInt8], from id: NodeID, to target: NodeID) {
         packetCount += 1
+        if nodes[target]?.isRefusing == true {
+            schedule(.event(.daemonMissing(target)), on: id, after: faults.latency.upperBound * 2)
+        }
         guard canHear(id, target), !generator.chance(faults.loss) else { return }
         let copies = generator.chance(faults.duplication) ? 2 : 1
         for _ in 0..<copies {

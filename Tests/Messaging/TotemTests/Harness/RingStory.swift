@@ -58,12 +58,7 @@ struct RingStory {
             network = RingNetwork(nodeCount: count, seed: 1)
         case "start": for node in nodes.isEmpty ? network.ids : nodes { network.start(node) }
         case "kill": for node in nodes { network.crash(node) }
-        case "crash":
-            for node in nodes {
-                network.crash(node)
-                network.run(for: .milliseconds(1))
-                network.refuse(node)
-            }
+        case "crash": for node in nodes { network.crashDaemon(node) }
         case "leave": for node in nodes { network.leave(node) }
         case "cut" where words.contains("-") && nodes.count == 2: network.cut(nodes[0], nodes[1])
         case "cut":
