@@ -18,7 +18,7 @@ package enum Daemon {
             case .help: print(DaemonOptions.helpText, terminator: "")
             case .version: print("lockstepd \(version)")
             case .schedulerWorker:
-                // It has the daemon's name, so `killall` reaches it too; but a shutdown needs its schedules.
+                // It is the daemon's program, so `kill $(pidof lockstepd)` reaches it too; but a shutdown needs its schedules.
                 try? EventLoop.blockSignals(Node.signals)
                 return WorkerProgram.run(inputFolder: options.inputFolder)
             case .check: try check(options)

@@ -23,7 +23,7 @@ final class SchedulerWorker {
 
     private struct Job {
         var id: ScheduleID
-        var document: [UInt8]
+        var document: XMLElement
         var now: WallTime
     }
 
@@ -32,6 +32,7 @@ final class SchedulerWorker {
     private let log: Log
     private let answer: (ScheduleID, ScheduleOutcome) -> Void
     private var process: WorkerProcess?
+    private var copy = WorkerCopy()
     private var current: Job?
     private var next: Job?
     private var limitTimer: TimerID?
@@ -45,9 +46,7 @@ final class SchedulerWorker {
     }
 
     func compute(_ id: ScheduleID, document: XMLElement, now: WallTime) {
-        var bytes: [UInt8] = []
-        document.write(to: &bytes, indentation: nil)
-        next = Job(id: id, document: bytes, now: now)
+        next = Job(id: id, document: document, now: now)
         if current == nil { startNext() }
     }
 
@@ -63,8 +62,7 @@ final class SchedulerWorker {
         current = job
         do {
             let process = try process ?? startProcess()
-            let content = ScheduleRequest(now: job.now, document: job.document).content
-            process.send(WorkerFrame(kind: .compute, number: job.id.rawValue, content: content))
+            process.send(copy.request(job.id.rawValue, for: job.document, now: job.now))
             limitTimer = loop.schedule(after: settings.timeLimit) { [weak self] in self?.takeTooLong() }
         } catch {
             // Not at once: whoever asked is still in the middle of its effects.
@@ -77,6 +75,7 @@ final class SchedulerWorker {
             program: settings.program, arguments: settings.arguments, loop: loop,
             received: { [weak self] in self?.receive($0) }, ended: { [weak self] in self?.lose($0) })
         process = started
+        copy = WorkerCopy()
         log.debugging("the scheduler's worker is process \(started.processID)")
         return started
     }
@@ -84,8 +83,11 @@ final class SchedulerWorker {
     private func receive(_ frame: WorkerFrame) {
         guard let job = current, frame.number == job.id.rawValue else { return }
         switch frame.kind {
-        case .compute: lose("it answered with a request")
-        case .failed: finish(.failed(String(decoding: frame.content, as: UTF8.self)))
+        case .compute, .computeAgain: lose("it answered with a request")
+        case .failed:
+            // It may be the document that it failed to take.
+            copy = WorkerCopy()
+            finish(.failed(String(decoding: frame.content, as: UTF8.self)))
         case .computed:
             do {
                 finish(.computed(try ComputedSchedule(xml: XMLElement(parsing: frame.content))))
@@ -128,7 +130,7 @@ final class SchedulerWorker {
         guard let folder = settings.evidenceFolder else { return }
         let path = "\(folder)/failed-\(job.id).xml"
         do {
-            try FileAccess.replace(path, with: job.document)
+            try FileAccess.replace(path, with: Array(job.document.compact().utf8))
             log.warning("the document that the scheduler failed on is kept in \(path)")
         } catch { log.warning("the document that the scheduler failed on cannot be kept: \(error)") }
     }

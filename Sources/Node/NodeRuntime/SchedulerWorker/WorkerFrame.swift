@@ -10,6 +10,8 @@ struct WorkerFrame: Equatable {
         case computed = 2
         /// Content: a reason in words.
         case failed = 3
+        /// Content: time, then how the CIB differs from that of the request before (see `DocumentDifference.swift`).
+        case computeAgain = 4
     }
 
     static let headerLength = 13

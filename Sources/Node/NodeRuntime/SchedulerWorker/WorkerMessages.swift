@@ -11,7 +11,7 @@ struct ScheduleRequest {
     private static let timeLength = 12
 
     var now: WallTime
-    /// The CIB's XML.
+    /// The CIB, in the form that the frame's kind says.
     var document: [UInt8]
 
     var content: [UInt8] {

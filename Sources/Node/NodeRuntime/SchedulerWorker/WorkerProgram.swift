@@ -1,4 +1,5 @@
 internal import CIB
+internal import CLinux
 internal import ClusterConfiguration
 internal import ClusterTypes
 internal import Glibc
@@ -12,15 +13,18 @@ internal import XMLTree
 enum WorkerProgram {
     /// - Parameter inputFolder: where the documents are kept; `nil`: nowhere.
     static func run(inputFolder: String? = nil) -> Int32 {
+        // Else `ps` and `top` call it "exe", after the link by which it was started.
+        lockstep_name_thread("lockstep-sched")
         // The daemon's end of the pipe does not block; ours must.
         _ = fcntl(STDIN_FILENO, F_SETFL, fcntl(STDIN_FILENO, F_GETFL) & ~O_NONBLOCK)
         var reader = WorkerFrameReader()
         var buffer = [UInt8](repeating: 0, count: 64 << 10)
         var archive = inputFolder.map { InputArchive(folder: $0) }
+        var copy = WorkerCopy()
         while true {
             do {
                 while let frame = try reader.next() {
-                    let (answer, computed) = answer(to: frame)
+                    let (answer, computed) = answer(to: frame, &copy)
                     if !write(answer.bytes) { return DaemonFailure.Status.failure.rawValue }
                     if let computed {
                         archive?.keep(
@@ -46,15 +50,10 @@ enum WorkerProgram {
     }
 
     /// The answer, and what it was computed from when it was.
-    private static func answer(to frame: WorkerFrame) -> (WorkerFrame, Computed?) {
-        func failure(_ reason: String) -> (WorkerFrame, Computed?) {
-            (WorkerFrame(kind: .failed, number: frame.number, content: Array(reason.utf8)), nil)
-        }
-        guard frame.kind == .compute, let request = ScheduleRequest(content: frame.content) else {
-            return failure("the request is not one for a schedule")
-        }
+    private static func answer(to frame: WorkerFrame, _ copy: inout WorkerCopy) -> (WorkerFrame, Computed?) {
         do {
-            let (document, _) = try CIBDocument.readableForm(of: XMLElement(parsing: request.document))
+            let request = try copy.take(frame)
+            let (document, _) = try CIBDocument.readableForm(of: request.document)
             let options = SchedulerOptions(transitionID: Int(clamping: frame.number))
             var input = SchedulerInput(cib: document, now: request.now, options: options)
             input.utcOffset = utcOffset(at: request.now)
@@ -64,7 +63,10 @@ enum WorkerProgram {
             let computed = Computed(
                 input: input, series: output.series, limit: output.seriesLimit ?? SchedulerInputName.kept)
             return (WorkerFrame(kind: .computed, number: frame.number, content: content), computed)
-        } catch { return failure("the document cannot be read: \(error)") }
+        } catch {
+            let reason = "the document cannot be read: \(error)"
+            return (WorkerFrame(kind: .failed, number: frame.number, content: Array(reason.utf8)), nil)
+        }
     }
 
     /// Seconds east of UTC on this node: the zone in which rules name hours and days.
