@@ -126,10 +126,9 @@ package struct TransitionGraph: Sendable, Equatable {
         /// The name by which a node knows the resource: an instance whose clone told its instances apart before is still
         /// known by its number.
         ///
-        /// - Parameter histories: the node's `lrm_resources`.
-        package func recordedName(in histories: XMLElement?) -> String {
-            guard let longID, longID != id, let histories else { return id }
-            func isRecorded(_ name: String) -> Bool { histories.childIndex("lrm_resource", id: name) != nil }
+        /// - Parameter isRecorded: whether the node has an `lrm_resource` of that name.
+        package func recordedName(_ isRecorded: (String) -> Bool) -> String {
+            guard let longID, longID != id else { return id }
             return !isRecorded(id) && isRecorded(longID) ? longID : id
         }
 

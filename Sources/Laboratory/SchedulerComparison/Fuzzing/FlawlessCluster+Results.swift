@@ -18,7 +18,7 @@ extension FlawlessCluster {
             state.withChild("lrm") { lrm in
                 if lrm.id == nil { lrm["id"] = id }
                 lrm.withChild("lrm_resources") { list in
-                    let name = reference.recordedName(in: list)
+                    let name = reference.recordedName { list.childIndex("lrm_resource", id: $0) != nil }
                     let request = OperationRequest(
                         resource: name, agent: agent, operation: action.operation, attributes: action.parameters,
                         transitionKey: "\(action.id):\(callID):\(expected):00000000-0000-0000-0000-000000000000")

@@ -1,4 +1,4 @@
-internal import XMLTree
+package import XMLTree
 
 /// Where elements are among many siblings, so that nobody searches thousands of resources' histories for one.
 ///
@@ -29,6 +29,14 @@ struct SiblingPlaces: Sendable, Equatable {
         return known[parent]?.places[key]
     }
 
+    /// The same for who only reads: what is not known yet is searched.
+    func peek(_ key: ElementKey, among children: [XMLElement], of parent: XMLIndexPath) -> Int? {
+        guard children.count >= Self.leastCount, let siblings = known[parent] else {
+            return children.firstIndex(where: key.matches)
+        }
+        return siblings.places[key] ?? children.dropFirst(siblings.count).firstIndex(where: key.matches)
+    }
+
     private mutating func learn(_ children: [XMLElement], of parent: XMLIndexPath) {
         var siblings = known.removeValue(forKey: parent) ?? Siblings()
         for place in siblings.count..<max(siblings.count, children.count) {
@@ -42,5 +50,23 @@ struct SiblingPlaces: Sendable, Equatable {
     /// A child of this element was taken out: where its siblings are, and what is in them, is not known any more.
     mutating func forget(below parent: some Sequence<Int>) {
         for way in Array(known.keys) where way.starts(with: parent) { known[way] = nil }
+    }
+}
+
+extension CIBDocument {
+    /// The element at the end of a way down from the root: at each step the first child of that name, and of that id where one is
+    /// given. Siblings are not searched where edits have found their places.
+    package func element(along steps: [(name: String, id: String?)]) -> XMLElement? {
+        var (element, path) = (root, XMLIndexPath())
+        for (name, id) in steps {
+            let place =
+                if let id { places.peek(ElementKey(name: name, id: id), among: element.children, of: path) } else {
+                    element.childIndex(name)
+                }
+            guard let place else { return nil }
+            element = element.children[place]
+            path.append(place)
+        }
+        return element
     }
 }

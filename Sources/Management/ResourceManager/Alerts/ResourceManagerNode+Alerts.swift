@@ -33,7 +33,7 @@ extension ResourceManagerNode {
     /// A recurring operation will not be run again here: the history knows its last result.
     mutating func alert(ofCancelled key: OperationKey, on remote: String?) {
         guard !alerts.subscriptions.isEmpty, key.interval > .zero else { return }
-        let history = document.histories(of: place(remote))?.children.first { $0.id == key.resource }
+        let history = document.history(of: key.resource, on: place(remote))
         let entries =
             history?.children.filter { $0["operation_key"] == key.description && $0["op-status"] != "-1" } ?? []
         // A failure has an entry of its own beside that of the last success.

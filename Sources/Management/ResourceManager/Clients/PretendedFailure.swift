@@ -18,7 +18,7 @@ extension ResourceManagerNode {
         guard let node = node(named: name), roster.members.contains(where: { $0.node == node }) else {
             throw ClientFailure(.notFound, "node \"\(name)\" is no member of the cluster")
         }
-        guard let history = document.histories(of: NodeStateID(node))?.children.first(where: { $0.id == resource }),
+        guard let history = document.history(of: resource, on: NodeStateID(node)),
             let agent = AgentReference(recordedIn: history)
         else { throw ClientFailure(.notFound, "nothing is known of a resource \"\(resource)\" on \(name)") }
         let lastCall = history.children.compactMap { $0["call-id"].flatMap { Int32($0) } }.max() ?? 0

@@ -116,11 +116,11 @@ extension Controller {
         else { return nil }
         let remote = action.routerNode == nil ? nil : action.node
         let expected = action["CRM_meta_op_target_rc"].flatMap { Int32($0) } ?? 0
-        let histories = surroundings.document.histories(of: OperationPlace(member: node, remote: remote))
-        let name = resource.recordedName(in: histories)
+        let place = OperationPlace(member: node, remote: remote)
+        let name = resource.recordedName { surroundings.document.history(of: $0, on: place) != nil }
         var agent = AgentReference(standard, provider: resource.provider, resource.type)
         if ["demote", "stop"].contains(action.operation),
-            let entry = histories?.children.first(where: { $0.id == name })
+            let entry = surroundings.document.history(of: name, on: place)
         {
             // The configuration may name another one since: who started the service knows how to end it.
             agent = AgentReference(recordedIn: entry) ?? agent
@@ -156,8 +156,8 @@ extension Controller {
     ) {
         let node = action.node ?? ""
         let owner = surroundings.settings.node(named: node).map { NodeStateID($0) } ?? NodeStateID(node)
-        let histories = surroundings.document.histories(of: owner)
-        switch (action.operation, action.resource?.recordedName(in: histories)) {
+        let name = action.resource?.recordedName { surroundings.document.history(of: $0, on: owner) != nil }
+        switch (action.operation, name) {
         case ("stonith", _):
             startFencing(action, of: &run, in: surroundings, into: &effects)
             return

@@ -107,6 +107,14 @@ extension CIBDocument {
         nodeState(of: node)?.child("lrm")?.child("lrm_resources")
     }
 
+    /// What is recorded of one resource on a node: its `lrm_resource`.
+    func history(of resource: String, on node: some NodeStateOwner) -> XMLElement? {
+        element(along: [
+            ("status", nil), ("node_state", node.stateID), ("lrm", nil), ("lrm_resources", nil),
+            ("lrm_resource", resource),
+        ])
+    }
+
     /// What is kept for a node that was shut down: its `lrm_resource` elements, without their histories.
     func reservedResources(of node: some NodeStateOwner) -> [XMLElement] {
         let reserved = histories(of: node)?.children.filter { $0["shutdown-lock"] ?? "0" != "0" } ?? []

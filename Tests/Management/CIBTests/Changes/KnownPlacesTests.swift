@@ -40,6 +40,12 @@ import XMLTree
             let outcome = Result { () throws(CIBFailure) in try cib.apply(change) }
             #expect(outcome == Result { () throws(CIBFailure) in try other.apply(change) })
             #expect(cib == other)
+            let (node, resource) = ("\(1 + generator.below(2))", "r\(generator.below(60))")
+            let way = [
+                ("status", nil), ("node_state", node), ("lrm", nil), ("lrm_resources", nil), ("lrm_resource", resource),
+            ]
+            let histories = cib.status.children.first { $0.id == node }?.child("lrm")?.child("lrm_resources")
+            #expect(cib.element(along: way) == histories?.children.first { $0.id == resource })
         }
         #expect(cib.status.children.count == 2)
     }
