@@ -11,7 +11,7 @@ extension ResourceManagerNode {
         let surroundings = Controller.Surroundings(
             settings: settings, document: document, options: options, dependencies: dependencies, inFlight: inFlight,
             pace: fencer.pace, now: now, wallTime: wallTime, isSettled: isSettledController,
-            awaitsChanges: requests.awaitsControllerChanges, loads: loads.named { name(of: $0) },
+            awaitsChanges: requests.awaitsControllerChanges, loads: loads,
             memberCount: roster.members.count)
         var effects: [Controller.Effect] = []
         controller.receive(event, in: surroundings, into: &effects)

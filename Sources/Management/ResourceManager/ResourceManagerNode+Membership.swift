@@ -11,6 +11,7 @@ extension ResourceManagerNode {
         case .say(var hello):
             hello.name = settings.nodeName
             hello.startsInStandby = settings.startsInStandby
+            hello.processors = UInt16(clamping: settings.processors)
             hello.attributes = heldAttributes.entries(of: settings.node)
             hello.notes = attributeNotes.all
             hello.registered = registeredFencing.elements

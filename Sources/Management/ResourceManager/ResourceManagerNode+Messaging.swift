@@ -119,6 +119,7 @@ extension ResourceManagerNode {
         case .hello(let hello):
             learn(hello.name, of: sender.node)
             startStates[sender.node] = hello.startsInStandby
+            loads.processors[name(of: sender.node)] = Int(hello.processors)
             heldAttributes.announced(hello.attributes, by: sender.node)
             attributeNotes.learn(hello.notes)
             register(hello.registered)
@@ -147,7 +148,7 @@ extension ResourceManagerNode {
         case .reconsider(let reason):
             reconsiderCount += 1
             control(.reconsider(reason: reason, isUrgent: true))
-        case .load(let level): loads.told(level, of: sender.node)
+        case .load(let level): loads.levels[name(of: sender.node)] = level
         case .clock(let time): clocks.told(time, of: sender.node, at: now)
         case .attribute(let order): take(order, from: sender)
         case .fencingRegistered(let element, let number):

@@ -169,9 +169,9 @@ package struct ResourceManagerNode: Sendable {
             if outbox.tag != nil { send(.changedFiles(order, refusal: refusal)) }
         case .clientRequested(let id, let request, let client): serve(request, id: id, for: client)
         case .nodesConfigured(let nodes): take(nodes)
-        case .loadMeasured(let average, let processors):
+        case .loadMeasured(let average):
             let level = options.loadThreshold.map {
-                LoadLevel(average: average, processors: processors, threshold: $0)
+                LoadLevel(average: average, processors: settings.processors, threshold: $0)
             }
             guard outbox.tag != nil else { break }
             if let news = loads.measured(level ?? .negligible) { send(.load(news)) }

@@ -32,6 +32,7 @@ extension Node {
             managerSettings.watchdogTimeout =
                 Self.map(settings, isInitial: true).watchdogTimeout ?? ResourceSettings.watchdogTimeout
         }
+        managerSettings.processors = max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN)))
         managerSettings.startsInStandby = IncumbentVariables.present.startsInStandby
         managerSettings.remotePort = IncumbentVariables.present.remotePort ?? managerSettings.remotePort
         managerSettings.alertAccount = AlertAccount.present

@@ -5,7 +5,7 @@ import Testing
 /// Nodes notice that their clocks differ, and an idle one says nothing more.
 @Suite struct ClockTests {
     private func idle(_ cluster: TestCluster) {
-        for node in 1...2 { cluster.give(node, .loadMeasured(0, processors: 2)) }
+        for node in 1...2 { cluster.give(node, .loadMeasured(0)) }
         cluster.run(.seconds(1))
     }
 

@@ -30,7 +30,7 @@ import XMLTree
             cluster.behaviour = { _, _, operation in operation == "start" ? (0, .seconds(10)) : nil }
             cluster.start(1, document: try document("load-threshold", threshold))
             cluster.run(.seconds(1))
-            cluster.give(1, .loadMeasured(3, processors: 2))
+            cluster.give(1, .loadMeasured(3))
             let services = try (1...4).map { number in
                 let service = #"<primitive id="s\#(number)" class="ocf" provider="lab" type="service"/>"#
                 return CIBOperation.create(try XMLElement(parsing: service), in: .section(.resources))
@@ -40,6 +40,24 @@ import XMLTree
             return cluster.operations.count { $0.hasSuffix("start") }
         }
         #expect(try starts(threshold: "50%") < starts(threshold: "500%"))
+    }
+
+    @Test(arguments: [("0", 2, 16), ("0", 12, 24), ("5", 12, 5)])
+    func aLargeMachineHasMoreToDo(limit: String, processors: Int, expected: Int) throws {
+        let cluster = TestCluster(2)
+        cluster.processors[2] = processors
+        cluster.behaviour = { _, _, operation in operation == "start" ? (0, .seconds(10)) : nil }
+        for node in 1...2 { cluster.start(node, document: try document("node-action-limit", limit)) }
+        cluster.run(.seconds(15))
+        let services = try (1...60).map { number in
+            let service = #"<primitive id="s\#(number)" class="ocf" provider="lab" type="service"/>"#
+            return CIBOperation.create(try XMLElement(parsing: service), in: .section(.resources))
+        }
+        let before = cluster.operations.count
+        cluster.request(1, .changeCIB(services, expectedVersion: nil))
+        cluster.run(.seconds(8))
+        let starts = cluster.operations[before...].filter { $0.hasSuffix("start") }
+        #expect(starts.count { $0.contains("n2") } == expected)
     }
 
     @Test func fencingThatFailsIsTriedLessOften() throws {

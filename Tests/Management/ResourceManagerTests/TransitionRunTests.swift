@@ -24,7 +24,9 @@ import XMLTree
     private func take(
         _ run: inout TransitionRun, loads: [String: LoadLevel] = [:], memberCount: Int = 2
     ) -> [Int] {
-        let limits = ActionLimits(run: run, options: ClusterOptions(), loads: loads, memberCount: memberCount)
+        var machines = MachineLoads()
+        machines.levels = loads
+        let limits = ActionLimits(run: run, options: ClusterOptions(), loads: machines, memberCount: memberCount)
         var taken: [Int] = []
         while let action = run.takeNext(within: limits) { taken.append(action.id.rawValue) }
         return taken
@@ -80,7 +82,7 @@ import XMLTree
 
     @Test func whoWaitsForAnotherGraphKeepsHisTurn() {
         var run = TransitionRun(id: 1, graph: graph([[], [], []]))
-        let limits = ActionLimits(run: run, options: ClusterOptions(), loads: [:], memberCount: 2)
+        let limits = ActionLimits(run: run, options: ClusterOptions(), loads: MachineLoads(), memberCount: 2)
         let taken = run.takeNext(within: limits, obstacle: { $0.id.rawValue < 3 ? 7 : nil })
         #expect(taken?.id.rawValue == 3)
         run.confirm(.init(3))
@@ -107,7 +109,7 @@ import XMLTree
         run.fail(.init(3))
         #expect(take(&run) == [6, 7])
         var unlimited = TransitionRun(id: 1, graph: graph(Array(repeating: [], count: 100)))
-        let limit = ClusterOptions().nodeActionLimit
+        let limit = ActionLimits.leastUsualNodeLimit
         #expect(take(&unlimited) == Array(1...2 * limit))
         // A place is free on the first node only.
         unlimited.confirm(.init(1))
@@ -145,7 +147,7 @@ import XMLTree
             var run = TransitionRun(id: 1, graph: graph(Array(repeating: [], count: 100)))
             return take(&run, loads: loads, memberCount: members).count
         }
-        let all = ClusterOptions().nodeActionLimit
+        let all = ActionLimits.leastUsualNodeLimit
         #expect(count(["n1": .moderate], members: 2) == all / 4 + all)
         // One machine that can do no more slows the whole cluster down.
         #expect(count(["n1": .high], members: 4) == 2)

@@ -127,7 +127,7 @@ extension OptionTable {
             for: "How busy a machine may be before fewer actions run there at the same time"),
         .init(
             "node-action-limit", .number, "0",
-            for: "How many actions may run at the same time on a node; 0 for the usual number"),
+            for: "How many actions may run at the same time on a node; 0 for twice its processors, but at least 16"),
         .init(
             "fencing-reaction", .choice(["stop", "panic"]), "stop", formerly: ["fence-reaction"],
             for: "What a node does that hears of its own fencing"),

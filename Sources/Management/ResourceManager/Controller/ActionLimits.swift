@@ -3,15 +3,17 @@
 ///
 /// - Source: Pacemaker Explained, "Cluster Options". A `batch-limit` of 0 is none.
 struct ActionLimits: Sendable {
+    /// What even a small machine gets unless `node-action-limit` says less: agents mostly wait.
+    static let leastUsualNodeLimit = 16
+
     private let batchLimit: Int
-    private let nodeLimit: Int
-    private let loads: [String: LoadLevel]
+    private let nodeLimit: Int?
+    private let loads: MachineLoads
     private let migrationLimit: Int
 
-    /// - Parameter loads: of the machines, by the names of their nodes; those of all members where one is busy.
-    init(run: TransitionRun, options: ClusterOptions, loads: [String: LoadLevel], memberCount: Int) {
+    init(run: TransitionRun, options: ClusterOptions, loads: MachineLoads, memberCount: Int) {
         let configured = run.setting("batch-limit") ?? 0
-        let isAnyBusy = loads.values.contains(.high)
+        let isAnyBusy = loads.levels.values.contains(.high)
         batchLimit = isAnyBusy ? min(configured > 0 ? configured : .max, max(1, memberCount / 2)) : configured
         self.loads = loads
         migrationLimit = run.setting("migration-limit") ?? -1
@@ -31,7 +33,8 @@ struct ActionLimits: Sendable {
     }
 
     private func limit(of node: String) -> Int {
-        switch loads[node] ?? .negligible {
+        let nodeLimit = nodeLimit ?? max(Self.leastUsualNodeLimit, 2 * (loads.processors[node] ?? 1))
+        return switch loads.levels[node] ?? .negligible {
         case .negligible: nodeLimit
         case .noticeable: max(1, nodeLimit / 2)
         case .moderate: max(1, nodeLimit / 4)

@@ -29,8 +29,8 @@ struct ClusterOptions: Equatable, Sendable {
     var looksForServices: Bool
     /// `symmetric-cluster`: whether resources run wherever no constraint forbids it.
     var isSymmetric: Bool
-    /// Actions that run on one node at a time; 16 when not set, where Pacemaker takes twice the number of cores of the node.
-    var nodeActionLimit: Int
+    /// Actions that run on one node at a time; `nil` when not set: then its machine decides (see `ActionLimits`).
+    var nodeActionLimit: Int?
     /// `load-threshold`, as a part of what a machine can do; `nil` when nobody set it: then recovery is not slowed down by load, which
     /// Pacemaker does from 80% on.
     var loadThreshold: Double?
@@ -65,6 +65,6 @@ struct ClusterOptions: Equatable, Sendable {
         isSymmetric = Bool(flagText: text("symmetric-cluster")) ?? true
         let load = (values["load-threshold"] ?? "").prefix { $0.isNumber || $0 == "." }
         loadThreshold = Double(load).flatMap { $0 > 0 ? $0 / 100 : nil }
-        nodeActionLimit = count("node-action-limit") ?? 16
+        nodeActionLimit = count("node-action-limit")
     }
 }

@@ -64,8 +64,7 @@ struct Controller: Sendable {
         var isSettled: Bool
         /// Whether changes of ours are under way that the next schedule must see.
         var awaitsChanges: Bool
-        /// How busy the members' machines are, by the names of their nodes.
-        var loads: [String: LoadLevel] = [:]
+        var loads = MachineLoads()
         var memberCount = 1
     }
 

@@ -1,12 +1,8 @@
-import ClusterTypes
-
 /// How busy a machine is, measured by the cluster option `load-threshold`: the busier, the fewer actions at a time.
 ///
 /// - Source: Pacemaker Explained, "Cluster Options"; behaviour of Pacemaker 2.1.5.
-enum LoadLevel: UInt8, Sendable, Comparable {
+enum LoadLevel: UInt8, Sendable {
     case negligible, noticeable, moderate, high
-
-    static func < (left: LoadLevel, right: LoadLevel) -> Bool { left.rawValue < right.rawValue }
 
     /// - Parameters:
     ///   - average: the processes that wanted to run in the last minute, on average.
@@ -23,9 +19,10 @@ enum LoadLevel: UInt8, Sendable, Comparable {
     }
 }
 
-/// What the members say of their machines' load.
+/// What the members say of their machines: how much they can do, and how busy they are. By the names of the nodes.
 struct MachineLoads: Sendable {
-    private var levels: [NodeID: LoadLevel] = [:]
+    var processors: [String: Int] = [:]
+    var levels: [String: LoadLevel] = [:]
     private var said = LoadLevel.negligible
 
     /// All begin anew: who is new has heard nothing.
@@ -39,12 +36,5 @@ struct MachineLoads: Sendable {
         if level == said { return nil }
         said = level
         return level
-    }
-
-    mutating func told(_ level: LoadLevel, of node: NodeID) { levels[node] = level }
-
-    /// By the names of the nodes.
-    func named(_ name: (NodeID) -> String) -> [String: LoadLevel] {
-        Dictionary(levels.map { (name($0.key), $0.value) }) { max($0, $1) }
     }
 }

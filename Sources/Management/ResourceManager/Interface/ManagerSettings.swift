@@ -29,6 +29,8 @@ package struct ManagerSettings: Sendable, Equatable {
     package var utcOffset: Int64 = 0
     /// After which the watchdog of a node resets its machine, where all have one that does so when quorum is lost; `nil` elsewhere.
     package var watchdogTimeout: Duration?
+    /// How many this machine has; at least 1, the default. Its load is measured by them, and how many actions it gets at a time.
+    package var processors = 1
     /// Whether the node joins in standby after its daemon has started, or out of it; `nil`: as it was.
     package var startsInStandby: Bool?
     /// Where the daemons of remote nodes listen, unless their resource says it.

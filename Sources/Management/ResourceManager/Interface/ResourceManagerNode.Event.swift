@@ -33,7 +33,7 @@ extension ResourceManagerNode {
         /// somebody deletes them.
         case nodesConfigured([NamedNode])
         /// How many processes wanted to run in the last minute, on average; about twice a minute.
-        case loadMeasured(Double, processors: Int)
+        case loadMeasured(Double)
         /// The operator asked the daemon to stop (SIGTERM, service manager): resources move away, then `.exit(.shutDown)`.
         case shutdownRequested
     }

@@ -123,6 +123,7 @@ extension Hello {
         fencing.messages = try reader.readList { (reader) throws(DecodingFailure) in
             try ManagerMessage.readFencing(from: &reader)
         }
+        processors = try reader.read()
     }
 }
 

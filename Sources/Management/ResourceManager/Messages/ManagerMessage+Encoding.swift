@@ -125,6 +125,7 @@ extension Hello {
         writer.writeList(fencing.operations) { writer, operation in operation.write(to: &writer) }
         writer.writeList(fencing.absent) { writer, node in node.write(to: &writer) }
         writer.writeList(fencing.messages) { writer, message in message.write(to: &writer) }
+        writer.write(processors)
     }
 }
 

@@ -78,6 +78,8 @@ struct Hello: Equatable {
     var registered: [XMLElement] = []
     /// What it knows of the fencing that is under way.
     var fencing = UnsettledFencing.Account()
+    /// How many its machine has.
+    var processors: UInt16 = 1
 }
 
 /// A change of an attribute that the document does not, or not yet, tell of.

@@ -127,9 +127,7 @@ final class ManagerDriver {
 
     private func watchLoad() {
         if hasEnded { return }
-        if let load = SystemReading.recentLoad {
-            process(.loadMeasured(load, processors: max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN)))))
-        }
+        if let load = SystemReading.recentLoad { process(.loadMeasured(load)) }
         _ = loop.schedule(after: .seconds(30)) { [unowned self] in watchLoad() }
     }
 

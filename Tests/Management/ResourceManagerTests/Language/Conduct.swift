@@ -124,7 +124,7 @@ enum Conduct {
                 attempts += 1
                 return attempts < 4 ? (1, .milliseconds(20)) : (0, .seconds(2))
             }
-            for node in 1...3 { cluster.give(node, .loadMeasured(3, processors: 2)) }
+            for node in 1...3 { cluster.give(node, .loadMeasured(3)) }
             for node in 1...3 { cluster.lose("a", on: node) }
             cluster.run(.seconds(15))
             cluster.crash(3)

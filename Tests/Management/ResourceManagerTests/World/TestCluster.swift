@@ -48,6 +48,8 @@ final class TestCluster {
     var fenceAnswer: Int32 = 0
     /// What nodes that are started want of their standby.
     var startsInStandby: Bool?
+    /// Of the machines that have not two, by their numbers.
+    var processors: [Int: Int] = [:]
     /// Whether who joins next is in the ring already.
     private var isRingFormed = false
     /// Of the watchdog that each node has, if it resets the machine when quorum is lost.
@@ -127,6 +129,7 @@ final class TestCluster {
         settings.startWait = .seconds(1)
         settings.watchdogTimeout = watchdogTimeout
         settings.startsInStandby = startsInStandby
+        settings.processors = processors[number] ?? 2
         nodes[index].manager = ResourceManagerNode(settings: settings)
         let incarnation = UInt64(1000 * number + nodes[index].life)
         if hearsOfRingFirst {
