@@ -104,7 +104,8 @@ extension ResourceManagerNode {
         case .fencingStepFinished(let id, let result): tellFencer(.stepFinished(id, result))
         case .fencingFinished(let outcome): tellFencer(.outcomeAnnounced(outcome))
         case .fencingForgotten(let target): fencer.forgetHistory(of: target)
-        case .hello, .execute, .reported, .forget, .shutDown, .activity, .reconsider, .load, .clock, .attribute,
+        case .hello, .execute, .reported, .forget, .shutDown, .activity, .reconsider, .load, .processors, .clock,
+            .attribute,
             .attributeNoted, .fencingRegistered, .secret, .changeFiles, .changedFiles, .deviceCheckWanted,
             .deviceChecked:
             break  // Handled elsewhere.

@@ -11,7 +11,6 @@ extension ResourceManagerNode {
         case .say(var hello):
             hello.name = settings.nodeName
             hello.startsInStandby = settings.startsInStandby
-            hello.processors = UInt16(clamping: settings.processors)
             hello.attributes = heldAttributes.entries(of: settings.node)
             hello.notes = attributeNotes.all
             hello.registered = registeredFencing.elements
@@ -23,6 +22,9 @@ extension ResourceManagerNode {
                 hello.history = ownHistory.tell(from: document, node: settings.node)
             }
             send(.hello(hello))
+            if ActionLimits.usualNodeLimit(processors: settings.processors) > ActionLimits.usualNodeLimit() {
+                send(.processors(UInt16(clamping: settings.processors)))
+            }
         case .established(let establishment):
             heldAttributes.established()
             unsettledFencing.learn(roster.fencingAccounts)

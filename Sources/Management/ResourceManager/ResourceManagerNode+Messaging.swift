@@ -119,7 +119,7 @@ extension ResourceManagerNode {
         case .hello(let hello):
             learn(hello.name, of: sender.node)
             startStates[sender.node] = hello.startsInStandby
-            loads.processors[name(of: sender.node)] = Int(hello.processors)
+            loads.processors[name(of: sender.node)] = nil
             heldAttributes.announced(hello.attributes, by: sender.node)
             attributeNotes.learn(hello.notes)
             register(hello.registered)
@@ -149,6 +149,7 @@ extension ResourceManagerNode {
             reconsiderCount += 1
             control(.reconsider(reason: reason, isUrgent: true))
         case .load(let level): loads.levels[name(of: sender.node)] = level
+        case .processors(let count): loads.processors[name(of: sender.node)] = Int(count)
         case .clock(let time): clocks.told(time, of: sender.node, at: now)
         case .attribute(let order): take(order, from: sender)
         case .fencingRegistered(let element, let number):

@@ -71,6 +71,7 @@ import XMLTree
         .attributeNoted(.init(node: "1", name: "load", value: nil), number: 0), .reconsider(reason: "because"),
         .load(.moderate),
         .clock(WallTime(seconds: 1_700_000_000)),
+        .processors(96),
         .fencingWanted(
             FencingRequest(
                 id: .init("a"), target: "n2", life: TargetLife(incarnation: 7, isLost: true), purpose: .order,

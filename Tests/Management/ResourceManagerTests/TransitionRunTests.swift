@@ -109,7 +109,7 @@ import XMLTree
         run.fail(.init(3))
         #expect(take(&run) == [6, 7])
         var unlimited = TransitionRun(id: 1, graph: graph(Array(repeating: [], count: 100)))
-        let limit = ActionLimits.leastUsualNodeLimit
+        let limit = ActionLimits.usualNodeLimit()
         #expect(take(&unlimited) == Array(1...2 * limit))
         // A place is free on the first node only.
         unlimited.confirm(.init(1))
@@ -147,7 +147,7 @@ import XMLTree
             var run = TransitionRun(id: 1, graph: graph(Array(repeating: [], count: 100)))
             return take(&run, loads: loads, memberCount: members).count
         }
-        let all = ActionLimits.leastUsualNodeLimit
+        let all = ActionLimits.usualNodeLimit()
         #expect(count(["n1": .moderate], members: 2) == all / 4 + all)
         // One machine that can do no more slows the whole cluster down.
         #expect(count(["n1": .high], members: 4) == 2)

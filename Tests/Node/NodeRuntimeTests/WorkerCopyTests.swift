@@ -6,7 +6,7 @@ import XMLTree
 
 /// The scheduler's worker is told changes, and has the daemon's document after each.
 struct WorkerCopyTests {
-    private let now = WallTime(seconds: 7)
+    private let now = WallTime(seconds: -5, nanoseconds: 999_999_999)
     private var daemon = WorkerCopy()
     private var worker = WorkerCopy()
 
@@ -56,6 +56,14 @@ struct WorkerCopyTests {
         document.children[1].children.remove(at: 3)
         let changes = daemon.request(2, for: document, now: now)
         #expect(changes.content.count * 15 < whole.content.count)
+    }
+
+    @Test mutating func valuesArriveByteForByte() throws {
+        for value in ["\u{1}", "/mnt/e\u{301}", "/mnt/\u{E9}"] {
+            let document = XMLElement("cib", children: [XMLElement("nvpair", ["id": "a", "value": value])])
+            let taken = try worker.take(daemon.request(1, for: document, now: now))
+            #expect(taken.document.children.first?["value"].map { Array($0.utf8) } == Array(value.utf8))
+        }
     }
 
     @Test mutating func changesThatFitNothingAreRefused() throws {

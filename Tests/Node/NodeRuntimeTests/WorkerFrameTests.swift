@@ -35,13 +35,4 @@ struct WorkerFrameTests {
             #expect(throws: WorkerFrameReader.Violation.self) { _ = try reader.next() }
         }
     }
-
-    @Test("a request keeps its time and document; one without a time is none")
-    func request() {
-        let now = WallTime(seconds: -5, nanoseconds: 999_999_999)
-        let request = ScheduleRequest(content: ScheduleRequest(now: now, document: [60, 62]).content)
-        #expect(request?.now == now)
-        #expect(request?.document == [60, 62])
-        #expect(ScheduleRequest(content: [1, 2, 3]) == nil)
-    }
 }

@@ -3,8 +3,10 @@
 ///
 /// - Source: Pacemaker Explained, "Cluster Options". A `batch-limit` of 0 is none.
 struct ActionLimits: Sendable {
-    /// What even a small machine gets unless `node-action-limit` says less: agents mostly wait.
-    static let leastUsualNodeLimit = 16
+    /// Where `node-action-limit` is not set: as in Pacemaker, but no fewer than 16, since agents mostly wait.
+    ///
+    /// - Parameter processors: `nil` for a machine that has not told: a small or a remote one.
+    static func usualNodeLimit(processors: Int? = nil) -> Int { max(16, 2 * (processors ?? 1)) }
 
     private let batchLimit: Int
     private let nodeLimit: Int?
@@ -33,7 +35,7 @@ struct ActionLimits: Sendable {
     }
 
     private func limit(of node: String) -> Int {
-        let nodeLimit = nodeLimit ?? max(Self.leastUsualNodeLimit, 2 * (loads.processors[node] ?? 1))
+        let nodeLimit = nodeLimit ?? Self.usualNodeLimit(processors: loads.processors[node])
         return switch loads.levels[node] ?? .negligible {
         case .negligible: nodeLimit
         case .noticeable: max(1, nodeLimit / 2)

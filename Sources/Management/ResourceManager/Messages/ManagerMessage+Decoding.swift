@@ -46,6 +46,7 @@ extension ManagerMessage {
                 throw reader.failure("there is no load of level \(number)")
             }
             return .load(level)
+        case .processors: return .processors(try reader.read())
         case .clock: return .clock(WallTime(seconds: try reader.read()))
         case .attribute: return .attribute(try AttributeOrder(from: &reader))
         case .attributeNoted:
@@ -123,7 +124,6 @@ extension Hello {
         fencing.messages = try reader.readList { (reader) throws(DecodingFailure) in
             try ManagerMessage.readFencing(from: &reader)
         }
-        processors = try reader.read()
     }
 }
 

@@ -42,6 +42,9 @@ extension ManagerMessage {
         case .load(let level):
             writer.write(Kind.load.rawValue)
             writer.write(level.rawValue)
+        case .processors(let count):
+            writer.write(Kind.processors.rawValue)
+            writer.write(count)
         case .clock(let time):
             writer.write(Kind.clock.rawValue)
             writer.write(time.seconds)
@@ -105,7 +108,7 @@ extension ManagerMessage {
         case execute, reported, forget, shutDown, activity, reconsider
         case fencingWanted, fencingStepRequested, fencingStepFinished, fencingFinished
         case attribute, fencingForgotten, secret, load, changeFiles, changedFiles
-        case deviceCheckWanted, deviceChecked, clock, attributeNoted, fencingRegistered
+        case deviceCheckWanted, deviceChecked, clock, attributeNoted, fencingRegistered, processors
     }
 }
 
@@ -125,7 +128,6 @@ extension Hello {
         writer.writeList(fencing.operations) { writer, operation in operation.write(to: &writer) }
         writer.writeList(fencing.absent) { writer, node in node.write(to: &writer) }
         writer.writeList(fencing.messages) { writer, message in message.write(to: &writer) }
-        writer.write(processors)
     }
 }
 

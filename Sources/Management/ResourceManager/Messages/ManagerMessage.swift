@@ -30,6 +30,9 @@ enum ManagerMessage: Equatable {
     case reconsider(reason: String)
     /// How busy the sender's machine is from now on.
     case load(LoadLevel)
+    /// How many the sender's machine has: said after its `hello`, when they earn it more actions. No part of that, because a node that
+    /// is not upgraded yet can skip a message that it does not know, but cannot do without a greeting.
+    case processors(UInt16)
     /// What the sender's clock shows.
     case clock(WallTime)
     case attribute(AttributeOrder)
@@ -78,8 +81,6 @@ struct Hello: Equatable {
     var registered: [XMLElement] = []
     /// What it knows of the fencing that is under way.
     var fencing = UnsettledFencing.Account()
-    /// How many its machine has.
-    var processors: UInt16 = 1
 }
 
 /// A change of an attribute that the document does not, or not yet, tell of.

@@ -25,7 +25,7 @@ struct Outbox: Sendable {
     mutating func groupChanged(_ configuration: GroupConfiguration, isMember: Bool) -> [[UInt8]] {
         open.removeAll {
             switch $0 {
-            case .hello, .activity, .execute, .shutDown, .load, .clock: true
+            case .hello, .activity, .execute, .shutDown, .load, .processors, .clock: true
             case .reported, .forget, .reconsider, .attribute, .attributeNoted, .fencingRegistered, .fencingWanted,
                 .fencingStepRequested, .fencingStepFinished, .fencingFinished, .fencingForgotten, .secret,
                 .changeFiles, .changedFiles, .deviceCheckWanted, .deviceChecked:

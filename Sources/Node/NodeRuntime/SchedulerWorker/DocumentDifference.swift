@@ -23,7 +23,7 @@ extension ByteWriter {
     ///
     /// What the two still share in memory is not looked into, so the work follows the number of changed elements and their siblings.
     mutating func write(_ element: XMLElement, after earlier: XMLElement?) {
-        if element == earlier { return write(Telling.same.rawValue) }
+        if let earlier, element.isUntouchedCopy(of: earlier) { return write(Telling.same.rawValue) }
         write((earlier == nil ? Telling.new : .changed).rawValue)
         writeList(element.commentsBefore) { writer, comment in writer.write(comment) }
         guard let earlier else { return write(element) }
@@ -42,20 +42,32 @@ extension ByteWriter {
 extension ByteReader {
     /// - Throws: when the bytes are cut short, or speak of children that `earlier` has not.
     mutating func readElement(after earlier: XMLElement?, depth: Int = 0) throws(DecodingFailure) -> XMLElement {
-        guard let telling = Telling(rawValue: try read()), (telling == .new) == (earlier == nil) else {
+        guard let telling = Telling(rawValue: try read()), telling == .new || earlier != nil else {
             throw failure("the changes are not those of this document")
         }
         if telling == .same, let earlier { return earlier }
         let comments = try readList { (reader) throws(DecodingFailure) in try reader.readText() }
         var element = try readElement(depth: depth)
         element.commentsBefore = comments
-        guard let earlier else { return element }
+        guard telling == .changed, let earlier else { return element }
         element.children = try readList { (reader) throws(DecodingFailure) in
             let place = Int(try reader.read(UInt32.self))
             let child = earlier.children.indices.contains(place) ? earlier.children[place] : nil
             return try reader.readElement(after: child, depth: depth + 1)
         }
         return element
+    }
+}
+
+extension XMLElement {
+    /// Stricter than `==`, for which two spellings of "é" are the same, while they are two paths to an agent.
+    fileprivate func isUntouchedCopy(of other: XMLElement) -> Bool {
+        func shareStorage<Element>(_ left: [Element], _ right: [Element]) -> Bool {
+            left.withUnsafeBufferPointer { left in right.withUnsafeBufferPointer { left.baseAddress == $0.baseAddress }
+            }
+                || left.isEmpty && right.isEmpty
+        }
+        return shareStorage(attributes, other.attributes) && shareStorage(children, other.children) && self == other
     }
 }
 

@@ -83,7 +83,7 @@ final class SchedulerWorker {
     private func receive(_ frame: WorkerFrame) {
         guard let job = current, frame.number == job.id.rawValue else { return }
         switch frame.kind {
-        case .compute, .computeAgain: lose("it answered with a request")
+        case .compute: lose("it answered with a request")
         case .failed:
             // It may be the document that it failed to take.
             copy = WorkerCopy()

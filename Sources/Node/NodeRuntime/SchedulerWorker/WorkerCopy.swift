@@ -7,30 +7,24 @@ struct WorkerCopy {
 
     /// The request after which the worker has this document.
     mutating func request(_ number: UInt64, for next: XMLElement, now: WallTime) -> WorkerFrame {
-        defer { document = next }
-        var bytes: [UInt8] = []
-        if let document {
-            var writer = ByteWriter()
-            writer.write(next, after: document)
-            bytes = writer.bytes
-        } else {
-            next.write(to: &bytes, indentation: nil)
-        }
-        let content = ScheduleRequest(now: now, document: bytes).content
-        return WorkerFrame(kind: document == nil ? .compute : .computeAgain, number: number, content: content)
+        var writer = ByteWriter()
+        writer.write(now.seconds)
+        writer.write(now.nanoseconds)
+        writer.write(next, after: document)
+        document = next
+        return WorkerFrame(kind: .compute, number: number, content: writer.bytes)
     }
 
     /// What a request is about.
     ///
     /// - Throws: when the frame is no request, or cannot be read; there is no copy then.
-    mutating func take(_ frame: WorkerFrame) throws -> (document: XMLElement, now: WallTime) {
+    mutating func take(_ frame: WorkerFrame) throws(DecodingFailure) -> (document: XMLElement, now: WallTime) {
         let earlier = document.take()
-        guard [.compute, .computeAgain].contains(frame.kind), let request = ScheduleRequest(content: frame.content)
-        else { throw DecodingFailure(message: "the request is not one for a schedule", offset: 0) }
-        var reader = ByteReader(request.document[...])
-        let next =
-            frame.kind == .compute ? try XMLElement(parsing: request.document) : try reader.readElement(after: earlier)
+        var reader = ByteReader(frame.content[...])
+        guard frame.kind == .compute else { throw reader.failure("the request is not one for a schedule") }
+        let now = WallTime(seconds: try reader.read(), nanoseconds: try reader.read())
+        let next = try reader.readElement(after: earlier)
         document = next
-        return (next, request.now)
+        return (next, now)
     }
 }

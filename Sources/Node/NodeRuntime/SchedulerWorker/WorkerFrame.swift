@@ -4,14 +4,12 @@
 /// little-endian.
 struct WorkerFrame: Equatable {
     enum Kind: UInt8 {
-        /// Content: time (8 bytes of seconds, 4 bytes of nanoseconds), then the CIB's XML.
+        /// Content: time (8 bytes of seconds, 4 bytes of nanoseconds), then how the CIB differs from the `WorkerCopy`.
         case compute = 1
         /// Content: a `ComputedSchedule` as XML.
         case computed = 2
         /// Content: a reason in words.
         case failed = 3
-        /// Content: time, then how the CIB differs from that of the request before (see `DocumentDifference.swift`).
-        case computeAgain = 4
     }
 
     static let headerLength = 13
@@ -33,12 +31,12 @@ struct WorkerFrame: Equatable {
         return result
     }
 
-    static func append(_ number: some FixedWidthInteger, to bytes: inout [UInt8]) {
+    private static func append(_ number: some FixedWidthInteger, to bytes: inout [UInt8]) {
         withUnsafeBytes(of: number.littleEndian) { bytes.append(contentsOf: $0) }
     }
 
     /// Reads an integer at `offset`; the caller has checked the length.
-    static func integer<Number: FixedWidthInteger>(
+    fileprivate static func integer<Number: FixedWidthInteger>(
         _ type: Number.Type, in bytes: some Collection<UInt8>, at offset: Int
     ) -> Number {
         var result: Number = 0

@@ -4,38 +4,7 @@ internal import Scheduler
 internal import TransitionGraph
 internal import XMLTree
 
-// The contents of the frames. Both sides are the same program, so the form is ours alone and may change with any version.
-
-/// What the worker is asked.
-struct ScheduleRequest {
-    private static let timeLength = 12
-
-    var now: WallTime
-    /// The CIB, in the form that the frame's kind says.
-    var document: [UInt8]
-
-    var content: [UInt8] {
-        var bytes: [UInt8] = []
-        bytes.reserveCapacity(Self.timeLength + document.count)
-        WorkerFrame.append(now.seconds, to: &bytes)
-        WorkerFrame.append(now.nanoseconds, to: &bytes)
-        return bytes + document
-    }
-
-    init(now: WallTime, document: [UInt8]) {
-        self.now = now
-        self.document = document
-    }
-
-    /// `nil` when the content is too short.
-    init?(content: [UInt8]) {
-        guard content.count >= Self.timeLength else { return nil }
-        now = WallTime(
-            seconds: WorkerFrame.integer(Int64.self, in: content, at: 0),
-            nanoseconds: WorkerFrame.integer(Int32.self, in: content, at: 8))
-        document = Array(content[Self.timeLength...])
-    }
-}
+// The answer of the worker. Both sides are the same program, so the form is ours alone and may change with any version.
 
 extension ComputedSchedule {
     init(_ output: SchedulerOutput) {
