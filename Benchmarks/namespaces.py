@@ -16,6 +16,10 @@ def namespace(node):
     return f"lsbench-{node}"
 
 
+def link_to(node):
+    return f"lsb-{node}"
+
+
 def ip(*words, check=True):
     subprocess.run(["ip", *words], check=check, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 
@@ -28,7 +32,7 @@ class Network:
         ip("link", "add", BRIDGE, "type", "bridge")
         ip("link", "set", BRIDGE, "up")
         for node in NODES:
-            name, link = namespace(node), f"lsb-{node}"
+            name, link = namespace(node), link_to(node)
             ip("netns", "add", name)
             ip("link", "add", link, "type", "veth", "peer", "name", "eth0", "netns", name)
             ip("link", "set", link, "master", BRIDGE, "up")
@@ -40,6 +44,8 @@ class Network:
     def __exit__(self, *_):
         for node in NODES:
             kill_all(pids_in(node))
+            # By itself: with its namespace it would go a moment later, perhaps after the next round has asked for its name.
+            ip("link", "delete", link_to(node), check=False)
             ip("netns", "delete", namespace(node), check=False)
         ip("link", "delete", BRIDGE, check=False)
 
