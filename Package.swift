@@ -208,7 +208,12 @@ let package = Package(
                         "Scheduler", "TLSSessions", "Totem", "TransitionGraph", "XMLTree",
                     ]),
                 tests(
-                    "NodeRuntime", ["CLinux", "ClusterConfiguration", "EventLoop", "LocalIPC", "Messaging", "Totem"]),
+                    "NodeRuntime",
+                    [
+                        "Agents", "CLinux", "ClusterConfiguration", "ClusterStore", "EventLoop", "LocalIPC",
+                        "Messaging",
+                        "Totem",
+                    ]),
                 .executableTarget(name: "lockstepd", dependencies: ["NodeRuntime"], swiftSettings: strict),
             ]),
         // What people and scripts type.

@@ -20,9 +20,6 @@ package final class AgentRunner<Key: Hashable> {
     /// How many runs have not answered yet.
     package var runningCount: Int { processes.count }
 
-    /// Whether a run of such a key has not answered yet.
-    package func isRunning(where isMeant: (Key) -> Bool) -> Bool { processes.keys.contains(where: isMeant) }
-
     /// The processes of the runs that have not answered yet: children that nobody else may reap.
     package var processIDs: [Int32] { processes.values.compactMap(\.processID) }
 

@@ -14,9 +14,10 @@ func spawn(_ invocation: AgentInvocation) -> Result<SpawnedProcess, SpawnFailure
     guard let path = invocation.executables.first(where: { access($0, F_OK) == 0 }) else {
         return .failure(SpawnFailure(.missing(invocation.executables.last ?? "")))
     }
+    let words = [path] + invocation.arguments
+    let variables = invocation.environment.map { $0.name + "=" + $0.value }
     // A string with a NUL would reach the program cut short.
-    let texts = [path] + invocation.arguments + invocation.environment.flatMap { [$0.name, $0.value] }
-    if texts.contains(where: { $0.utf8.contains(0) }) {
+    if (words + variables).contains(where: { text in text.withCString(strlen) != text.utf8.count }) {
         return .failure(SpawnFailure(.refused("an argument or variable contains a NUL byte")))
     }
     var descriptors = Descriptors()
@@ -28,8 +29,8 @@ func spawn(_ invocation: AgentInvocation) -> Result<SpawnedProcess, SpawnFailure
         let (errorOutput, errorEnd) = try pipe()
         descriptors.keep(errorOutput, errorEnd)
         var process: pid_t = 0
-        let code = withCStrings([path] + invocation.arguments) { arguments in
-            withCStrings(invocation.environment.map { $0.name + "=" + $0.value }) { environment in
+        let code = withCStrings(words) { arguments in
+            withCStrings(variables) { environment in
                 guard let account = invocation.account else {
                     return lockstep_spawn(path, arguments, environment, input, outputEnd, errorEnd, nil, &process)
                 }

@@ -23,7 +23,8 @@ internal import TLSSessions
 /// |-----------|--------------------------------------------------------------------------|
 /// | main      | signals, the decision to end                                             |
 /// | messaging | Totem, process groups, quorum, the links; real-time where permitted      |
-/// | manager   | resource manager, agents, the scheduler's worker process                 |
+/// | manager   | resource manager, the scheduler's worker process                         |
+/// | agents    | the processes of agents, their output, timeouts and secrets              |
 /// | watchdog  | the watchdog device, where the configuration names one                   |
 /// | ring disk | the stored ring sequence                                                 |
 /// | remote    | the lines to remote nodes; a further thread looks their names up          |
@@ -59,6 +60,7 @@ final class Node {
     let loop: EventLoop
     var messaging: MessagingHandle?
     var manager: Mailbox<ManagerDriver.Message>?
+    private var stopAgents: (@Sendable () -> Void)?
     private var server: LocalServer?
     private var programs: Mailbox<PacemakerPrograms.Message>?
     private var threads: [EventLoopThread] = []
@@ -150,26 +152,30 @@ final class Node {
         let programThread = try PacemakerThread(settings, agents: managerSettings, log: log, manager: manager)
         threads.append(programThread.thread)
         let programs = programThread.mailbox
+        let respond: @Sendable (RequestID, ClientResponse) -> Void = { id, response in
+            if id.isOfPrograms { programs.post(.responded(id, response)) } else { server.respond(id, response) }
+        }
+        let (agents, stopAgents) = try startAgents(
+            AgentDriver.Outlets(
+                finished: { manager.post(.agentFinished($0, $1)) }, secretsRead: { manager.post(.secretsRead($0)) },
+                respond: respond))
         try startManager(
             station, managerSettings,
             ManagerDriver.Outlets(
                 send: { messaging.send($0) },
                 store: { disk.post(DocumentToStore(id: $0, document: $1, lineage: $2)) },
-                remoteLine: { remoteLines.post($0) },
-                respond: { id, response in
-                    if id.isOfPrograms {
-                        programs.post(.responded(id, response))
-                    } else {
-                        server.respond(id, response)
-                    }
-                },
+                agents: agents, remoteLine: { remoteLines.post($0) }, respond: respond,
                 publish: {
                     server.publish($0)
                     programs.post(.published($0))
                 },
                 remoteProgram: { programs.post($0) }, changeFiles: { own.post(.changeFiles($0)) },
-                exit: { own.post(.managerExited($0)) }))
+                exit: {
+                    stopAgents()
+                    own.post(.managerExited($0))
+                }))
         self.manager = manager
+        self.stopAgents = stopAgents
         self.programs = programs
         messaging.start()
         manager.post(.start(loaded.document, loaded.lineage))
@@ -294,12 +300,26 @@ final class Node {
         _ outlets: ManagerDriver.Outlets
     ) throws {
         let worker = SchedulerWorker.Settings(inputFolder: settings.directory.schedulerInputs)
-        let driver = ManagerDriver(
-            managerSettings, worker: worker, secrets: SecretFolder(path: settings.directory.secrets),
-            loop: station.loop,
-            log: log, outlets: outlets)
+        let driver = ManagerDriver(managerSettings, worker: worker, loop: station.loop, log: log, outlets: outlets)
         station.settle { driver.receive($0) }
         threads.append(try Station.start(station, name: "manager"))
+    }
+
+    /// - Returns: the way to the agents' thread, and how any thread ends all that runs or waits there.
+    private func startAgents(
+        _ outlets: AgentDriver.Outlets
+    ) throws -> (Mailbox<AgentDriver.Message>, stop: @Sendable () -> Void) {
+        let station = try Station<AgentDriver.Message>()
+        let mailbox = station.mailbox
+        let secrets = SecretFolder(path: settings.directory.secrets)
+        let driver = AgentDriver(secrets: secrets, loop: station.loop, log: log, outlets: outlets)
+        let stop: @Sendable () -> Void = { [ending = driver.ending] in
+            ending.begin()
+            mailbox.post(.killAll)
+        }
+        station.settle { driver.receive($0) }
+        threads.append(try Station.start(station, name: "agents"))
+        return (mailbox, stop)
     }
 
     // MARK: End
@@ -367,6 +387,7 @@ final class Node {
     private func end() {
         if isEnding { return }
         isEnding = true
+        stopAgents?()
         manager?.post(.stop)
         messaging?.stop(failure != nil && settings.cluster.resources.fencesByWatchdog)
         loop.schedule(after: Self.endLimit) { [log] in

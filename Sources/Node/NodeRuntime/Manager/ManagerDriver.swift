@@ -1,7 +1,5 @@
-internal import AgentRunner
 internal import Agents
 internal import CIB
-internal import ClusterStore
 internal import ClusterTypes
 internal import EventLoop
 internal import Glibc
@@ -19,6 +17,8 @@ final class ManagerDriver {
         case messaging(MessagingEvent)
         case stored(CIBStoreID)
         case storeFailed(CIBStoreID, String)
+        case agentFinished(AgentRun, AgentOutcome)
+        case secretsRead([Secret])
         case remoteLine(RemoteLineEvent)
         case client(RequestID, ClientRequest, by: ClientIdentity)
         /// What a program on a remote node is to be told.
@@ -27,7 +27,7 @@ final class ManagerDriver {
         case ringFormed(String, interruption: Duration)
         /// The node list was read again.
         case configured([NamedNode])
-        /// Somebody wants to know whether this thread answers.
+        /// Somebody wants to know whether this thread and that of the agents answer.
         case called(@Sendable () -> Void)
         /// This node's files were changed, or cannot be for that reason.
         case filesChanged(ClusterFileOrder, refusal: String?)
@@ -42,6 +42,8 @@ final class ManagerDriver {
         var send: @Sendable ([MessagingRequest]) -> Void
         /// Answered by `.stored` or `.storeFailed`.
         var store: @Sendable (CIBStoreID, CIBDocument?, CIBLineage) -> Void
+        /// Answered by `.agentFinished` and `.secretsRead`.
+        var agents: Mailbox<AgentDriver.Message>
         /// Answered by `.remoteLine`.
         var remoteLine: @Sendable (RemoteLineRequest) -> Void
         var respond: @Sendable (RequestID, ClientResponse) -> Void
@@ -60,15 +62,11 @@ final class ManagerDriver {
     private let outlets: Outlets
     private var manager: ResourceManagerNode
     private let worker: SchedulerWorker.Settings
-    private let secrets: SecretFolder
     private lazy var scheduler = SchedulerWorker(worker, loop: loop, log: log) { [unowned self] id, outcome in
         process(.scheduleComputed(id, outcome))
     }
-    private lazy var agents = AgentRunner<AgentRun>(loop: loop) { [unowned self] run, outcome in
-        finished(run, outcome)
-    }
-    /// The values of the secrets that running agents were given.
-    private var revealed: [AgentRun: [String]] = [:]
+    /// The programs that are being told of events.
+    private var alerts: Set<AgentRun> = []
     private var timers: [ResourceManagerNode.Timer: TimerID] = [:]
     /// What waits to be sent, at least until the end of this round of the loop: so the results of many operations travel in one packet.
     private var unsent: [MessagingRequest] = []
@@ -83,16 +81,12 @@ final class ManagerDriver {
     /// The quarter of an hour for which the manager knows the zone.
     private var quarter: Int64?
 
-    init(
-        _ settings: ManagerSettings, worker: SchedulerWorker.Settings, secrets: SecretFolder, loop: EventLoop, log: Log,
-        outlets: Outlets
-    ) {
+    init(_ settings: ManagerSettings, worker: SchedulerWorker.Settings, loop: EventLoop, log: Log, outlets: Outlets) {
         nodeName = settings.nodeName
         self.loop = loop
         self.log = log
         self.outlets = outlets
         self.worker = worker
-        self.secrets = secrets
         manager = ResourceManagerNode(settings: settings)
     }
 
@@ -102,6 +96,10 @@ final class ManagerDriver {
         case .messaging(let event): process(.messaging(event))
         case .stored(let id): process(.documentStored(id))
         case .storeFailed(let id, let reason): process(.storeFailed(id, reason))
+        case .agentFinished(let run, let outcome):
+            alerts.remove(run)
+            process(.agentFinished(run, outcome))
+        case .secretsRead(let secrets): process(.secretsRead(secrets))
         case .remoteLine(let change): process(.remoteLineChanged(change))
         case .client(let id, let request, let client): process(.clientRequested(id, request, by: client))
         case .remoteProgramTold(let message, let remote): process(.remoteProgramTold(message, of: remote))
@@ -110,7 +108,7 @@ final class ManagerDriver {
                 ClusterEvent(
                     time: .now(), kind: .ringFormed(description: description, interruption: interruption)))
         case .configured(let nodes): process(.nodesConfigured(nodes))
-        case .called(let answer): answer()
+        case .called(let answer): outlets.agents.post(.called(answer))
         case .filesChanged(let order, let refusal): process(.filesChanged(order, refusal: refusal))
         case .shutDown: process(.shutdownRequested)
         case .stop: stop()
@@ -147,7 +145,7 @@ final class ManagerDriver {
         var effects: [ResourceManagerNode.Effect] = []
         manager.receive(event, at: .now(), wallTime: wallTime, into: &effects)
         for effect in effects where !hasEnded { perform(effect) }
-        // A round in which many agents begin takes long, above all on a busy machine.
+        // A round with many results takes long, above all on a busy machine.
         if !unsent.isEmpty, .now() >= turn + SendingPace.pause { sendAll() }
     }
 
@@ -157,16 +155,17 @@ final class ManagerDriver {
         case .arm(let timer, let delay): arm(timer, after: delay)
         case .cancel(let timer): timers.removeValue(forKey: timer).map(loop.cancel)
         case .store(let id, let document, let lineage): outlets.store(id, document, lineage)
-        case .runAgent(let run, let invocation): start(run, invocation)
-        case .terminateAgent(let run): agents.terminate(run)
+        case .runAgent(let run, let invocation):
+            if case .alert = run { alerts.insert(run) }
+            outlets.agents.post(.run(run, invocation))
+        case .terminateAgent(let run): outlets.agents.post(.terminate(run))
         case .remoteLine(let request): outlets.remoteLine(request)
         case .remoteProgramSaid(let message, let remote): outlets.remoteProgram(.remoteSaid(message, of: remote))
         case .remoteProgramsEnded(let remote): outlets.remoteProgram(.remoteLeft(remote))
         case .computeSchedule(let id, let snapshot, let now): scheduler.compute(id, document: snapshot, now: now)
-        case .storeSecret(let secret, let isCopy, let request): store(secret, isCopy: isCopy, for: request)
-        case .readSecrets:
-            let known = secrets.all()
-            if !known.isEmpty { loop.schedule(after: .zero) { [unowned self] in process(.secretsRead(known)) } }
+        case .storeSecret(let secret, let isCopy, let request):
+            outlets.agents.post(.storeSecret(secret, isCopy: isCopy, request))
+        case .readSecrets: outlets.agents.post(.readSecrets)
         case .respond(let id, let response):
             // Who hears that something is done has heard of it.
             publishNews()
@@ -210,51 +209,10 @@ final class ManagerDriver {
         news = []
     }
 
-    private func store(_ secret: Secret, isCopy: Bool, for request: RequestID?) {
-        do {
-            try secrets.store(secret, isCopy: isCopy)
-            if let request { outlets.respond(request, .done) }
-        } catch {
-            log.error("\(secret) could not be stored: \(error)")
-            if let request { outlets.respond(request, .refused(ClientFailure(.failed, error.description))) }
-        }
-    }
-
-    /// Runs an agent, with the secrets that belong in its parameters.
-    private func start(_ run: AgentRun, _ invocation: AgentInvocation) {
-        guard let owner = invocation.secretsOwner else { return agents.run(run, invocation) }
-        var invocation = invocation
-        var values: [String] = []
-        let missing = invocation.reveal { parameter in
-            let value = secrets.value(of: parameter, ofResource: owner)
-            if let value { values.append(value) }
-            return value
-        }
-        guard let missing else {
-            revealed[run] = values
-            // Without these, shell agents log to standard error, where secrets are taken out, and not past it.
-            invocation.environment.removeAll { ["HA_LOGFILE", "HA_LOGFACILITY"].contains($0.name) }
-            return agents.run(run, invocation)
-        }
-        loop.schedule(after: .zero) { [unowned self] in
-            process(.agentFinished(run, AgentOutcome(.notStarted(.secretMissing(missing)))))
-        }
-    }
-
-    private func finished(_ run: AgentRun, _ outcome: AgentOutcome) {
-        var outcome = outcome
-        if let values = revealed.removeValue(forKey: run) {
-            let isDevice = if case .fencer = run { true } else { false }
-            outcome.conceal(values, keepsOutput: isDevice && outcome.ending == .exited(0))
-        }
-        process(.agentFinished(run, outcome))
-    }
-
     /// After a clean shutdown programs may finish what they say of it; none takes longer than its timeout.
     private func exitOnceSilent() {
         guard let reason = unsaidExit else { return }
-        let isTalking = agents.isRunning { if case .alert = $0 { true } else { false } }
-        if reason == .shutDown && isTalking { return }
+        if reason == .shutDown && !alerts.isEmpty { return }
         unsaidExit = nil
         sendAll()
         publishNews()
@@ -269,10 +227,8 @@ final class ManagerDriver {
         }
     }
 
-    /// Agents that still run are killed; what they started stays as it is.
     private func stop() {
         hasEnded = true
-        agents.killAll()
         scheduler.close()
         loop.stop()
     }

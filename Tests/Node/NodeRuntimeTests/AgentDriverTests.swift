@@ -1,0 +1,88 @@
+import Agents
+import ClusterStore
+import ClusterTypes
+import EventLoop
+import ResourceManager
+import Synchronization
+import Testing
+
+@testable import NodeRuntime
+
+/// A driver on the test's own thread, with real programs and a real folder of secrets.
+private final class Bench {
+    private final class Outcomes: Sendable { let all = Mutex<[AgentOutcome]>([]) }
+
+    private let folder: TemporaryDirectory
+    let driver: AgentDriver
+    private let loop: EventLoop
+    private let log: Log
+    private let outcomes = Outcomes()
+
+    init() throws {
+        folder = try TemporaryDirectory()
+        loop = try EventLoop()
+        log = try Log(Log.Settings(node: "alpha"))
+        driver = AgentDriver(
+            secrets: SecretFolder(path: folder.path + "/secrets"), loop: loop, log: log,
+            outlets: .init(
+                finished: { [outcomes] _, outcome in outcomes.all.withLock { $0.append(outcome) } },
+                secretsRead: { _ in }, respond: { _, _ in }))
+    }
+
+    deinit { log.close() }
+
+    /// Orders a script that has the secret `password` of the resource `db`.
+    func run(_ number: UInt64, _ script: String) {
+        var invocation = AgentInvocation(
+            executables: ["/bin/sh"], arguments: ["-c", script],
+            environment: [.init("OCF_RESKEY_password", Secret.placeholder)], timeout: .seconds(600))
+        invocation.secretsOwner = "db"
+        driver.receive(.run(.executor(AgentRunID(number)), invocation))
+    }
+
+    func store(password: String) {
+        let secret = Secret(resource: "db", parameter: "password", value: password, changed: .now())
+        driver.receive(.storeSecret(secret, isCopy: false, nil))
+    }
+
+    var answered: [AgentOutcome] { outcomes.all.withLock { $0 } }
+
+    /// Each run answers: at the latest its timeout sees to that.
+    func outcome() -> AgentOutcome {
+        while answered.isEmpty { loop.runOnce(waitingAtMost: nil) }
+        return outcomes.all.withLock { $0.removeFirst() }
+    }
+}
+
+@Suite struct AgentDriverTests {
+    @Test func anAgentGetsTheSecretStoredJustBeforeAndCannotTellIt() throws {
+        let bench = try Bench()
+        bench.run(1, "true")
+        #expect(bench.outcome().ending == .notStarted(.secretMissing("password")))
+        for (number, password) in [(UInt64(2), "first-word"), (3, "second-word")] {
+            bench.store(password: password)
+            bench.run(number, "echo is $OCF_RESKEY_password; test $OCF_RESKEY_password = \(password)")
+            let outcome = bench.outcome()
+            #expect(outcome.ending == .exited(0))
+            #expect(outcome.output.hasPrefix("is ") && !outcome.output.contains(password))
+        }
+    }
+
+    /// The manager does not wait for the driver, so it may give up a run that has already answered.
+    @Test func endingARunThatIsOverChangesNothing() throws {
+        let bench = try Bench()
+        bench.store(password: "word")
+        bench.run(1, "exit 7")
+        #expect(bench.outcome().ending == .exited(7))
+        bench.driver.receive(.terminate(.executor(AgentRunID(1))))
+        #expect(bench.answered.isEmpty)
+    }
+
+    /// The orders that the manager gave before it heard of its own fencing may still wait in the inbox.
+    @Test func aNodeThatEndsBeginsNothing() throws {
+        let bench = try Bench()
+        bench.driver.ending.begin()
+        bench.run(1, "true")
+        #expect(bench.answered.isEmpty, "without its secret a run that is begun answers at once")
+    }
+}
