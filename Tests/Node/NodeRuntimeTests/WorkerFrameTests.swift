@@ -32,7 +32,7 @@ struct WorkerFrameTests {
         ] {
             var reader = WorkerFrameReader()
             reader.append(header)
-            #expect(throws: WorkerFrameReader.Violation.self) { _ = try reader.next() }
+            #expect(throws: DecodingFailure.self) { _ = try reader.next() }
         }
     }
 }

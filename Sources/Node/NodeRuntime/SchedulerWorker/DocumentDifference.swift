@@ -62,12 +62,15 @@ extension ByteReader {
 extension XMLElement {
     /// Stricter than `==`, for which two spellings of "é" are the same, while they are two paths to an agent.
     fileprivate func isUntouchedCopy(of other: XMLElement) -> Bool {
-        func shareStorage<Element>(_ left: [Element], _ right: [Element]) -> Bool {
-            left.withUnsafeBufferPointer { left in right.withUnsafeBufferPointer { left.baseAddress == $0.baseAddress }
-            }
-                || left.isEmpty && right.isEmpty
-        }
-        return shareStorage(attributes, other.attributes) && shareStorage(children, other.children) && self == other
+        attributes.sharesStorage(with: other.attributes) && children.sharesStorage(with: other.children)
+            && self == other
+    }
+}
+
+extension Array {
+    fileprivate func sharesStorage(with other: Self) -> Bool {
+        if isEmpty { return other.isEmpty }
+        return withUnsafeBufferPointer { own in other.withUnsafeBufferPointer { own.baseAddress == $0.baseAddress } }
     }
 }
 

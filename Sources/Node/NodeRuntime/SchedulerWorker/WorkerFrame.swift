@@ -1,3 +1,5 @@
+internal import ClusterTypes
+
 /// What passes between daemon and scheduler worker: a kind, the number of the request, and a content.
 ///
 /// On the pipe: the length of the content (4 bytes), the kind (1 byte), the number (8 bytes), the content; integers are
@@ -22,53 +24,33 @@ struct WorkerFrame: Equatable {
 
     var bytes: [UInt8] {
         precondition(content.count <= Self.contentLimit, "documents are limited to half of this when they are read")
-        var result: [UInt8] = []
-        result.reserveCapacity(Self.headerLength + content.count)
-        Self.append(UInt32(content.count), to: &result)
-        result.append(kind.rawValue)
-        Self.append(number, to: &result)
-        result += content
-        return result
-    }
-
-    private static func append(_ number: some FixedWidthInteger, to bytes: inout [UInt8]) {
-        withUnsafeBytes(of: number.littleEndian) { bytes.append(contentsOf: $0) }
-    }
-
-    /// Reads an integer at `offset`; the caller has checked the length.
-    fileprivate static func integer<Number: FixedWidthInteger>(
-        _ type: Number.Type, in bytes: some Collection<UInt8>, at offset: Int
-    ) -> Number {
-        var result: Number = 0
-        for byte in bytes.dropFirst(offset).prefix(MemoryLayout<Number>.size).reversed() {
-            result = result << 8 | Number(truncatingIfNeeded: byte)
-        }
-        return result
+        var header = ByteWriter()
+        header.write(UInt32(content.count))
+        header.write(kind.rawValue)
+        header.write(number)
+        return header.bytes + content
     }
 }
 
 /// Puts frames together from the pieces that arrive.
 struct WorkerFrameReader {
-    /// The peer does not speak our language.
-    struct Violation: Error, CustomStringConvertible {
-        let description: String
-    }
-
     private var received: [UInt8] = []
 
     mutating func append(_ bytes: some Collection<UInt8>) { received.append(contentsOf: bytes) }
 
     /// The next complete frame, if there is one.
-    mutating func next() throws(Violation) -> WorkerFrame? {
+    ///
+    /// - Throws: when the peer does not speak our language.
+    mutating func next() throws(DecodingFailure) -> WorkerFrame? {
         guard received.count >= WorkerFrame.headerLength else { return nil }
-        let length = Int(WorkerFrame.integer(UInt32.self, in: received, at: 0))
-        guard length <= WorkerFrame.contentLimit else { throw Violation(description: "a frame of \(length) bytes") }
-        guard let kind = WorkerFrame.Kind(rawValue: received[4]) else {
-            throw Violation(description: "a frame of kind \(received[4])")
-        }
+        var header = ByteReader(received[...])
+        let length = Int(try header.read(UInt32.self))
+        guard length <= WorkerFrame.contentLimit else { throw header.failure("a frame of \(length) bytes") }
+        let code = try header.read(UInt8.self)
+        guard let kind = WorkerFrame.Kind(rawValue: code) else { throw header.failure("a frame of kind \(code)") }
+        let number = try header.read(UInt64.self)
         let end = WorkerFrame.headerLength + length
         guard received.count >= end else { return nil }
-        let number = WorkerFrame.integer(UInt64.self, in: received, at: 5)
         let frame = WorkerFrame(kind: kind, number: number, content: Array(received[WorkerFrame.headerLength..<end]))
         received.removeFirst(end)
         return frame
