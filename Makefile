@@ -10,8 +10,9 @@ MINUTES ?= 5
 JOBS ?= $(shell nproc)
 
 # The products are linked statically: a node then needs no Swift installation, and need not look for libraries beside themselves. The
-# demonstration and the unit tests are an ordinary debug build.
-BUILD = $(SWIFT) build -c release --static-swift-stdlib --disable-local-rpath
+# demonstration and the unit tests are an ordinary debug build. Backtraces and profiles need lines, not the variables of optimised code,
+# whose description takes a tenth of the build.
+BUILD = $(SWIFT) build -c release --static-swift-stdlib --disable-local-rpath -Xswiftc -gline-tables-only
 BIN = .build/release
 # Stories that failed are told again at the end, below all that ran beside them.
 FAILURES = .build/failed-stories
