@@ -274,7 +274,9 @@ let package = Package(
                     resources: ["Golden"]),
                 library("ConfigurationConversion", ["ClusterConfiguration", "XMLTree"]),
                 tests("ConfigurationConversion", ["ClusterConfiguration", "ClusterTypes"]),
-                library("Demonstration", ["ClusterClient", "ClusterConfiguration", "ClusterTypes", "JSONText"]),
+                library(
+                    "Demonstration",
+                    ["AgentRunner", "ClusterClient", "ClusterConfiguration", "ClusterTypes", "JSONText"]),
                 tests("Demonstration", ["ClusterClient", "JSONText"]),
                 .executableTarget(
                     name: "lockstep",

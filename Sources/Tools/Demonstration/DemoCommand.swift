@@ -1,3 +1,4 @@
+internal import AgentRunner
 internal import Glibc
 
 /// `lockstep demo [--messaging=KIND]`.

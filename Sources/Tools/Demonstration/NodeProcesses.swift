@@ -1,3 +1,4 @@
+internal import AgentRunner
 internal import Glibc
 
 /// `POSIX_SPAWN_SETSID` of spawn.h, which glibc offers to GNU sources only.
@@ -60,17 +61,6 @@ enum NodeProcesses {
     /// Collects children that have ended.
     static func reap() {
         while waitpid(-1, nil, WNOHANG) > 0 {}
-    }
-}
-
-func withCStrings<Result>(
-    _ strings: [String], _ body: (UnsafePointer<UnsafeMutablePointer<CChar>?>) -> Result
-) -> Result {
-    let copies = strings.map { strdup($0) } + [nil]
-    defer { for copy in copies { free(copy) } }
-    return copies.withUnsafeBufferPointer { buffer in
-        guard let base = buffer.baseAddress else { preconditionFailure("the list ends with nil, so it is not empty") }
-        return body(base)
     }
 }
 
