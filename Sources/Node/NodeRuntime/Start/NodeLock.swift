@@ -6,7 +6,8 @@ package final class NodeLock {
 
     /// - Throws: with the other daemon's process id when there is one.
     package init(path: String) throws(DaemonFailure) {
-        descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o644)
+        // Kept only at the end: `deinit` runs also when a complete object throws, and would close it a second time.
+        let descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o644)
         if descriptor < 0 { throw DaemonFailure(.system, "\(path): \(String(cString: strerror(errno)))") }
         var patience = 200
         while flock(descriptor, LOCK_EX | LOCK_NB) != 0 {
@@ -33,6 +34,7 @@ package final class NodeLock {
             close(descriptor)
             throw DaemonFailure(.system, "\(path): \(reason)")
         }
+        self.descriptor = descriptor
     }
 
     deinit { close(descriptor) }
