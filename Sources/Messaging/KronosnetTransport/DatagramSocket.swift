@@ -32,7 +32,8 @@ final class DatagramSocket {
     init(_ local: SocketAddress) throws(TransportFailure) {
         self.local = local
         endpoint = local.endpoint
-        descriptor = lockstep_open_datagrams(local.family, Self.bufferSize)
+        // Kept only once it is bound: `deinit` runs also when a complete object throws, and would close it a second time.
+        let descriptor = lockstep_open_datagrams(local.family, Self.bufferSize)
         if descriptor < 0 { throw .latest("socket for \(local)") }
         let isBound = local.withAddress { bind(descriptor, $0, $1) == 0 }
         guard isBound else {
@@ -42,6 +43,7 @@ final class DatagramSocket {
             try local.checkIsFree()
             throw failure
         }
+        self.descriptor = descriptor
         // Without it datagrams come one by one.
         _ = lockstep_join_datagrams(descriptor)
     }
