@@ -53,6 +53,8 @@ let package = Package(
             [
                 library("ClusterTypes"),
                 tests("ClusterTypes"),
+                library("Replication", ["ClusterTypes"]),
+                tests("Replication", ["ClusterTypes"]),
                 library("JSONText"),
                 tests("JSONText"),
                 library("XMLTree", ["CLateLibraries", "CLibXML2", "CMessageDigest"]),
@@ -129,7 +131,7 @@ let package = Package(
                 tests("TransitionGraph"),
                 library("Agents", ["ClusterTypes", "XMLTree"]),
                 tests("Agents", ["ClusterTypes", "XMLTree"]),
-                library("CIB", ["ClusterTypes", "XMLTree"]),
+                library("CIB", ["ClusterTypes", "Replication", "XMLTree"]),
                 tests("CIB"),
                 library("Scheduler", ["Agents", "ClusterTypes", "RegularExpressions", "TransitionGraph", "XMLTree"]),
                 tests("Scheduler", resources: ["Scenarios"]),
@@ -151,12 +153,12 @@ let package = Package(
                 library(
                     "ResourceManager",
                     [
-                        "Agents", "CIB", "ClusterTypes", "Executor", "Fencing", "RemoteExecution", "Scheduler",
-                        "TransitionGraph", "XMLTree",
+                        "Agents", "CIB", "ClusterTypes", "Executor", "Fencing", "RemoteExecution", "Replication",
+                        "Scheduler", "TransitionGraph", "XMLTree",
                     ]),
                 tests(
                     "ResourceManager", ["PacemakerServices", "RemoteExecution", "Scheduler"],
-                    resources: ["Language/Documents"]),
+                    resources: ["Language/Documents", "Samples"]),
                 library("AgentRunner", ["Agents", "CLinux", "ClusterTypes", "EventLoop"]),
                 tests(
                     "AgentRunner", ["Agents", "CLinux", "ClusterTypes", "EventLoop", "Executor", "Fencing", "XMLTree"]),
@@ -204,7 +206,7 @@ let package = Package(
                         "Fencing",
                         "KronosnetTransport", "LibknetTransport", "LocalAPI", "LocalIPC", "LocalServices", "Messaging",
                         "NetworkAddresses", "PacemakerIPC", "PacemakerServices", "RemoteExecution", "RemoteTransport",
-                        "ResourceManager",
+                        "Replication", "ResourceManager",
                         "Scheduler", "TLSSessions", "Totem", "TransitionGraph", "XMLTree",
                     ]),
                 tests(
@@ -297,7 +299,7 @@ let package = Package(
                         "Agents", "CIB", "ClusterConfiguration", "ClusterTypes", "CorosyncClient", "Executor",
                         "Fencing",
                         "Kronosnet", "LocalServices", "Messaging", "PacketCryptography", "RemoteExecution",
-                        "ResourceManager",
+                        "Replication", "ResourceManager",
                         "Scheduler", "Totem", "TransitionGraph", "XMLTree",
                     ]),
                 tests("Simulation", ["ClusterTypes"]),

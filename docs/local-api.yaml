@@ -156,7 +156,7 @@ paths:
           in: query
           schema: { enum: [reboot, "off", "on"], default: reboot }
         - { name: timeout, in: query, description: Seconds in the place of stonith-timeout, schema: { type: integer } }
-        - { name: delay, in: query, description: Seconds before the device's own delay; without it no delay counts, schema: { type: integer } }
+        - { name: delay, in: query, description: Seconds added to the device's own delay; -1 switches all delays off, schema: { type: integer } }
         - name: trial
           in: query
           description: Whether the cluster remembers that the node's devices work, when they do

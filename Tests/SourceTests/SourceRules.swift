@@ -6,8 +6,8 @@ import Testing
     /// Targets that are values: they may import each other and what is below them, never an edge or a system library.
     static let cores: Set<String> = [
         "Agents", "CIB", "ClusterConfiguration", "ClusterTypes", "Executor", "Fencing", "HTTPMessages", "JSONText",
-        "Kronosnet", "LocalServices", "Messaging", "PacemakerServices", "RemoteExecution", "ResourceManager",
-        "Scheduler", "Supervision", "Totem",
+        "Kronosnet", "LocalServices", "Messaging", "PacemakerServices", "RemoteExecution", "Replication",
+        "ResourceManager", "Scheduler", "Supervision", "Totem",
         "TransitionGraph",
     ]
     static let allowedInCores: Set<String> = cores.union(["RegularExpressions", "XMLTree"])

@@ -193,6 +193,29 @@ on() {
     "$bin/lockstep" --root "$scratch/$node" "$@"
 }
 
+# recording_fence_agent: installs fence_record in $scratch/agents. It reports success, and appends "ACTION NODE" to $scratch/fenced.
+recording_fence_agent() {
+    mkdir -p "$scratch/agents"
+    : >"$scratch/fenced"
+    cat >"$scratch/agents/fence_record" <<AGENT
+#!/bin/sh
+input=\$(cat)
+case \$input in
+*action=metadata*) echo '<resource-agent name="fence_record"><parameters/><actions><action name="reboot"/></actions></resource-agent>' ;;
+*action=reboot*) echo "reboot \$(echo "\$input" | sed -n 's/^nodename=//p')" >>$scratch/fenced ;;
+esac
+AGENT
+    chmod 755 "$scratch/agents/fence_record"
+}
+
+# daemon_of NODE: the process id of its daemon; fails if there is none.
+daemon_of() { pgrep -of -- "lockstepd --root $scratch/$1 "; }
+
+is_stopped() { ! daemon_of "$1"; }
+
+# status_says NODE PATTERN: long lines are wrapped, so the status is searched as one line.
+status_says() { on "$1" status | tr -s '[:space:]' ' ' | grep -qE "$2"; }
+
 both_online() { on "$1" status | grep -q "Online: \[ n1 n2 \]"; }
 
 # Whether resource $2 is started on node $3, as node $1 sees it.

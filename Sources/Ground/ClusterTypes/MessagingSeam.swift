@@ -10,6 +10,9 @@ package enum MessagingEvent: Sendable, Equatable {
     case flowControlChanged(isBlocked: Bool)
     /// A node of the cluster sends what nobody can decrypt here: it has another key. Told again while that lasts, once a minute.
     case packetsUnreadable(from: NodeID)
+    /// The nodes of the ring that have a process in one of `GroupName.pacemaker`, in ascending order. When a new ring brings such a
+    /// node, this comes before the ring's quorum.
+    case pacemakerNodesChanged([NodeID])
 }
 
 /// What the resource manager asks of the messaging layer.

@@ -19,6 +19,9 @@ package struct GroupName: Hashable, Sendable, CustomStringConvertible {
         return name
     }()
 
+    /// The groups of Pacemaker's controller, CIB manager, attribute manager and fencer. Pacemaker includes the terminating NUL.
+    package static let pacemaker = ["crmd", "cib", "attrd", "stonith-ng"].compactMap { GroupName($0 + "\0") }
+
     package var description: String { String(decoding: bytes, as: UTF8.self) }
 }
 

@@ -111,13 +111,14 @@ extension NodeClient {
     ///
     /// - Parameters:
     ///   - timeout: in the place of `stonith-timeout`, in whole seconds.
-    ///   - delay: before the device's own; without one, no delay counts.
+    ///   - delay: added to the device's own delay; `nil` switches that delay off too.
     package func fence(
-        node: String, action: String = "reboot", isTrial: Bool = false, timeout: Duration? = nil, delay: Duration? = nil
+        node: String, action: String = "reboot", isTrial: Bool = false, timeout: Duration? = nil,
+        delay: Duration? = .zero
     ) throws(RequestFailure) {
         var query = "?action=" + HTTPConnection.escape(action) + (isTrial ? "&trial=true" : "")
         if let timeout { query += "&timeout=\(timeout.components.seconds)" }
-        if let delay { query += "&delay=\(delay.components.seconds)" }
+        if delay != .zero { query += "&delay=\(delay?.components.seconds ?? -1)" }
         _ = try request("POST", "/v1/nodes/\(HTTPConnection.escape(node))/fence\(query)", .object([:]))
     }
 

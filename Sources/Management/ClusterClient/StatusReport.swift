@@ -52,6 +52,10 @@ package struct StatusReport: Sendable, Equatable {
     package var lacksDeviceVotes: Bool
     /// Nodes that send with another key.
     package var unreadableNodes: [String]
+    /// The nodes that are running Pacemaker. While there are any, no node is fenced and no resource is started.
+    package var pacemakerNodes: [String] = []
+    /// By node name, why a reachable node was excluded from the cluster and what to do about it.
+    package var excludedNodes: [String: String] = [:]
     /// By member, how many seconds its clock is ahead of the node's, where they differ.
     package var clockDifferences: [String: Int64]
     /// The name of the designated controller.
@@ -84,6 +88,7 @@ package struct StatusReport: Sendable, Equatable {
         isWaitingForAll = json["waits_for_all"]?.bool ?? false
         lacksDeviceVotes = json["lacks_device_votes"]?.bool ?? false
         unreadableNodes = (json["unreadable"]?.array ?? []).compactMap(\.string)
+        pacemakerNodes = (json["pacemaker_nodes"]?.array ?? []).compactMap(\.string)
         clockDifferences = [:]
         if case .object(let members) = json["clocks"] {
             for member in members { clockDifferences[member.name] = member.value.integer }
@@ -100,6 +105,9 @@ package struct StatusReport: Sendable, Equatable {
         }
         fencing = (json["fencing"]?.array ?? []).compactMap(Fencing.init)
         activity = try Self.activity(json["activity"])
+        if case .object(let nodes) = json["excluded"] {
+            for node in nodes { excludedNodes[node.name] = node.value.string }
+        }
     }
 
     private static func activity(_ json: JSON?) throws(RequestFailure) -> Activity {

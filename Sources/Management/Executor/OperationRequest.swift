@@ -51,8 +51,15 @@ package struct OperationRequest: Sendable, Equatable {
     /// How long the first run waits.
     package var startDelay: Duration { duration("CRM_meta_start_delay") ?? .zero }
 
-    /// Whether the history says that the operation runs before it has ended: `record-pending`, which is true when absent.
-    var isRecordedFromTheBeginning: Bool { self["CRM_meta_record_pending"].map { Bool(flagText: $0) == true } ?? true }
+    /// Whether it is a recurring operation whose first run is more than five minutes away (`start-delay`, `interval-origin`). The
+    /// transition does not wait for that run. Pacemaker 2.1 uses the same threshold.
+    package var startsLate: Bool { interval > .zero && startDelay > .seconds(300) }
+
+    /// Whether the history says that the operation runs before it has ended: `record-pending`, which is true when absent. One that
+    /// starts late is always recorded, or every transition would schedule it again.
+    var isRecordedFromTheBeginning: Bool {
+        startsLate || self["CRM_meta_record_pending"].map { Bool(flagText: $0) == true } ?? true
+    }
 
     /// The result that the controller counts on: the third field of the transition key; 0 when it cannot be read.
     package var expectedCode: ResultCode { ResultCode(wantedBy: transitionKey) ?? .ok }

@@ -1,5 +1,5 @@
 internal import Agents
-internal import ClusterTypes
+package import ClusterTypes
 
 /// What a device's `pcmk_…` parameters say about using it.
 ///
@@ -35,13 +35,13 @@ struct DeviceOptions {
     }
 
     /// The nodes that `pcmk_host_list` and `pcmk_host_map` name.
-    var staticHosts: [String] {
-        let list = (device["pcmk_host_list"] ?? "").split { $0 == "," || $0 == ";" || $0.isWhitespace }.map(String.init)
-        return list + hostMap.map(\.name)
+    var staticHosts: [NodeName] {
+        let list = (device["pcmk_host_list"] ?? "").split { $0 == "," || $0 == ";" || $0.isWhitespace }
+        return list.map { NodeName($0) } + hostMap.map { NodeName($0.name) }
     }
 
     /// What the device calls a node: its entry in `pcmk_host_map`, or its own name.
-    func port(of target: String) -> String { hostMap.first { $0.name == target }?.value ?? target }
+    func port(of target: String) -> String { hostMap.first { NodeName(target).matches($0.name) }?.value ?? target }
 
     /// The parameter that tells the agent which port: `pcmk_host_argument`, else what its meta-data offers.
     var hostArgument: String? {
@@ -83,7 +83,11 @@ struct DeviceOptions {
 
     /// The word for the agent; a device that cannot reboot is switched off.
     func command(_ action: String) -> String {
-        if let chosen = device["pcmk_\(action)_action"], !chosen.isEmpty { return chosen }
+        if let chosen = device["pcmk_\(action)_action"] ?? device["pcmk_\(action)_cmd"], !chosen.isEmpty {
+            return chosen
+        }
+        // Pacemaker 2 reads this old parameter as `pcmk_reboot_action=off`.
+        if action == "reboot", device["action"] == "off" { return "off" }
         return action == "reboot" && metadata != nil && !supports("reboot") ? "off" : action
     }
 
@@ -112,7 +116,7 @@ struct DeviceOptions {
     /// The fixed delay before a node is fenced: `pcmk_delay_base`, one for all or one a node (`n1:0;n2:5s`).
     func baseDelay(_ target: String) -> Duration {
         let text = device["pcmk_delay_base"] ?? ""
-        let ofTarget = Self.pairs(text).first { $0.name.lowercased() == target.lowercased() }?.value
+        let ofTarget = Self.pairs(text).first { NodeName(target).matches($0.name) }?.value
         return Duration(intervalText: ofTarget ?? text) ?? .zero
     }
 
@@ -126,7 +130,7 @@ struct DeviceOptions {
 
 extension FencingDevice {
     /// The nodes that the configuration says it can fence; `nil` when only the device itself knows.
-    package var namedHosts: [String]? {
+    package var namedHosts: [NodeName]? {
         let options = DeviceOptions(device: self, metadata: nil)
         return options.hostCheck == .staticList ? options.staticHosts : nil
     }

@@ -168,10 +168,10 @@ struct DeviceRunner: Sendable {
         }
         switch options.hostCheck {
         case .none: return delay(index, options, world, &numbers)
-        case .staticList: return decide(index, options.staticHosts.contains(target), world, &numbers)
+        case .staticList: return decide(index, options.staticHosts.contains(NodeName(target)), world, &numbers)
         case .dynamicList:
             if let hosts = lists.hosts(of: tasks[index].device, at: world.now) {
-                return decide(index, hosts.contains(options.port(of: target)), world, &numbers)
+                return decide(index, hosts.contains(NodeName(options.port(of: target))), world, &numbers)
             }
             return check(index, options, "list", nil, &numbers)
         case .status: return check(index, options, "status", target, &numbers)
@@ -254,6 +254,11 @@ struct DeviceRunner: Sendable {
         _ index: Int, _ options: DeviceOptions, _ world: World, _ numbers: inout RunNumbers
     ) -> [Effect] {
         let task = tasks[index]
+        if case .fence(let target, _, let action, _, _) = task.kind, action != .on,
+            world.pacemakerNodes.contains(target)
+        {
+            return giveUp(index, "\(target) is running Pacemaker")
+        }
         let spent = task.began.map { world.now - $0 } ?? .zero
         let call = FenceAgentCall(settings: settings).invocation(
             options, action: task.action, target: task.target,
@@ -304,11 +309,11 @@ struct DeviceRunner: Sendable {
             return decide(index, outcome.ending == .exited(0) || outcome.ending == .exited(2), world, &numbers)
         }
         guard outcome.ending == .exited(0) else {
-            let reason = "\(tasks[index].device) gives no list of what it can fence: \(Self.words(outcome))"
+            let reason = "\(tasks[index].device) gives no list of what it can fence: \(outcome.fencingFailure)"
             return giveUp(index, reason)
         }
         let hosts = lists.store(outcome.output, of: tasks[index].device, at: world.now)
-        return decide(index, hosts.contains(options.port(of: target)), world, &numbers)
+        return decide(index, hosts.contains(NodeName(options.port(of: target))), world, &numbers)
     }
 
     private mutating func conclude(
@@ -326,7 +331,7 @@ struct DeviceRunner: Sendable {
         switch outcome.ending {
         case .notStarted(.missing), .notStarted(.notExecutable):
             // It does not come by trying again.
-            return finish(index, .unable(reason: Self.words(outcome)), outcome)
+            return finish(index, .unable(reason: outcome.fencingFailure), outcome)
         default: break
         }
         let task = tasks[index]
@@ -344,7 +349,7 @@ struct DeviceRunner: Sendable {
             return pauses ? [.arm(.delay(task: task.id.rawValue), after: Self.pause)] : []
         }
         if outcome.ending == .timedOut { return finish(index, .timedOut, outcome) }
-        return finish(index, .failed(reason: Self.words(outcome)), outcome)
+        return finish(index, .failed(reason: outcome.fencingFailure), outcome)
     }
 
     private mutating func finish(_ index: Int, _ result: FencingStep.Result, _ outcome: AgentOutcome) -> [Effect] {
@@ -369,21 +374,6 @@ struct DeviceRunner: Sendable {
             effects += giveUp(index, "the fence device is gone")
         }
         return effects
-    }
-
-    /// What to tell the operator about a run that failed: what it complained of, or how it ended.
-    private static func words(_ outcome: AgentOutcome) -> String {
-        if let complaint = outcome.lastComplaint { return complaint }
-        switch outcome.ending {
-        case .exited(let status): return "the fence agent ended with status \(status)"
-        case .signalled(let signal): return "the fence agent was ended by signal \(signal)"
-        case .timedOut: return "the fence agent took too long"
-        case .terminated: return "the fence agent was stopped"
-        case .notStarted(.missing(let path)): return "\(path) does not exist"
-        case .notStarted(.notExecutable(let path)): return "\(path) cannot be executed"
-        case .notStarted(.refused(let reason)): return reason
-        case .notStarted(.secretMissing(let parameter)): return "there is no secret for the parameter \(parameter)"
-        }
     }
 
     private func index(_ id: DeviceTask.ID) -> Int? { tasks.firstIndex { $0.id == id } }

@@ -18,6 +18,8 @@ package struct Fencer: Sendable {
         case operationsTold(FencingKnowledge)
         /// The nodes that have a device started, for every device: they are the first to run it.
         case devicesStarted([String: [String]])
+        /// The nodes that are running Pacemaker. They must not be fenced.
+        case pacemakerNodesChanged([String])
         /// Told to all, as are the next four.
         case fencingRequested(FencingRequest)
         /// The operator vouches that the node is down: ends requests for it, and counts as fencing without one.
@@ -65,6 +67,7 @@ package struct Fencer: Sendable {
     private var metadata = FenceAgentMetadata()
     private var startedDevices: [String: [String]] = [:]
     private var members: [FencingMember] = []
+    private var pacemakerNodes: [String] = []
     private var coordinator: FencingCoordinator
     private var runner: DeviceRunner
     private var hasMajority = false
@@ -99,6 +102,9 @@ package struct Fencer: Sendable {
             return []
         case .devicesStarted(let devices):
             startedDevices = devices
+            return []
+        case .pacemakerNodesChanged(let nodes):
+            pacemakerNodes = nodes
             return []
         case .fencingRequested(let request): return coordinator.request(request, world)
         case .confirmedManually(let request): return coordinator.confirm(request, world)
@@ -208,7 +214,8 @@ package struct Fencer: Sendable {
         if !hasMajority { configuration.resetWait = nil }
         return World(
             configuration: configuration, metadata: metadata, startedDevices: startedDevices,
-            hasWatchdogs: self.configuration.resetWait != nil, members: members, now: now, wallTime: wallTime)
+            hasWatchdogs: self.configuration.resetWait != nil, members: members, pacemakerNodes: pacemakerNodes,
+            now: now, wallTime: wallTime)
     }
 }
 
@@ -237,6 +244,9 @@ extension Fencer {
 
     /// Whether something is under way to fence a node.
     package func isFencing(_ target: String) -> Bool { operations.contains { $0.request.target == target } }
+
+    /// The nodes that are being switched off or rebooted.
+    package var targets: [String] { operations.filter { $0.request.action != .on }.map(\.request.target) }
 
     /// Whether a resource is a fence device.
     package func isDevice(_ resource: String) -> Bool { configuration.device(resource) != nil }

@@ -1,3 +1,4 @@
+internal import ClusterTypes
 package import XMLTree
 
 extension FencingConfiguration {
@@ -54,7 +55,7 @@ extension TopologyLevel {
         if devices.isEmpty { return nil }
         let target: Target
         if let name = element["target"] {
-            target = .node(name)
+            target = .node(NodeName(name))
         } else if let pattern = element["target-pattern"] {
             target = .pattern(pattern)
         } else if let name = element["target-attribute"] {

@@ -1,3 +1,4 @@
+package import ClusterTypes
 package import XMLTree
 
 /// What the CIB says about fencing.
@@ -40,7 +41,7 @@ package struct FencingConfiguration: Sendable, Equatable {
         guard resetWait != nil else { return false }
         guard let device = device(Self.watchdog), device.agent == Self.watchdogAgent else { return true }
         let hosts = DeviceOptions(device: device, metadata: nil).staticHosts
-        return hosts.isEmpty || hosts.contains(target)
+        return hosts.isEmpty || hosts.contains(NodeName(target))
     }
 
     /// The device of that id.
@@ -76,7 +77,7 @@ package struct FencingDevice: Sendable, Equatable {
 /// Devices that must all succeed, tried at its turn: a `fencing-level`.
 package struct TopologyLevel: Sendable, Equatable {
     package enum Target: Sendable, Equatable {
-        case node(String)
+        case node(NodeName)
         /// A regular expression that matches somewhere in the node's name.
         case pattern(String)
         case attribute(name: String, value: String)

@@ -1,3 +1,4 @@
+internal import ClusterTypes
 internal import XMLTree
 
 /// The ways to fence a node, best first; a way is done when each of its calls has succeeded, in order.
@@ -48,7 +49,7 @@ struct FencingPlan: Sendable, Equatable {
     private static func levels(_ configuration: FencingConfiguration, _ target: String) -> [TopologyLevel] {
         let attributes = configuration.nodes.first { $0.name == target }?.attributes ?? []
         let rules: [(TopologyLevel.Target) -> Bool] = [
-            { $0 == .node(target) },
+            { $0 == .node(NodeName(target)) },
             {
                 guard case .pattern(let pattern) = $0, let expression = try? Regex(pattern) else { return false }
                 return target.firstMatch(of: expression) != nil

@@ -43,7 +43,9 @@ extension FencingConfiguration {
 
     /// The devices that switch a node off, best first: each way is done when all its devices have succeeded.
     package func ways(toFence node: String) -> [[String]] {
-        let candidates = devices.filter { $0.agent != Self.watchdogAgent && $0.namedHosts?.contains(node) ?? true }
+        let candidates = devices.filter {
+            $0.agent != Self.watchdogAgent && $0.namedHosts?.contains(NodeName(node)) ?? true
+        }
         return FencingPlan(self, target: node, action: .off, candidates: candidates.map(\.id)).ways.map { way in
             way.map(\.device)
         }

@@ -23,6 +23,12 @@ package struct FencingRequest: Sendable, Equatable {
         seconds.flatMap { Int64($0) }.flatMap { $0 > 0 ? .seconds(min($0, 86_400)) : nil }
     }
 
+    /// The `delay` for a program that asks for this many seconds. Only a negative number switches the device's own delays off, as
+    /// with `stonith_admin --delay -1`.
+    package static func delay(seconds: String?) -> Duration? {
+        (seconds.flatMap { Int64($0) } ?? 0) < 0 ? nil : time(seconds: seconds) ?? .zero
+    }
+
     package enum Purpose: UInt8, Sendable {
         /// The node must be down before its resources run elsewhere: whoever ends it, and how, is all the same.
         case safety

@@ -11,6 +11,7 @@ struct World {
     let hasWatchdogs: Bool
     /// Who can run agents now, this node included, ascending by name.
     let members: [FencingMember]
+    let pacemakerNodes: [String]
     let now: Instant
     let wallTime: WallTime
 
@@ -30,7 +31,7 @@ struct World {
             return false
         }
         switch options.hostCheck {
-        case .staticList: return options.staticHosts.contains(target)
+        case .staticList: return options.staticHosts.contains(NodeName(target))
         case .dynamicList, .status, .none: return true
         }
     }

@@ -12,7 +12,8 @@ extension ResourceManagerNode {
             settings: settings, document: document, options: options, dependencies: dependencies, inFlight: inFlight,
             pace: fencer.pace, now: now, wallTime: wallTime, isSettled: isSettledController,
             awaitsChanges: requests.awaitsControllerChanges, loads: loads,
-            memberCount: roster.members.count)
+            memberCount: roster.members.count, isBesidePacemaker: !pacemaker.nodes.isEmpty,
+            fencingTargets: fencer.targets)
         var effects: [Controller.Effect] = []
         controller.receive(event, in: surroundings, into: &effects)
         for effect in effects { perform(effect) }
@@ -27,6 +28,7 @@ extension ResourceManagerNode {
             snapshot["have-quorum"] = quorum?.isQuorate == true ? "1" : "0"
             // Only who has lost quorum is fenced for that, not who has just come and never had it.
             if hasHadQuorum, quorum?.isQuorate == false { snapshot["no-quorum-panic"] = "1" }
+            pacemaker.restrain(&snapshot)
             emit(.computeSchedule(id, snapshot: snapshot, now: wallTime))
         case .execute(let order):
             inFlight.add(order, from: settings.node, isDelivered: false)

@@ -1,6 +1,7 @@
 import CIB
 import ClusterTypes
 import Fencing
+import Replication
 import Scheduler
 import XMLTree
 
@@ -16,8 +17,9 @@ extension ResourceManagerNode {
     mutating func perform(_ effects: [CIBReplica.Effect]) {
         for effect in effects {
             switch effect {
-            case .multicast(let payload):
-                emit(.messaging(.multicast(.resourceManager, [MessageRoute.replica.rawValue] + payload)))
+            case .send(let message): perform(channel.send(.replica(message)))
+            case .resend(let messages): channel.resend(messages.map { .replica($0) })
+            case .reject(let sender, let failure): perform(channel.reject(from: sender, failure))
             case .store(let id, let document, let lineage): emit(.store(id, document, lineage))
             case .applied(let summary, _):
                 applied(summary)

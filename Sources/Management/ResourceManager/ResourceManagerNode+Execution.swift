@@ -15,15 +15,21 @@ extension ResourceManagerNode {
         guard order.node == settings.node else { return }
         guard let cancelled = order.cancels else {
             tellExecutor(of: order.remote, .executionRequested(order.request))
+            if order.request.startsLate { confirm(order, key: order.request.key, code: order.request.expectedCode) }
             return
         }
         tellExecutor(of: order.remote, .cancellationRequested(cancelled))
+        confirm(order, key: cancelled, code: .ok)
+    }
+
+    /// Reports an action as done that has no result of an agent to wait for.
+    private mutating func confirm(_ order: ExecutionOrder, key: OperationKey, code: ResultCode) {
         send(
             .reported(
                 ActionReport(
-                    node: settings.node, remote: order.remote, transitionKey: order.request.transitionKey,
-                    key: cancelled, status: .done,
-                    code: .ok, expectedCode: .ok, exitReason: "", ignoresFailure: false, isCancellation: true)))
+                    node: settings.node, remote: order.remote, transitionKey: order.request.transitionKey, key: key,
+                    status: .done, code: code, expectedCode: code, exitReason: "", ignoresFailure: false,
+                    isCancellation: order.cancels != nil)))
     }
 
     /// - Parameter remote: the remote node whose operations these are; `nil` for this member's own.

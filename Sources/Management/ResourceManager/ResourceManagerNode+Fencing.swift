@@ -104,7 +104,7 @@ extension ResourceManagerNode {
         case .fencingStepFinished(let id, let result): tellFencer(.stepFinished(id, result))
         case .fencingFinished(let outcome): tellFencer(.outcomeAnnounced(outcome))
         case .fencingForgotten(let target): fencer.forgetHistory(of: target)
-        case .hello, .execute, .reported, .forget, .shutDown, .activity, .reconsider, .load, .processors, .clock,
+        case .hello, .execute, .reported, .forget, .shutDown, .activity, .reconsider, .load, .clock,
             .attribute,
             .attributeNoted, .fencingRegistered, .secret, .changeFiles, .changedFiles, .deviceCheckWanted,
             .deviceChecked:

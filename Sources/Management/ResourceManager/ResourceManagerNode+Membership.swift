@@ -10,6 +10,7 @@ extension ResourceManagerNode {
         switch effect {
         case .say(var hello):
             hello.name = settings.nodeName
+            hello.processors = UInt16(clamping: settings.processors)
             hello.startsInStandby = settings.startsInStandby
             hello.attributes = heldAttributes.entries(of: settings.node)
             hello.notes = attributeNotes.all
@@ -22,9 +23,6 @@ extension ResourceManagerNode {
                 hello.history = ownHistory.tell(from: document, node: settings.node)
             }
             send(.hello(hello))
-            if ActionLimits.usualNodeLimit(processors: settings.processors) > ActionLimits.usualNodeLimit() {
-                send(.processors(UInt16(clamping: settings.processors)))
-            }
         case .established(let establishment):
             heldAttributes.established()
             unsettledFencing.learn(roster.fencingAccounts)
@@ -68,6 +66,7 @@ extension ResourceManagerNode {
     /// Acts on a new membership once the members know each other and their documents are equal.
     mutating func settleMembership() {
         guard isSettled else { return }
+        noteServing()
         roster.chooseController(among: replica.holders)
         guard let controller = roster.controller else { return }
         let changes = unsettled
@@ -279,9 +278,9 @@ extension ResourceManagerNode {
 
     /// The node of a name, as corosync.conf or the document knows it.
     func node(named name: String) -> NodeID? {
-        if name == settings.nodeName { return settings.node }
+        if NodeName(name).matches(settings.nodeName) { return settings.node }
         if let node = settings.node(named: name) { return node }
-        let entry = document.section(.nodes)?.children.first { $0["uname"] == name }
+        let entry = document.section(.nodes)?.children.first { NodeName(name).matches($0["uname"]) }
         return entry?.id.flatMap { UInt32($0) }.map { NodeID($0) }
     }
 }

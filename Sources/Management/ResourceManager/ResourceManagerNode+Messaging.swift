@@ -2,6 +2,7 @@ import CIB
 import ClusterTypes
 import Executor
 import Fencing
+import Replication
 import XMLTree
 
 // What comes up through the seam, and the way of this node's own messages down.
@@ -14,7 +15,9 @@ extension ResourceManagerNode {
             ringQuorum = view
             judgeQuorum()
         case .messageDelivered(let message):
-            if message.group == .resourceManager { deliver(message) }
+            guard message.group == .resourceManager else { return }
+            perform(channel.receive(message.payload, from: message.sender, at: now))
+        case .pacemakerNodesChanged(let nodes): changePacemakerPresence { $0.runs(on: nodes) }
         case .packetsUnreadable(let node): unreadable[node] = now
         case .flowControlChanged:
             break  // The sender keeps what is multicast; at this rate of messages nothing needs to wait.
@@ -22,30 +25,97 @@ extension ResourceManagerNode {
     }
 
     /// Sends to all members, this node included.
-    mutating func send(_ message: ManagerMessage) {
-        if let payload = outbox.send(message) { emit(.messaging(.multicast(.resourceManager, payload))) }
-    }
+    mutating func send(_ message: ManagerMessage) { perform(channel.send(.manager(message))) }
 
     private mutating func groupChanged(_ configuration: GroupConfiguration) {
-        let isMember = configuration.members.contains(settings.member)
-        if phase == .departing && !isMember {
-            exit(.shutDown)
-            return
+        if phase == .departing, !configuration.members.contains(settings.member) { return exit(.shutDown) }
+        perform(channel.groupChanged(configuration, at: now))
+    }
+
+    mutating func perform(_ effects: [GroupChannel<ClusterMessage>.Effect]) {
+        for effect in effects {
+            switch effect {
+            case .multicast(let payload): emit(.messaging(.multicast(.resourceManager, payload)))
+            case .armHeartbeat(let delay): emit(.arm(.heartbeat, after: delay))
+            case .viewChanged(let view): viewChanged(view)
+            case .delivered(.manager(let message), let sender): handle(message, from: sender)
+            case .delivered(.replica(let message), let sender):
+                perform(replica.receive(.messageDelivered(from: sender, message)))
+            case .undelivered(let message, let failure): undelivered(message, failure)
+            case .unreadable(let sender, let failure):
+                report(.error, "cannot read a message from node \(name(of: sender.node)): \(failure)")
+                perform(replica.receive(.messageMissed))
+            case .excluded(let exclusion): excluded(exclusion)
+            }
         }
-        groupMembers = configuration.members
+    }
+
+    private mutating func viewChanged(_ view: GroupView?) {
         reconsiderCount = 0
         heldAttributes.groupChanged()
         loads.groupChanged()
         clocks.groupChanged()
-        nodesKnownOff.groupChanged(configuration)
         inFlight.removeUndelivered()
-        parted += configuration.left.map(\.member.node)
-        let open = outbox.groupChanged(configuration, isMember: isMember)
-        for effect in roster.receive(.groupChanged(configuration)) { perform(effect) }
-        // The replica's changes go first, as they did the first time.
-        perform(replica.receive(.groupChanged(configuration, othersAreOff: othersAreOff)))
-        for payload in open { emit(.messaging(.multicast(.resourceManager, payload))) }
+        if let view {
+            nodesKnownOff.viewChanged(view)
+            parted += view.left.map(\.member.node)
+        }
+        for effect in roster.receive(.viewChanged(view)) { perform(effect) }
+        perform(replica.receive(.viewChanged(view, othersAreOff: othersAreOff)))
         judgeQuorum()
+    }
+
+    private mutating func undelivered(_ message: ClusterMessage, _ failure: SendFailure) {
+        if failure != .viewEnded, message.lifetime == .state {
+            // The other members would wait for it, and this node's heartbeats would keep them waiting.
+            return exit(.failed("cannot send this node's state to the other nodes: \(failure)"))
+        }
+        switch message {
+        case .replica(let message): perform(replica.receive(.undelivered(message, failure)))
+        case .manager where failure == .viewEnded: break
+        case .manager(let message):
+            let text = "cannot send a request to the other nodes: \(failure)"
+            guard let client = message.clientNumber.flatMap({ requests.closeMessage($0) }) else {
+                return report(.error, text)
+            }
+            emit(.respond(client, .refused(ClientFailure(.invalid, text))))
+        }
+    }
+
+    private mutating func excluded(_ exclusion: Exclusion) {
+        let text = explanation(of: exclusion)
+        guard exclusion.member == settings.member else { return report(.error, text) }
+        switch exclusion.cause {
+        case .silent, .unreadable: exit(.failed(text))
+        case .incompatible, .cannotRead: exit(.incompatible(text))
+        }
+    }
+
+    func explanation(of exclusion: Exclusion) -> String {
+        exclusion.explanation(node: name(of: exclusion.member.node), timeout: settings.replication.memberTimeout)
+    }
+
+    /// From the first time that this node is part of a working cluster, a newcomer that does not fit cannot displace it.
+    mutating func noteServing() {
+        if isSettled, quorum?.isQuorate == true, quorum?.ring == channel.view?.ring { channel.beginServing(at: now) }
+    }
+
+    mutating func changePacemakerPresence(_ change: (inout PacemakerPresence) -> Void) {
+        let former = pacemaker
+        change(&pacemaker)
+        if pacemaker.hasStopped(since: former) { emit(.arm(.pacemakerGrace, after: PacemakerPresence.grace)) }
+        guard pacemaker.nodes != former.nodes else { return }
+        let names = pacemaker.nodes.map { name(of: $0) }
+        if names.isEmpty {
+            report(.info, "Pacemaker is no longer running on any node: fencing and resource starts resume")
+        }
+        for node in pacemaker.nodes where !former.nodes.contains(node) {
+            report(
+                .error,
+                "\(name(of: node)) is running Pacemaker: no node is fenced and no resource is started until it stops")
+        }
+        tellFencer(.pacemakerNodesChanged(names))
+        control(.reconsider(reason: "the nodes that run Pacemaker changed", isUrgent: true))
     }
 
     /// What the ring says of quorum is what counts here, unless this node has still to wait for the others.
@@ -74,6 +144,7 @@ extension ResourceManagerNode {
         quorum = view
         if view.isQuorate { hasHadQuorum = true }
         perform(replica.receive(.quorumChanged(view)))
+        noteServing()
         guard wasQuorate != view.isQuorate else { return }
         publish(.quorumChanged(isQuorate: view.isQuorate))
         report(view.isQuorate ? .info : .warning, "quorum was \(view.isQuorate ? "acquired" : "lost")")
@@ -88,38 +159,12 @@ extension ResourceManagerNode {
         }
     }
 
-    private mutating func deliver(_ message: GroupMessage) {
-        guard let first = message.payload.first else {
-            report(.warning, "member \(message.sender) sent an empty message")
-            return
-        }
-        switch MessageRoute(rawValue: first) {
-        case .replica:
-            perform(replica.receive(.messageDelivered(from: message.sender, Array(message.payload.dropFirst()))))
-        case .controller: deliver(message.payload.dropFirst(), from: message.sender)
-        case nil: report(.warning, "member \(message.sender) sent a message of the unknown route \(first)")
-        }
-    }
-
-    private mutating func deliver(_ bytes: ArraySlice<UInt8>, from sender: GroupMember) {
-        let message: ManagerMessage
-        let tag: UInt64
-        do {
-            (message, tag) = try ManagerMessage.decode(bytes)
-        } catch {
-            report(.warning, "a message of member \(sender) cannot be read: \(error)")
-            return
-        }
-        guard outbox.accept(message, tag: tag, isOwn: sender == settings.member) else { return }
-        handle(message, from: sender)
-    }
-
     private mutating func handle(_ message: ManagerMessage, from sender: GroupMember) {
         switch message {
         case .hello(let hello):
             learn(hello.name, of: sender.node)
             startStates[sender.node] = hello.startsInStandby
-            loads.processors[name(of: sender.node)] = nil
+            loads.processors[name(of: sender.node)] = Int(hello.processors)
             heldAttributes.announced(hello.attributes, by: sender.node)
             attributeNotes.learn(hello.notes)
             register(hello.registered)
@@ -149,7 +194,6 @@ extension ResourceManagerNode {
             reconsiderCount += 1
             control(.reconsider(reason: reason, isUrgent: true))
         case .load(let level): loads.levels[name(of: sender.node)] = level
-        case .processors(let count): loads.processors[name(of: sender.node)] = Int(count)
         case .clock(let time): clocks.told(time, of: sender.node, at: now)
         case .attribute(let order): take(order, from: sender)
         case .fencingRegistered(let element, let number):

@@ -3,6 +3,7 @@ package import ClusterTypes
 import Executor
 import Fencing
 import RemoteExecution
+import Replication
 import TransitionGraph
 import XMLTree
 
@@ -38,10 +39,9 @@ package struct ResourceManagerNode: Sendable {
     var remotes: [String: RemoteNode] = [:]
     var fencer: Fencer
     var controller: Controller
-    var outbox = Outbox()
+    var channel: GroupChannel<ClusterMessage>
     var inFlight = InFlightActions()
-    /// The members of the present group, known to each other or not.
-    var groupMembers: [GroupMember] = []
+    var pacemaker = PacemakerPresence()
     var nodesKnownOff = NodesKnownOff()
     /// Who left the group since the members last knew each other, also when it is back by then.
     var parted: [NodeID] = []
@@ -102,6 +102,7 @@ package struct ResourceManagerNode: Sendable {
     package init(settings: ManagerSettings) {
         self.settings = settings
         replica = CIBReplica(member: settings.member, document: CIBDocument(), storedVersion: nil)
+        channel = GroupChannel(member: settings.member, settings: settings.replication)
         roster = Roster(own: settings.member, incarnation: 0)
         executor = OperationExecutor(settings: settings.executor)
         controller = Controller(lastSchedule: settings.lastSchedule)
@@ -134,6 +135,9 @@ package struct ResourceManagerNode: Sendable {
     /// The present document of this node.
     package var document: CIBDocument { replica.document }
 
+    /// The members of the current view, whether or not they have exchanged their state yet.
+    var groupMembers: [GroupMember] { channel.view?.members ?? [] }
+
     mutating func emit(_ effect: Effect) {
         if phase != .ended { pending.append(effect) }
     }
@@ -164,16 +168,16 @@ package struct ResourceManagerNode: Sendable {
         case .remoteLineChanged(let change): tellConnection(to: change.line.node, .lineChanged(change))
         case .remoteProgramTold(let message, let name): tellConnection(to: name, .answered(message))
         case .secretsRead(let secrets):
-            if outbox.tag != nil { for secret in secrets { send(.secret(secret, number: 0)) } }
+            if channel.view != nil { for secret in secrets { send(.secret(secret, number: 0)) } }
         case .filesChanged(let order, let refusal):
-            if outbox.tag != nil { send(.changedFiles(order, refusal: refusal)) }
+            if channel.view != nil { send(.changedFiles(order, refusal: refusal)) }
         case .clientRequested(let id, let request, let client): serve(request, id: id, for: client)
         case .nodesConfigured(let nodes): take(nodes)
         case .loadMeasured(let average):
             let level = options.loadThreshold.map {
                 LoadLevel(average: average, processors: settings.processors, threshold: $0)
             }
-            guard outbox.tag != nil else { break }
+            guard channel.view != nil else { break }
             if let news = loads.measured(level ?? .negligible) { send(.load(news)) }
             // An idle node has no other occasion to notice that its clock was set.
             if clocks.read(wallTime, at: now) { send(.clock(wallTime)) }
@@ -210,6 +214,8 @@ package struct ResourceManagerNode: Sendable {
         case .attribute(let name):
             heldAttributes.elapsed(name)
             recordAttributes()
+        case .heartbeat: perform(channel.heartbeatDue())
+        case .pacemakerGrace: changePacemakerPresence { $0.graceEnded() }
         case .departure: exit(.shutDown)
         case .shutdownEscalation:
             report(

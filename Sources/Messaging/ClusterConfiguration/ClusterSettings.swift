@@ -66,7 +66,7 @@ package struct ClusterSettings: Sendable, Equatable {
     /// The votes of the quorum device; 0 without one.
     package var deviceVotes: Int { quorum.device.map { $0.votes ?? max(0, nodes.count - 1) } ?? 0 }
 
-    package func node(named name: String) -> ConfiguredNode? { nodes.first { $0.name == name } }
+    package func node(named name: String) -> ConfiguredNode? { nodes.first { NodeName(name).matches($0.name) } }
     package func node(_ id: NodeID) -> ConfiguredNode? { nodes.first { $0.id == id } }
 
     /// The settings of every link that some node has an address on, in ascending order.

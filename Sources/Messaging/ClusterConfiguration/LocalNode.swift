@@ -28,10 +28,10 @@ extension ClusterSettings {
         let local = Set(addresses)
         var byAddress = nodes.filter { $0.addresses.contains { local.contains($0.address) } }
         if let node = byAddress.first, byAddress.count == 1 { return node }
-        let names: Set<String> = [hostName, String(hostName.prefix { $0 != "." })]
+        let names: Set = [NodeName(hostName), NodeName(hostName.prefix { $0 != "." })]
         let candidates = byAddress.isEmpty ? nodes : byAddress
         let byName = candidates.filter { node in
-            names.contains(node.name) || node.addresses.contains { names.contains($0.address) }
+            names.contains(NodeName(node.name)) || node.addresses.contains { names.contains(NodeName($0.address)) }
         }
         if let node = byName.first, byName.count == 1 { return node }
         if byAddress.isEmpty {

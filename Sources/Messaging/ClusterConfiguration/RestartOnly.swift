@@ -34,6 +34,7 @@ extension ClusterSettings {
         keep("system.priority", \.system.priority)
         keep("resources.watchdog_device", \.resources.watchdogDevice)
         keep("resources.watchdog_fencing", \.resources.fencesByWatchdog)
+        keep("lockstep.member_timeout", \.lockstep.memberTimeout)
         keep("lockstep.ocf_root", \.lockstep.ocfRoot)
         keep("lockstep.fence_agents", \.lockstep.fenceAgentDirectories)
         keep("lockstep.messaging", \.lockstep.messaging)

@@ -71,6 +71,16 @@ final class CorosyncConnection {
         return inbox.notices
     }
 
+    /// The nodes that have a process in a group, which this process need not have joined; `nil` if Corosync is busy.
+    func nodes(in group: GroupName) throws(CorosyncFailure) -> [NodeID]? {
+        var name = group.corosyncName
+        var members = [cpg_address](repeating: cpg_address(), count: Int(CPG_MEMBERS_MAX))
+        var count = Int32(members.count)
+        let status = functions.membership(groups, &name, &members, &count)
+        if try Self.answer("cpg_membership_get", status) == .busy { return nil }
+        return members.prefix(Int(max(count, 0))).map(\.member.node)
+    }
+
     func join(_ group: GroupName) throws(CorosyncFailure) -> Answer {
         var name = group.corosyncName
         return try Self.answer("cpg_join", functions.join(groups, &name))

@@ -18,6 +18,10 @@ struct CorosyncFunctions: Sendable {
     let groupsContext:
         @Sendable @convention(c) (cpg_handle_t, UnsafeMutablePointer<UnsafeMutableRawPointer?>) -> cs_error_t
     let groupsLocalNode: @Sendable @convention(c) (cpg_handle_t, UnsafeMutablePointer<UInt32>) -> cs_error_t
+    let membership:
+        @Sendable @convention(c) (
+            cpg_handle_t, UnsafeMutablePointer<cpg_name>, UnsafeMutablePointer<cpg_address>, UnsafeMutablePointer<Int32>
+        ) -> cs_error_t
     let join: @Sendable @convention(c) (cpg_handle_t, UnsafePointer<cpg_name>) -> cs_error_t
     let leave: @Sendable @convention(c) (cpg_handle_t, UnsafePointer<cpg_name>) -> cs_error_t
     let multicast: @Sendable @convention(c) (cpg_handle_t, cpg_guarantee_t, UnsafePointer<iovec>, UInt32) -> cs_error_t
@@ -46,6 +50,7 @@ struct CorosyncFunctions: Sendable {
         groupsDispatch = try groups.function("cpg_dispatch")
         groupsContext = try groups.function("cpg_context_get")
         groupsLocalNode = try groups.function("cpg_local_get")
+        membership = try groups.function("cpg_membership_get")
         join = try groups.function("cpg_join")
         leave = try groups.function("cpg_leave")
         multicast = try groups.function("cpg_mcast_joined")

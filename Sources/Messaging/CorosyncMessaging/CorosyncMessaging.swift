@@ -43,6 +43,9 @@ package final class CorosyncMessaging {
     private static let retryInterval: Duration = .milliseconds(2)
     private static let connectInterval: Duration = .milliseconds(250)
 
+    /// libcpg reports changes only for groups that a process has joined, so Pacemaker's are polled.
+    private static let pacemakerInterval: Duration = .seconds(1)
+
     private let settings: Settings
     private let loop: EventLoop
     private let outlets: Outlets
@@ -51,6 +54,7 @@ package final class CorosyncMessaging {
     /// Requests that corosync did not take yet, in order.
     private var requests: [MessagingRequest] = []
     private var watched: [Int32] = []
+    private var pacemakerNodes: [NodeID] = []
     private var isRetrying = false
     private var isBlocked = false
     private var hasEnded = false
@@ -86,6 +90,7 @@ package final class CorosyncMessaging {
             self.connection = connection
             alignment = RingAlignment(group: settings.group, votes: settings.votes, hasQuorum: connection.hasQuorum)
             try begin(connection)
+            pollPacemaker()
             sendRequests()
         } catch {
             // A wrong node or a missing library does not get better by waiting.
@@ -119,9 +124,29 @@ package final class CorosyncMessaging {
         guard let connection else { return }
         do throws(CorosyncFailure) {
             for notice in try connection.dispatch() {
-                for event in alignment?.receive(notice) ?? [] { outlets.deliver(event) }
+                for event in alignment?.receive(notice) ?? [] {
+                    if case .quorumChanged = event { try findPacemaker(connection) }
+                    outlets.deliver(event)
+                }
             }
         } catch { fail(error) }
+    }
+
+    private func pollPacemaker() {
+        guard let connection else { return }
+        do throws(CorosyncFailure) { try findPacemaker(connection) } catch { return fail(error) }
+        loop.schedule(after: Self.pacemakerInterval) { [unowned self] in pollPacemaker() }
+    }
+
+    private func findPacemaker(_ connection: CorosyncConnection) throws(CorosyncFailure) {
+        var found: Set<NodeID> = []
+        for group in GroupName.pacemaker {
+            guard let nodes = try connection.nodes(in: group) else { return }
+            found.formUnion(nodes)
+        }
+        guard found != Set(pacemakerNodes) else { return }
+        pacemakerNodes = found.sorted()
+        outlets.deliver(.pacemakerNodesChanged(pacemakerNodes))
     }
 
     private func sendRequests() {

@@ -5,6 +5,7 @@ internal import Executor
 internal import Fencing
 internal import Glibc
 internal import LocalServices
+internal import Replication
 internal import ResourceManager
 
 extension Node {
@@ -32,6 +33,8 @@ extension Node {
             managerSettings.watchdogTimeout =
                 Self.map(settings, isInitial: true).watchdogTimeout ?? ResourceSettings.watchdogTimeout
         }
+        managerSettings.replication.release = Daemon.version
+        managerSettings.replication.memberTimeout = cluster.lockstep.memberTimeout
         managerSettings.processors = max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN)))
         managerSettings.startsInStandby = IncumbentVariables.present.startsInStandby
         managerSettings.remotePort = IncumbentVariables.present.remotePort ?? managerSettings.remotePort

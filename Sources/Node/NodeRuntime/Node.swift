@@ -67,6 +67,7 @@ final class Node {
     /// Settings that programs have changed since the configuration was read.
     var liveChanges = LiveChanges()
     private var failure: DaemonFailure?
+    private var hangDetector: HangDetector?
     private var isEnding = false
     private(set) var hasBeenAskedToEnd = false
     var serviceManager = ServiceManager()
@@ -127,6 +128,9 @@ final class Node {
             }
         self.messaging = messaging
         try startManagement(station, messaging, own)
+        hangDetector = HangDetector(
+            loop: loop, timeout: settings.cluster.lockstep.memberTimeout, probe: { manager.post(.probed($0)) },
+            hung: { own.post(.managerExited(.failed("the resource manager has not responded for \($0.timeText)"))) })
         beginReporting(to: own)
     }
 
@@ -378,7 +382,12 @@ final class Node {
         case .asked(.end(let reason)), .managerExited(.failed(let reason)):
             failure = DaemonFailure(.failure, reason)
             end()
-        case .messagingStopped: loop.stop()
+        case .managerExited(.incompatible(let reason)):
+            failure = DaemonFailure(.configuration, reason)
+            end()
+        case .messagingStopped:
+            // A hung thread cannot be joined.
+            if hangDetector?.hasHung == true { abandon(failure?.description ?? "") } else { loop.stop() }
         case .ringFormed(let ring): report(ring: ring)
         case .threadAnswered: serviceManager.awaitedAnswers -= 1
         }
@@ -390,10 +399,12 @@ final class Node {
         stopAgents?()
         manager?.post(.stop)
         messaging?.stop(failure != nil && settings.cluster.resources.fencesByWatchdog)
-        loop.schedule(after: Self.endLimit) { [log] in
-            log.error("the end takes too long: giving up")
-            log.close()
-            _exit(DaemonFailure.Status.failure.rawValue)
-        }
+        loop.schedule(after: Self.endLimit) { [unowned self] in abandon("the shutdown is taking too long") }
+    }
+
+    private func abandon(_ reason: String) -> Never {
+        log.error("exiting immediately: \(reason)")
+        log.close()
+        _exit(DaemonFailure.Status.failure.rawValue)
     }
 }

@@ -142,9 +142,16 @@ import XMLTree
         #expect(site.fencers["a"]?.devicesStartedHere == [])
     }
 
+    @Test(arguments: ["action", "pcmk_reboot_cmd"])
+    func oldNamesOfTheRebootActionApply(name: String) {
+        var site = Site(["a"], devices(device("d", ["pcmk_host_list": "b", name: "off"])))
+        site.fence("b")
+        #expect(site.runs.map(\.input) == [["action=off", "nodename=b", "plug=b"]])
+    }
+
     @Test func secretsAndOddValuesCannotSmuggleOptions() throws {
         var site = Site(
-            ["a"], devices(device("d", ["pcmk_host_list": "b", "passwd": "x\naction=on", "action": "off"])))
+            ["a"], devices(device("d", ["pcmk_host_list": "b", "passwd": "x\naction=on", "action": "on"])))
         site.fence("b")
         #expect(site.runs.map(\.input) == [["action=reboot", "nodename=b", "plug=b"]])
     }

@@ -11,8 +11,9 @@ let fenceDevice = """
     """
 
 /// A cluster with a fence device and `web` on the first node.
-private func fencedCluster(_ count: Int) throws -> TestCluster {
+func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) throws -> TestCluster {
     let cluster = TestCluster(count)
+    prepare(cluster)
     for node in 1...count { cluster.start(node) }
     cluster.run(.milliseconds(100))
     try cluster.configure(1, fenceDevice, in: .resources)

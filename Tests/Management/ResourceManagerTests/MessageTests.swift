@@ -1,139 +1,77 @@
-import Agents
 import CIB
 import ClusterTypes
-import Executor
-import Fencing
+import Foundation
+import Replication
 import Testing
-import XMLTree
 
 @testable import ResourceManager
 
 @Suite struct MessageTests {
-    private static func order(_ step: ClusterFileChange.Step) -> ClusterFileOrder {
-        ClusterFileOrder(change: ClusterFileChange(step, basis: 9), asker: NodeID(1), number: 2, isRehearsal: false)
+    private func bytes(_ message: ClusterMessage, _ version: ProtocolVersion = ClusterMessage.versions.upperBound)
+        -> [UInt8]
+    {
+        var writer = ByteWriter()
+        message.write(to: &writer, version: version)
+        return writer.bytes
     }
 
-    static let messages: [ManagerMessage] = [
-        .hello(
-            Hello(
-                incarnation: 7, joined: RingID(representative: NodeID(1), sequence: 12), isController: true, name: "n1",
-                attributes: [
-                    .init(name: "a", keeping: .init(delay: .seconds(5), set: "s"), value: .text("1")),
-                    .init(name: "b", keeping: .init(isPrivate: true), value: .removed),
-                    .init(name: "c", keeping: .init(), value: nil),
-                ],
-                history: [XMLElement("lrm_resource", ["id": "web"], children: [XMLElement("lrm_rsc_op", ["id": "x"])])])
-        ),
-        .attribute(
-            AttributeOrder(
-                node: NodeID(2), change: NodeAttributeChange(node: "n2", name: "a", value: "1", lifetime: .reboot),
-                number: 3)),
-        .execute(
-            ExecutionOrder(
-                node: NodeID(2), transition: 3, action: 4,
-                request: OperationRequest(
-                    resource: "web", agent: AgentReference(.ocf, provider: "heartbeat", "Dummy"), operation: "start",
-                    attributes: [.init("CRM_meta_timeout", "20000"), .init("state", "ä")],
-                    transitionKey: "4:3:0:uuid"), cancels: nil)),
-        .reported(
-            ActionReport(
-                node: NodeID(2), transitionKey: "4:3:0:uuid",
-                key: OperationKey(resource: "web", operation: "monitor", interval: .seconds(10)), status: .timedOut,
-                code: .genericError, expectedCode: .ok, exitReason: "slow", ignoresFailure: true, isCancellation: false)
-        ),
-        .secret(
-            Secret(
-                resource: "d", parameter: "passwd", value: "ä", changed: WallTime(seconds: 5, nanoseconds: 999_999_999)),
-            number: 7),
-        .secret(Secret(resource: "d", parameter: "p", value: nil, changed: WallTime(seconds: 5)), number: 0),
-        .fencingRegistered(XMLElement("primitive", ["id": "d"]), number: 7), .fencingForgotten(target: "n2"),
-        .fencingForgotten(target: nil),
-        .deviceCheckWanted(DeviceCheck(device: "d", target: "n2", executor: "n1", origin: "n3", number: 5)),
-        .deviceChecked(
-            DeviceCheck(device: "d", target: "n2", executor: "n1", origin: "n3", number: 5), complaint: "no"),
-        .changeFiles(
-            ClusterFileOrder(
-                change: ClusterFileChange(
-                    .add(NamedNode(id: NodeID(3), name: "n3"), addresses: ["10.0.0.3", "fd00::3"]), basis: 9),
-                asker: NodeID(1), number: 2, isRehearsal: true)),
-        .changeFiles(order(.setAddresses(NamedNode(id: NodeID(3), name: "n3"), ["10.0.0.4"]))),
-        .changeFiles(order(.setName("pair"))), .changeFiles(order(.setKey([0, 255, 7]))),
-        .changedFiles(
-            ClusterFileOrder(
-                change: ClusterFileChange(.remove(NamedNode(id: NodeID(3), name: "n3")), basis: 9), asker: NodeID(1),
-                number: 2, isRehearsal: false), refusal: "no"),
-        .forget(resource: "web", node: NodeStateID("r1")), .shutDown(NodeID(9)),
-        .activity(
-            ActivityAnnouncement(
-                activity: .transition(id: 1, completed: 2, actions: 3),
-                version: CIBVersion(adminEpoch: 1, epoch: 2, updates: 3), considered: 5)),
-        .attributeNoted(.init(node: "r1", name: "load", value: "5"), number: 7),
-        .attributeNoted(.init(node: "1", name: "load", value: nil), number: 0), .reconsider(reason: "because"),
-        .load(.moderate),
-        .clock(WallTime(seconds: 1_700_000_000)),
-        .processors(96),
-        .fencingWanted(
-            FencingRequest(
-                id: .init("a"), target: "n2", life: TargetLife(incarnation: 7, isLost: true), purpose: .order,
-                action: .off, delay: nil, origin: "n1", client: "root"),
-            isConfirmation: true),
-        .fencingStepRequested(
-            FencingStep(
-                id: .init(request: .init("a"), number: 1), device: "d", target: "n2", action: .reboot,
-                timeout: .seconds(60), delay: .seconds(1)), executor: "n3"),
-        .fencingStepFinished(.init(request: .init("a"), number: 1), .failed(reason: "no")),
-        .fencingFinished(
-            FencingOutcome(
-                requests: [.init("a"), .init("b")], target: "n2", action: .reboot, result: .failed(reason: "x"),
-                executor: "n1", devices: ["d"], origin: "n1", client: "controller", completed: WallTime(seconds: 5))),
-    ]
-
-    @Test func membersTellEachOtherOfFencingUnderWay() throws {
-        var fencer = Fencer(settings: FencerSettings(nodeName: "n1"), generator: SeededGenerator(seed: 1))
-        let device = FencingDevice(id: "d", agent: "fence_x", parameters: [.init("pcmk_host_list", "n2")])
-        for event: Fencer.Event in [
-            .configurationChanged(FencingConfiguration(devices: [device])),
-            .membersChanged([FencingMember("n1", life: 1)], controller: "n1"),
-            .fencingRequested(
-                FencingRequest(id: .init("a"), target: "n2", action: .off, origin: "n1", client: "controller")),
-        ] { _ = fencer.receive(event, at: .origin, wallTime: WallTime(seconds: 0)) }
-        #expect(fencer.operations.count == 1)
-        var hello = Hello(incarnation: 7, joined: RingID(representative: NodeID(1), sequence: 12), isController: true)
-        let absent = AbsentNode("n4", life: 3, hasEnded: true)
-        hello.fencing = .init(
-            operations: fencer.operations, absent: [absent], messages: [.fencingForgotten(target: "n3")])
-        hello.fencing.operations[0].began = .origin
-        try isReadAsItWasWritten(message: .hello(hello))
-        everyTruncationIsRefused(message: .hello(hello))
-        // Only fencing waits for the members to know each other.
-        hello.fencing.messages = [.hello(hello)]
-        #expect(throws: DecodingFailure.self) { try isReadAsItWasWritten(message: .hello(hello)) }
+    private func decode(_ bytes: ArraySlice<UInt8>) throws -> ClusterMessage {
+        try ClusterMessage(decoding: bytes, version: ClusterMessage.versions.upperBound)
     }
 
-    @Test(arguments: messages)
-    func isReadAsItWasWritten(message: ManagerMessage) throws {
-        let bytes = message.encoded(in: 99)
-        #expect(bytes.first == MessageRoute.controller.rawValue)
-        let (decoded, tag) = try ManagerMessage.decode(bytes.dropFirst())
-        #expect(decoded == message)
-        #expect(tag == 99)
-    }
-
-    @Test(arguments: messages)
-    func everyTruncationIsRefused(message: ManagerMessage) {
-        let bytes = message.encoded(in: 99)
-        for length in 1..<bytes.count {
-            #expect(throws: DecodingFailure.self) { try ManagerMessage.decode(bytes[1..<length]) }
+    /// Nodes in the field speak these bytes. If this fails, do not record them again: add a protocol version (docs/protocol.md).
+    @Test(arguments: Array(ClusterMessage.versions))
+    func theFormatOfEveryVersionIsUnchanged(version: ProtocolVersion) throws {
+        let file = URL(filePath: #filePath).deletingLastPathComponent().appending(
+            path: "Samples/protocol-\(version).txt")
+        let lines = MessageSamples.all.map { message in
+            bytes(message, version).map { String(format: "%02x", $0) }.joined()
         }
-        #expect(throws: DecodingFailure.self) { try ManagerMessage.decode((bytes + [0]).dropFirst()) }
+        if ProcessInfo.processInfo.environment["LOCKSTEP_RECORD"] != nil,
+            !FileManager.default.fileExists(atPath: file.path())
+        {
+            try (lines.joined(separator: "\n") + "\n").write(to: file, atomically: true, encoding: .utf8)
+        }
+        let recorded = try String(contentsOf: file, encoding: .utf8).split(separator: "\n").map(String.init)
+        #expect(recorded.count == lines.count)
+        for (message, (line, expected)) in zip(MessageSamples.all, zip(lines, recorded)) {
+            #expect(line == expected, "the encoding has changed: \(message)")
+            #expect(try ClusterMessage(decoding: bytes(message, version)[...], version: version) == message)
+        }
     }
 
-    @Test func randomBytesAreRefusedOrReadButNeverTrap() {
+    /// A kind is known if decoding gets past its number.
+    @Test func everyKindOfMessageHasASample() {
+        let sampled = Set(MessageSamples.all.map { Array(bytes($0).prefix(2)) })
+        for route in [1, 2] as [UInt8] {
+            for kind in UInt8.min...UInt8.max where !sampled.contains([route, kind]) {
+                let failure = #expect(throws: DecodingFailure.self) { try decode([route, kind]) }
+                #expect(failure?.message.contains("unknown") == true, "no sample of the message \(route), \(kind)")
+            }
+        }
+    }
+
+    @Test func aHelloCarriesOnlyFencingMessages() {
+        var hello = MessageSamples.fullHello
+        #expect(hello.fencing.operations.count == 1)
+        hello.fencing.messages = [.hello(hello)]
+        #expect(throws: DecodingFailure.self) { try decode(bytes(.manager(.hello(hello)))[...]) }
+    }
+
+    @Test func everyTruncationIsRefused() {
+        for bytes in MessageSamples.all.map({ bytes($0) }) {
+            for length in 0..<bytes.count { #expect(throws: DecodingFailure.self) { try decode(bytes[..<length]) } }
+            #expect(throws: DecodingFailure.self) { try decode((bytes + [0])[...]) }
+        }
+    }
+
+    @Test func damagedMessagesAreRefusedOrReadButNeverTrap() {
         var generator = SeededGenerator(seed: 4)
+        let samples = MessageSamples.all.map { bytes($0) }
         for _ in 0..<20_000 {
-            var bytes = (0..<generator.below(80)).map { _ in UInt8(truncatingIfNeeded: generator.next()) }
-            if bytes.count > 9 { bytes[9] = UInt8(generator.below(17)) }
-            _ = try? ManagerMessage.decode(bytes.dropFirst())
+            var bytes = samples[generator.below(samples.count)]
+            for _ in 0...generator.below(4) { bytes[generator.below(bytes.count)] = UInt8(generator.below(256)) }
+            _ = try? decode(bytes[...])
         }
     }
 }

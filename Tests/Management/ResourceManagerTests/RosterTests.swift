@@ -1,4 +1,5 @@
 import ClusterTypes
+import Replication
 import Testing
 
 @testable import ResourceManager
@@ -8,10 +9,10 @@ import Testing
         GroupMember(node: NodeID(node), processID: process)
     }
 
-    private func configuration(_ members: [GroupMember], ring: UInt64) -> GroupConfiguration {
-        GroupConfiguration(
-            group: .resourceManager, ring: RingID(representative: members[0].node, sequence: ring), members: members,
-            joined: [], left: [])
+    private func view(_ members: [GroupMember], ring: UInt64) -> GroupView {
+        GroupView(
+            id: GroupView.ID(ring), ring: RingID(representative: members[0].node, sequence: ring),
+            members: members.sorted())
     }
 
     private func hello(_ ring: UInt64, incarnation: UInt64 = 1, isController: Bool = false) -> Hello {
@@ -31,7 +32,7 @@ import Testing
     private func establish(
         _ roster: inout Roster, ring: UInt64, _ hellos: [(GroupMember, Hello)], holders: [GroupMember]? = nil
     ) -> Roster.Establishment? {
-        _ = roster.receive(.groupChanged(configuration(hellos.map(\.0), ring: ring)))
+        _ = roster.receive(.viewChanged(view(hellos.map(\.0), ring: ring)))
         var last: Roster.Establishment?
         for (member, hello) in hellos {
             #expect(last == nil)
@@ -43,7 +44,7 @@ import Testing
 
     @Test func nothingIsKnownBeforeAllHaveSpoken() {
         var roster = Roster(own: member(1), incarnation: 1)
-        let effects = roster.receive(.groupChanged(configuration([member(1), member(2)], ring: 4)))
+        let effects = roster.receive(.viewChanged(view([member(1), member(2)], ring: 4)))
         let expected = Hello(
             incarnation: 1, joined: RingID(representative: NodeID(1), sequence: 4), isController: false)
         #expect(effects == [.say(expected)])

@@ -119,7 +119,7 @@ extension SimulatedCluster {
             if configuration.left.contains(where: { $0.member == member }) { nodes[node].clients.remove(at: index) }
         case .messageDelivered(let message): deliver(message, toClient: index, on: node)
         case .flowControlChanged(let isBlocked): trace(node, "\(member): flow control \(isBlocked)")
-        case .packetsUnreadable: break  // All have the same key.
+        case .packetsUnreadable, .pacemakerNodesChanged: break  // All nodes have the same key, and run Lockstep.
         }
     }
 

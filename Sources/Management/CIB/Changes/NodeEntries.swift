@@ -14,7 +14,7 @@ extension CIBDocument {
             return entries[unclaimed.remove(at: position)]
         }
         // Names first, so that no entry is taken from the node that it names.
-        let named = nodes.map { node in claim { $0["uname"] == node.name } }
+        let named = nodes.map { node in claim { NodeName(node.name).matches($0["uname"]) } }
         var (deletions, others): ([CIBOperation], [CIBOperation]) = ([], [])
         for (node, entry) in zip(nodes, named) {
             let id = node.id.description
@@ -29,11 +29,12 @@ extension CIBDocument {
                 deletions.append(Self.deletion(of: entry))
                 var moved = entry
                 moved["id"] = id
+                moved["uname"] = node.name
                 others.append(.create(moved, in: .section(.nodes)))
             }
         }
         for entry in unclaimed.map({ entries[$0] })
-        where nodes.contains(where: { $0.id.description == entry.id || $0.name == entry["uname"] }) {
+        where nodes.contains(where: { $0.id.description == entry.id || NodeName($0.name).matches(entry["uname"]) }) {
             deletions.append(Self.deletion(of: entry))
         }
         return deletions + others

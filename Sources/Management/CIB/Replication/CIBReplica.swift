@@ -1,4 +1,5 @@
 package import ClusterTypes
+package import Replication
 
 /// One node's copy of the CIB, kept equal to the others' by virtual synchrony.
 ///
@@ -7,9 +8,7 @@ package import ClusterTypes
 /// and changes that arrive meanwhile wait until it is complete. A change of the configuration is acknowledged when every
 /// member of the present group has it on disk.
 ///
-/// 1. A message counts only in the membership it was sent in. After a change of the group every origin sends its open
-///    requests again, in their order, and the copies still under way are void at every member alike: so a request is
-///    applied once, or (when its origin dies) everywhere or nowhere.
+/// 1. Messages travel through a `GroupChannel`, so a request is applied once, or (when its origin dies) everywhere or nowhere.
 /// 2. The best copy is the one with the highest `CopyRank`, of equals that of the lowest member: first who could have known
 ///    most, and the number of changes only between equals. A node that lost its disk gets the others' copy; an
 ///    administrator overrules them by raising `admin_epoch`.
@@ -21,15 +20,19 @@ package import ClusterTypes
 /// - Source: Birman and Joseph 1987 (virtual synchrony); the messages' order and the memberships come from the seam.
 package struct CIBReplica: Sendable {
     package enum Event: Sendable, Equatable {
-        /// The process group of the resource managers changed (also: this node joined it). `othersAreOff`: every configured
-        /// node without a member is known to be off, fenced or stopped cleanly.
-        case groupChanged(GroupConfiguration, othersAreOff: Bool)
+        /// A new view, or `nil` if this node has left the group. `othersAreOff`: every configured node without a member is known
+        /// to be off, fenced or stopped cleanly.
+        case viewChanged(GroupView?, othersAreOff: Bool)
         /// The votes of a ring; comes before the groups of the same ring.
         case quorumChanged(QuorumView)
         /// The same, learned while the group stays as it is.
         case othersAreOff(Bool)
-        /// A message that a `multicast` effect of some member carried, at its place in the agreed order.
-        case messageDelivered(from: GroupMember, [UInt8])
+        /// A message from a `send` effect of some member, at its place in the agreed order.
+        case messageDelivered(from: GroupMember, ReplicaMessage)
+        /// A message from a `send` effect of this replica will not be delivered.
+        case undelivered(ReplicaMessage, SendFailure)
+        /// This node could not read a message that other members may have applied.
+        case messageMissed
         /// A client or another part of the node wants a change. `acknowledge` with the same number follows.
         /// `isForPresentGroup`: it is refused as `.superseded`, and applied nowhere, if the group changes first.
         case changeRequested(CIBRequestID, CIBChange, isForPresentGroup: Bool = false)
@@ -40,8 +43,11 @@ package struct CIBReplica: Sendable {
     }
 
     package enum Effect: Sendable, Equatable {
-        /// Well below `MessageLimits.payload` bytes, so that a byte or two of routing fit in front.
-        case multicast([UInt8])
+        case send(ReplicaMessage)
+        /// These were delivered in the previous view but never applied: send them again, ahead of newer messages.
+        case resend([ReplicaMessage])
+        /// The replicas cannot be synchronised with that member.
+        case reject(GroupMember, DecodingFailure)
         /// Write this document (without status section) to disk, then its lineage, then report `stored` or `storeFailed`.
         /// One at a time. No document: the one on disk is right, only its lineage is not.
         case store(CIBStoreID, CIBDocument?, CIBLineage)
@@ -55,25 +61,14 @@ package struct CIBReplica: Sendable {
         case report(CIBReport)
     }
 
-    private enum State {
-        /// Not a member of the group.
-        case outside
-        /// Waiting until every member has said which copy it has.
-        case comparing
-        /// Waiting for the copy of that member.
-        case receiving(from: GroupMember)
-        case synchronised
-    }
-
     /// The present document. Between a change of the group and `synchronised` it may be replaced by a better one.
     package private(set) var document: CIBDocument
 
     private let member: GroupMember
-    private var state = State.outside
-    private var membership = InstalledMemberships()
+    private var transfer = StateTransfer<ReportedCopy, ReplicaMessage.RequestedChange>()
+    private var hasMissedMessage = false
     private var quorum: QuorumView?
     private var othersAreOff = false
-    private var copies: [GroupMember: ReportedCopy] = [:]
     /// The members that named the membership they come from: they have not begun with what was on their disks.
     private var experienced: Set<GroupMember> = []
     /// How many members remember the primary memberships that they were in; in a new cluster, where there were none, all.
@@ -84,11 +79,6 @@ package struct CIBReplica: Sendable {
     private var nextLineage: UInt64?
     /// The members whose copy the present membership began with, ascending.
     package private(set) var holders: [GroupMember] = []
-    private var assemblies: [GroupMember: MessageAssembly] = [:]
-    /// Changes that were delivered before the members are synchronised, in the agreed order.
-    private var waiting: [(sender: GroupMember, request: CIBRequestID, change: CIBChange)] = []
-    /// Requests of this node that are not applied yet, in the order in which they were made.
-    private var open: [(request: CIBRequestID, change: CIBChange, isForPresentGroup: Bool)] = []
     private var stability: Stability
     /// A mended fault put back, for tests; `nil` otherwise.
     package var relapse: Relapse?
@@ -108,29 +98,32 @@ package struct CIBReplica: Sendable {
     }
 
     /// Whether all members of the present group are known to hold this document.
-    package var isSynchronised: Bool {
-        if case .synchronised = state { true } else { false }
-    }
+    package var isSynchronised: Bool { transfer.phase == .synchronised }
+
+    private var members: [GroupMember] { transfer.view?.members ?? [] }
 
     /// Applies one event and returns what must be done, in order.
     package mutating func receive(_ event: Event) -> [Effect] {
         var effects: [Effect] = []
         switch event {
-        case .groupChanged(let configuration, let othersAreOff):
+        case .viewChanged(let view, let othersAreOff):
             self.othersAreOff = othersAreOff
-            change(to: configuration, &effects)
+            change(to: view, &effects)
         case .quorumChanged(let view):
             quorum = view
             // Of a new ring it is not known yet whether the membership stays as it is.
-            guard view.ring == membership.tag?.ring else { break }
+            guard view.ring == transfer.view?.ring else { break }
             advance(&effects)
         case .othersAreOff(let areOff):
             guard areOff != othersAreOff else { break }
             othersAreOff = areOff
             advance(&effects)
-        case .messageDelivered(let sender, let payload): deliver(payload, from: sender, &effects)
+        case .messageDelivered(let sender, let message): process(message, from: sender, &effects)
+        case .undelivered(let message, let failure): refuse(message, failure, &effects)
+        case .messageMissed: hasMissedMessage = true
         case .changeRequested(let request, let change, let isForPresentGroup):
-            send(request, change, isForPresentGroup: isForPresentGroup, &effects)
+            effects.append(
+                .send(.change(.init(request: request, change: change, isForPresentGroup: isForPresentGroup))))
         case .stored(let store):
             guard stability.storeEnded(store, succeeded: true) != nil else { break }
             reportStability(&effects)
@@ -146,52 +139,35 @@ package struct CIBReplica: Sendable {
 // MARK: - Requests
 
 extension CIBReplica {
-    private mutating func send(
-        _ request: CIBRequestID, _ change: CIBChange, isForPresentGroup: Bool, _ effects: inout [Effect]
-    ) {
-        let message = ReplicaMessage.change(request, change)
-        let body = message.body
-        guard body.count <= MessagePiece.messageLimit else {
-            let failure = CIBFailure(.malformed, "the change is larger than \(MessagePiece.messageLimit) bytes")
-            effects.append(.acknowledge(request, .refused(failure)))
-            return
-        }
-        open.append((request, change, isForPresentGroup))
-        multicast(message, as: body, &effects)
+    private func refuse(_ message: ReplicaMessage, _ cause: SendFailure, _ effects: inout [Effect]) {
+        guard case .change(let requested) = message else { return }
+        let failure = CIBFailure(cause == .viewEnded ? .superseded : .malformed, "the change was not applied: \(cause)")
+        effects.append(.acknowledge(requested.request, .refused(failure)))
     }
 
-    /// Sends in the present membership; outside the group nothing is sent (joining sends what is open).
-    private func multicast(_ message: ReplicaMessage, as body: [UInt8]? = nil, _ effects: inout [Effect]) {
-        guard let tag = membership.tag else { return }
-        for payload in message.payloads(of: body, in: tag) { effects.append(.multicast(payload)) }
+    /// Reports on the state of the current view; outside the group there is nothing to report.
+    private func multicast(_ message: ReplicaMessage, _ effects: inout [Effect]) {
+        if transfer.view != nil { effects.append(.send(message)) }
     }
 }
 
 // MARK: - Changes of the group
 
 extension CIBReplica {
-    private mutating func change(to configuration: GroupConfiguration, _ effects: inout [Effect]) {
-        assemblies = [:]
-        copies = [:]
+    private mutating func change(to view: GroupView?, _ effects: inout [Effect]) {
+        let common =
+            isSynchronised && !hasMissedMessage ? transfer.view.map { ReportedCopy.viewPrefix + "\($0.id)" } : nil
+        hasMissedMessage = false
         experienced = []
-        waiting = []
-        for lapsed in open where lapsed.isForPresentGroup {
-            let failure = CIBFailure(.superseded, "the group changed before the change was applied")
-            effects.append(.acknowledge(lapsed.request, .refused(failure)))
+        let unapplied = transfer.begin(in: view).filter { $0.sender == member }.map { ReplicaMessage.change($0.update) }
+        // Before any acknowledgement, which may lead to newer requests.
+        effects.append(.resend(unapplied.filter { $0.lifetime == .untilDelivered }))
+        if view != nil {
+            stability.membersChanged()
+            nextLineage = nil
+            multicast(.copy(ownCopy(digest: common ?? document.replicaDigest)), &effects)
         }
-        open.removeAll(where: \.isForPresentGroup)
-        guard configuration.members.contains(member) else {
-            membership.leave()
-            state = .outside
-            return
-        }
-        let common = isSynchronised ? membership.tag?.text : nil
-        membership.install(configuration)
-        stability.membersChanged()
-        nextLineage = nil
-        state = .comparing
-        multicast(.copy(ownCopy(digest: common ?? document.replicaDigest)), &effects)
-        for (request, change, _) in open { multicast(.change(request, change), &effects) }
+        for lapsed in unapplied where lapsed.lifetime != .untilDelivered { refuse(lapsed, .viewEnded, &effects) }
     }
 
     private func ownCopy(digest: String) -> ReportedCopy {
@@ -200,8 +176,7 @@ extension CIBReplica {
 
     /// Once all copies are known: chooses the best and has it sent, unless all are equal.
     private mutating func compare(_ effects: inout [Effect]) {
-        guard copies.count == membership.members.count else { return }
-        let reported = membership.members.compactMap { member in copies[member].map { (member, $0) } }
+        let reported = transfer.summaries.all.map { ($0.member, $0.report) }
         guard let best = CopyRank.best(of: reported, experienced: experienced) else { return }
         holders = reported.filter { $0.1.isSameDocument(as: best.1) }.map(\.0)
         isNew = reported.allSatisfy { $0.1.lineage == .none }
@@ -213,16 +188,16 @@ extension CIBReplica {
         }
         if reported.contains(where: { $0.1.namesMembership }) {
             experienced = Set(reported.filter { $0.1.namesMembership }.map(\.0))
-            copies = [:]
+            transfer.discardSummaries()
             multicast(.copy(ownCopy(digest: document.replicaDigest)), &effects)
             return
         }
-        state = .receiving(from: best.0)
+        transfer.awaitState(from: best.0)
         if best.0 == member { multicast(.document(document.root), &effects) }
     }
 
     private mutating func adopt(_ best: CIBDocument, from sender: GroupMember, _ effects: inout [Effect]) {
-        guard let chosen = copies[sender], let own = copies[member] else { return }
+        guard let chosen = transfer.summaries[sender], let own = transfer.summaries[member] else { return }
         stability.take(commonLineage(chosen))
         if chosen.isSameDocument(as: own) { return }
         effects.append(.report(.adopting(best.version, instead: document.version, from: sender)))
@@ -241,27 +216,25 @@ extension CIBReplica {
     /// What this member goes on with when that copy was chosen: the same numbers as all.
     private func commonLineage(_ chosen: ReportedCopy) -> CIBLineage {
         CIBLineage(
-            chosen.lineage.number, drawn: copies.values.map(\.lineage.drawn).max() ?? 0,
+            chosen.lineage.number, drawn: transfer.summaries.all.map(\.report.lineage.drawn).max() ?? 0,
             isRemembered: stability.lineage.isRemembered)
     }
 
     private mutating func synchronise(_ effects: inout [Effect]) {
-        state = .synchronised
-        stability.synchronised(members: membership.members)
+        let held = transfer.finish()
+        stability.synchronised(members: members)
         nextLineage = stability.lineage.drawn < .max ? stability.lineage.drawn + 1 : .max
         advanceLineage()
         effects.append(.synchronised)
-        let delivered = waiting
-        waiting = []
-        for (sender, request, change) in delivered { apply(change, request, from: sender, &effects) }
+        for (sender, requested) in held { apply(requested.change, requested.request, from: sender, &effects) }
         advance(&effects)
     }
 
     /// What the present membership may promise; `nil` where no membership may.
     private var standing: PrimaryMembership? {
         guard isSynchronised, let quorum else { return nil }
-        if relapse == .departureCostsQuorum, membership.tag?.ring != quorum.ring { return nil }
-        let nodes = membership.members.map(\.node)
+        if relapse == .departureCostsQuorum, transfer.view?.ring != quorum.ring { return nil }
+        let nodes = members.map(\.node)
         return PrimaryMembership(
             nodes: nodes, remembering: remembering, isNew: isNew, view: quorum, othersAreOff: othersAreOff)
     }
@@ -304,35 +277,21 @@ extension CIBReplica {
 // MARK: - Messages
 
 extension CIBReplica {
-    private mutating func deliver(_ payload: [UInt8], from sender: GroupMember, _ effects: inout [Effect]) {
-        let message: ReplicaMessage?
-        do {
-            let piece = try MessagePiece(decoding: payload)
-            guard let tag = membership.tag, piece.tag == tag, membership.members.contains(sender) else { return }
-            message = try assemblies[sender, default: MessageAssembly()].add(piece)
-        } catch {
-            effects.append(.report(.unreadableMessage(from: sender, error.description)))
-            return
-        }
-        if let message { process(message, from: sender, &effects) }
-    }
-
     private mutating func process(_ message: ReplicaMessage, from sender: GroupMember, _ effects: inout [Effect]) {
-        switch (state, message) {
+        switch (transfer.phase, message) {
         case (.comparing, .copy(let copy)):
-            copies[sender] = copy
-            compare(&effects)
+            if transfer.add(copy, from: sender) { compare(&effects) }
         case (.receiving(let holder), .document(let root)) where holder == sender:
             do {
                 adopt(try CIBDocument(root), from: sender, &effects)
                 synchronise(&effects)
             } catch {
-                effects.append(.report(.unreadableMessage(from: sender, error.description)))
+                effects.append(.reject(sender, DecodingFailure(message: "its CIB is not valid: \(error)", offset: 0)))
             }
-        case (.comparing, .change(let request, let change)), (.receiving, .change(let request, let change)):
-            waiting.append((sender, request, change))
-        case (.synchronised, .change(let request, let change)):
-            apply(change, request, from: sender, &effects)
+        case (.comparing, .change(let requested)), (.receiving, .change(let requested)):
+            transfer.hold(requested, from: sender)
+        case (.synchronised, .change(let requested)):
+            apply(requested.change, requested.request, from: sender, &effects)
             advance(&effects)
         case (.synchronised, .stable(let index, let lineage)):
             stability.memberStored(sender, index, lineage)
@@ -351,8 +310,7 @@ extension CIBReplica {
     private mutating func apply(
         _ change: CIBChange, _ request: CIBRequestID, from sender: GroupMember, _ effects: inout [Effect]
     ) {
-        let isOwn = sender == member && open.first?.request == request
-        if isOwn { open.removeFirst() }
+        let isOwn = sender == member
         do {
             let summary = try document.apply(change)
             if summary.changedConfiguration { stability.configurationChanged() }

@@ -26,8 +26,6 @@ package enum CIBOutcome: Sendable, Equatable {
 
 /// What the operator may want to read in the log.
 package enum CIBReport: Sendable, Equatable, CustomStringConvertible {
-    /// A message from a member could not be read: which, what was wrong.
-    case unreadableMessage(from: GroupMember, String)
     /// This node replaces its document by the one of another member.
     case adopting(CIBVersion, instead: CIBVersion, from: GroupMember)
     /// A document could not be written.
@@ -35,7 +33,6 @@ package enum CIBReport: Sendable, Equatable, CustomStringConvertible {
 
     package var description: String {
         switch self {
-        case .unreadableMessage(let sender, let reason): "message of member \(sender) cannot be read: \(reason)"
         case .adopting(let version, let own, let sender):
             "CIB \(version) of member \(sender) replaces the CIB \(own) of this node"
         case .notStored(let reason): "CIB could not be written to disk: \(reason)"

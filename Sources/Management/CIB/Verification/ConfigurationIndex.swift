@@ -1,3 +1,4 @@
+internal import ClusterTypes
 internal import XMLTree
 
 /// The ids of a configuration, by what they name.
@@ -6,7 +7,7 @@ struct ConfigurationIndex {
     private(set) var elements: [String: String] = [:]
     private(set) var fencingDevices: Set<String> = []
     /// The names of nodes, of remote nodes and of guest nodes.
-    private(set) var nodeNames: Set<String> = []
+    private(set) var nodeNames: Set<NodeName> = []
     private(set) var hasNodes = false
     private(set) var duplicates: [CIBProblem] = []
 
@@ -16,15 +17,17 @@ struct ConfigurationIndex {
         elements.reserveCapacity(configuration.children.reduce(0) { $0 + 4 * $1.children.count })
         configuration.forEachDescendant { element in
             if element.name == "node", let name = element["uname"] {
-                nodeNames.insert(name)
+                nodeNames.insert(NodeName(name))
                 hasNodes = true
             }
             if element.name == "primitive", element["class"] == "stonith", let id = element.id {
                 fencingDevices.insert(id)
             }
-            if element.name == "primitive", element["type"] == "remote", let id = element.id { nodeNames.insert(id) }
+            if element.name == "primitive", element["type"] == "remote", let id = element.id {
+                nodeNames.insert(NodeName(id))
+            }
             if element.name == "nvpair", element["name"] == "remote-node", let name = element["value"] {
-                nodeNames.insert(name)
+                nodeNames.insert(NodeName(name))
             }
             guard let id = element.id, !Self.references.contains(element.name) else { return }
             if let first = elements.updateValue(element.name, forKey: id) {

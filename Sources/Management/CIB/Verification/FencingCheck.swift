@@ -1,3 +1,4 @@
+internal import ClusterTypes
 internal import XMLTree
 
 /// Says when nothing can be started because there is no way to make a failed node safe.
@@ -6,7 +7,8 @@ enum FencingCheck {
         let options = configuration.child("crm_config")?.children("cluster_property_set").flatMap {
             $0.children("nvpair")
         }
-        let enabled = options?.first { $0["name"] == "stonith-enabled" || $0["name"] == "fencing-enabled" }
+        let enabled =
+            options?.first { $0["name"] == "fencing-enabled" } ?? options?.first { $0["name"] == "stonith-enabled" }
         guard !["false", "no", "off", "n", "0"].contains(enabled?["value"]?.lowercased() ?? "true") else { return [] }
         var hasResource = false
         var hasDevice = false

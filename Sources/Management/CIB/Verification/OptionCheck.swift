@@ -13,16 +13,22 @@ struct OptionCheck {
     private mutating func visit(_ element: XMLElement, _ parent: XMLElement?) {
         switch element.name {
         case "status": return
+        case "crm_config":
+            checkOverriddenNames(element.children.filter { $0.child("rule") == nil }.flatMap(\.children), .cluster)
         case "cluster_property_set": check(element, .cluster, "cluster option")
         case "meta_attributes":
             switch parent?.name {
             case "op", "op_defaults": check(element, .operationMeta, "meta-attribute of operations")
             case "alert", "recipient": check(element, .alertMeta, "meta-attribute of alerts")
-            default: check(element, .resourceMeta, "meta-attribute of resources")
+            default:
+                check(element, .resourceMeta, "meta-attribute of resources")
+                checkOverriddenNames(element.children, .resourceMeta)
             }
         case "instance_attributes" where parent?.name == "node": checkNodeAttributes(element)
         case "instance_attributes" where parent?["class"] == "stonith":
             check(element, .fenceDevice, "parameter of fence devices") { $0.hasPrefix("pcmk_") }
+            checkOverriddenNames(element.children, .fenceDevice)
+            checkFenceAction(element)
         case "operations": checkOperations(element)
         default: break
         }
@@ -47,6 +53,29 @@ struct OptionCheck {
             // `default` and `#default` take a value back.
             guard !option.kind.accepts(value), !["default", "#default"].contains(value.lowercased()) else { continue }
             report(.error, "\(name)=\"\(value)\": expected \(option.kind.description)", pair)
+        }
+    }
+
+    /// Finds an option that has different values under its current name and under an old one.
+    private mutating func checkOverriddenNames(_ pairs: [XMLElement], _ table: OptionTable) {
+        for pair in pairs {
+            guard let name = pair["name"], let value = pair["value"], let option = table[name], option.name != name,
+                let current = pairs.first(where: { $0["name"] == option.name })?["value"], current != value
+            else { continue }
+            report(
+                .warning,
+                "\(name)=\"\(value)\" has no effect: it is the old name of \(option.name), which is set to \"\(current)\". "
+                    + "Remove one of them", pair)
+        }
+    }
+
+    private mutating func checkFenceAction(_ set: XMLElement) {
+        for pair in set.children where pair["name"] == "action" {
+            guard let value = pair["value"], value != "off", value != "reboot" else { continue }
+            report(
+                .warning,
+                "action=\"\(value)\" has no effect: the cluster chooses the action. Use pcmk_reboot_action or pcmk_off_action",
+                pair)
         }
     }
 

@@ -1,3 +1,4 @@
+internal import ClusterTypes
 internal import XMLTree
 
 /// Finds references to what is not there.
@@ -76,7 +77,7 @@ struct ReferenceCheck {
             }
         case "obj_ref":
             // The schema says whether that is an error.
-            if let id = element.id, index.elements[id] == nil, !index.nodeNames.contains(id) {
+            if let id = element.id, index.elements[id] == nil, !index.nodeNames.contains(NodeName(id)) {
                 return CIBProblem(
                     .warning, "a tag refers to id=\"\(id)\", which does not exist", line: Int(element.line),
                     elementID: element.id)
@@ -86,7 +87,7 @@ struct ReferenceCheck {
                 return error("access is granted by role id=\"\(id)\", which does not exist", element)
             }
         case "rsc_location":
-            if let node = element["node"], index.hasNodes, !index.nodeNames.contains(node) {
+            if let node = element["node"], index.hasNodes, !index.nodeNames.contains(NodeName(node)) {
                 return CIBProblem(
                     .warning, "\(element.title) names node=\"\(node)\", which is not in the cluster",
                     line: Int(element.line), elementID: element.id)

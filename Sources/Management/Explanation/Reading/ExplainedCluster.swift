@@ -34,7 +34,7 @@ struct ExplainedCluster {
         self.actions = actions
     }
 
-    func node(named name: String) -> Int? { ledger.nodes.firstIndex { $0.name == name } }
+    func node(named name: String) -> Int? { ledger.nodes.firstIndex { NodeName(name).matches($0.name) } }
 
     /// The primitives in a resource: members, instances, itself.
     func leaves(of resource: Int) -> [Int] {

@@ -73,6 +73,10 @@ package struct Answer: Sendable, Equatable {
             "members": .array(status.members.map(json)), "quorate": .bool(status.isQuorate),
             "waits_for_all": .bool(status.isWaitingForAll), "lacks_device_votes": .bool(status.lacksDeviceVotes),
             "unreadable": .array(status.unreadableNodes.map(JSON.string)),
+            "pacemaker_nodes": .array(status.pacemakerNodes.map(JSON.string)),
+            "excluded": .object(
+                status.excludedNodes.sorted { $0.key < $1.key }.map { JSON.Member($0.key, .string($0.value)) }),
+            "protocol": status.protocolVersion.map { .integer(Int64($0)) },
             "clocks": .object(
                 status.clockDifferences.sorted { $0.key < $1.key }.map { JSON.Member($0.key, .integer($0.value)) }),
             "controller": status.controller.map(JSON.string) ?? .null, "activity": activity,

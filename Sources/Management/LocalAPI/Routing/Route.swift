@@ -1,3 +1,4 @@
+internal import ClusterTypes
 internal import Fencing
 internal import JSONText
 package import ResourceManager
@@ -115,16 +116,17 @@ extension Route {
             guard let action = FencingAction(rawValue: word) else {
                 throw .invalid("action \"\(word)\": expected reboot, off or on")
             }
-            func time(_ name: String) throws(RouteFailure) -> Duration? {
+            func seconds(_ name: String) throws(RouteFailure) -> String? {
                 if let text = target.query[name], Int64(text) == nil {
                     throw .invalid("\(name) \"\(text)\": expected seconds")
                 }
-                return FencingRequest.time(seconds: target.query[name])
+                return target.query[name]
             }
             return .request(
                 .fence(
-                    node: name, action: action, isTrial: target.query["trial"] == "true", timeout: try time("timeout"),
-                    delay: try time("delay")))
+                    node: name, action: action, isTrial: target.query["trial"] == "true",
+                    timeout: FencingRequest.time(seconds: try seconds("timeout")),
+                    delay: FencingRequest.delay(seconds: try seconds("delay"))))
         case "check-device":
             guard let device = target.query["device"], let member = target.query["from"] else {
                 throw .invalid("expected device and from, the member that asks it")

@@ -43,7 +43,8 @@ enum AttributeCalls {
         let suffix = "-\(resource ?? "")#\(operation)_\(interval.milliseconds)"
         return .ask(.attributes) { response in
             var requests: [ClientRequest] = []
-            for (name, values) in pairs(response).sorted(by: { $0.key < $1.key }) where node == nil || name == node {
+            for (name, values) in pairs(response).sorted(by: { $0.key < $1.key })
+            where node == nil || NodeName(name).matches(node) {
                 for attribute in ["fail-count" + suffix, "last-failure" + suffix] where values[attribute] != nil {
                     requests.append(
                         .setAttribute(.init(node: name, name: attribute, value: nil, lifetime: .reboot)))

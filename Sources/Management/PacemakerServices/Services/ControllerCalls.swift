@@ -57,11 +57,12 @@ enum ControllerCalls {
             let isOwn = (id == nil || id == "0") && name == nil
             if isOwn, let remote = call.program.remote { return answer(remote, remote, isMember: true) }
             if isOwn { return answer(status.node.id.description, status.node.name, isMember: status.phase != .joining) }
-            if let member = status.members.first(where: { $0.id.description == id || $0.name == name }) {
+            if let member = status.members.first(where: { $0.id.description == id || NodeName($0.name).matches(name) })
+            {
                 return answer(member.id.description, member.name, isMember: true)
             }
             return .ask(.queryCIB(xpath: nil)) { response in
-                let node = knownNodes(response).first { $0.id == id || $0["uname"] == name }
+                let node = knownNodes(response).first { $0.id == id || NodeName($0["uname"] ?? "").matches(name) }
                 return answer(node?.id ?? id, node?["uname"] ?? name, isMember: false)
             }
         }
@@ -95,7 +96,7 @@ enum ControllerCalls {
             guard case .status(let status) = response else { return .end }
             let isForDesignated = call["crm_sys_to"] == "dc"
             let asked = isForDesignated ? status.controller : call["crm_host_to"] ?? status.node.name
-            guard let asked, status.members.contains(where: { $0.name == asked }) else { return .end }
+            guard let asked, status.members.contains(where: { NodeName(asked).matches($0.name) }) else { return .end }
             let system = isForDesignated ? "dc" : "crmd"
             return reply(
                 call, from: system, node: asked,

@@ -86,7 +86,7 @@ enum FencingCalls {
         return .ask(.fencingConfiguration) { response in
             guard let configuration = configuration(response) else { return reply(call, FencingResult(response)) }
             let devices = FencingConfiguration(configuration: configuration).devices.filter { device in
-                target.map { device.namedHosts?.contains($0) ?? true } ?? true
+                target.map { device.namedHosts?.contains(NodeName($0)) ?? true } ?? true
             }
             let elements = devices.map { device in
                 var parameters = XMLElement("attributes")
@@ -120,7 +120,7 @@ enum FencingCalls {
             guard let device = FencingConfiguration(configuration: configuration).devices.first(where: { $0.id == id })
             else { return reply(call, .noDevice) }
             if action == "list" {
-                let hosts = (device.namedHosts ?? []).map { $0 + "\n" }.joined()
+                let hosts = (device.namedHosts ?? []).map { "\($0)\n" }.joined()
                 return reply(call, .succeeded, [], ["st_output": hosts])
             }
             let histories = (found.first?.child("status")?.children ?? []).compactMap { state in
@@ -149,19 +149,19 @@ enum FencingCalls {
             return .ask(.fencingHistory) { response in
                 if tolerance > 0, case .fencingHistory(let outcomes) = response,
                     outcomes.contains(where: {
-                        $0.target == target && $0.action == action && $0.result == .succeeded
+                        NodeName($0.target).matches(target) && $0.action == action && $0.result == .succeeded
                             && $0.completed.seconds >= call.time.seconds &- min(tolerance, 1 << 32)
                     })
                 {
                     return reply(call, .succeeded)
                 }
                 let timeout = FencingRequest.time(seconds: order?["st_timeout"])
-                let delay = FencingRequest.time(seconds: order?["st_delay"])
+                let delay = FencingRequest.delay(seconds: order?["st_delay"])
                 return .ask(.fence(node: target, action: action, timeout: timeout, delay: delay)) { response in
                     .ask(.fencingHistory) { history in
                         var (result, executor) = (FencingResult(response), String?.none)
                         if case .fencingHistory(let outcomes) = history,
-                            let outcome = outcomes.last(where: { $0.target == target })
+                            let outcome = outcomes.last(where: { NodeName($0.target).matches(target) })
                         {
                             executor = outcome.executor
                             if case .failed = result { result = FencingResult(outcome) }
@@ -216,7 +216,7 @@ enum FencingCalls {
         guard call.program.topics.contains(Topic.outcome) else { return last }
         return .ask(.fencingHistory) { response in
             guard case .fencingHistory(let outcomes) = response,
-                let outcome = outcomes.last(where: { $0.target == target })
+                let outcome = outcomes.last(where: { NodeName($0.target).matches(target) })
             else { return last }
             let result = FencingResult(outcome)
             var notice = XMLElement(

@@ -2,13 +2,14 @@ import Agents
 import CIB
 import ClusterTypes
 import Fencing
+import Replication
 import XMLTree
 
 // Requests of this node's clients.
 extension ResourceManagerNode {
     mutating func serve(_ request: ClientRequest, id: RequestID, for client: ClientIdentity) {
         do {
-            try attempt(request, id: id, for: client)
+            try attempt(request.spellingNodeNames(as: configuredName), id: id, for: client)
         } catch {
             emit(.respond(id, .refused(error)))
         }
@@ -159,7 +160,7 @@ extension ResourceManagerNode {
 
     private func requireMembership() throws(ClientFailure) {
         try requireLife()
-        guard outbox.tag != nil else {
+        guard channel.view != nil else {
             throw ClientFailure(.unavailable, "this node is not in the cluster yet, or leaves it; try again later")
         }
     }

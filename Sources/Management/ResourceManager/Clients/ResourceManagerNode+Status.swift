@@ -2,6 +2,7 @@ import CIB
 import ClusterTypes
 import Executor
 import Fencing
+import Replication
 
 // What this node knows of the cluster's doings.
 extension ResourceManagerNode {
@@ -18,6 +19,11 @@ extension ResourceManagerNode {
             },
             fencing: fencer.progress(limit: options.fencingMaxAttempts, at: now),
             documentVersion: document.version)
+        status.protocolVersion = channel.version.map { Int($0) }
+        status.pacemakerNodes = pacemaker.nodes.map { name(of: $0) }
+        for (node, exclusion) in channel.exclusions {
+            status.excludedNodes[name(of: node)] = explanation(of: exclusion)
+        }
         status.lacksDeviceVotes = quorum.map { $0.expectedDeviceVotes > 0 && $0.deviceVotes == 0 } ?? false
         for (node, seconds) in clocks.differences(from: wallTime, at: now) {
             status.clockDifferences[name(of: node)] = seconds
@@ -38,6 +44,11 @@ extension ResourceManagerNode {
         }
     }
 
+    /// Whether this node has asked for a new transition and the members have not received the request yet.
+    private var hasUndeliveredReconsider: Bool {
+        channel.hasUndelivered { if case .manager(.reconsider) = $0 { true } else { false } }
+    }
+
     /// Idle only where the announcement takes account of this node's configuration and of everything that was asked for.
     private var activity: NodeStatus.Activity {
         if controller.isActive, isSettledController, let own = controller.announced, own != .idle { return own }
@@ -47,7 +58,7 @@ extension ResourceManagerNode {
         case .idle:
             let isCurrent =
                 announcement.version.sameConfiguration(as: document.version)
-                && announcement.considered == reconsiderCount && !outbox.hasOpenReconsider
+                && announcement.considered == reconsiderCount && !hasUndeliveredReconsider
             return isCurrent ? .idle : .computing
         }
     }

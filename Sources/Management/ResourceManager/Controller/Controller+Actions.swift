@@ -75,6 +75,7 @@ extension Controller {
         _ action: TransitionGraph.Action, of run: inout TransitionRun, in surroundings: Surroundings,
         into effects: inout [Effect]
     ) {
+        if withholds(action, in: surroundings, into: &effects) { return run.fail(action.id) }
         switch action.kind {
         case .pseudo:
             if action.operation == "stonith" { effects.append(.guestsEnded(action.downedNodes)) }
@@ -90,6 +91,26 @@ extension Controller {
             }
         case .cluster: startClusterAction(action, of: &run, in: surroundings, into: &effects)
         }
+    }
+
+    /// Whether an action must not run now. A new transition follows when the reason is gone.
+    private mutating func withholds(
+        _ action: TransitionGraph.Action, in surroundings: Surroundings, into effects: inout [Effect]
+    ) -> Bool {
+        if action.kind == .pseudo { return false }
+        if surroundings.isBesidePacemaker, ["start", "promote", "migrate_to", "stonith"].contains(action.operation) {
+            effects.append(.report(.warning, "\(action.operationKey) is not run while a node is running Pacemaker"))
+            return true
+        }
+        // A node can rejoin while its fence agent is still running, and would lose power in the middle of the action.
+        guard action.kind == .resource, takenOver.standing(of: action.id) == nil,
+            let target = surroundings.fencingTargets.first(where: { $0 == action.node || $0 == action.routerNode })
+        else { return false }
+        if !awaitsEndOfFencing {
+            effects.append(.report(.info, "actions on \(target) wait until its fencing has ended"))
+        }
+        awaitsEndOfFencing = true
+        return true
     }
 
     private func execute(

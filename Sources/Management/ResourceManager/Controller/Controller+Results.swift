@@ -129,6 +129,7 @@ extension Controller {
         forgetRepetition(into: &effects)  // Failed fencing has a pace and a limit of its own.
         let index = fencings.firstIndex { outcome.requests.contains($0.request) }
         let action = index.map { fencings.remove(at: $0).action }
+        if awaitsEndOfFencing { want(.urgent, reason: "the fencing of \(outcome.target) has ended", into: &effects) }
         switch outcome.result {
         case .succeeded:
             if let action {
@@ -176,7 +177,8 @@ extension Controller {
         case .retry: want(.urgent, reason: "a failed step is tried again", into: &effects)
         case .pause: endPause()
         case .transitionDelay: patience = .over
-        case .action, .startWait, .departure, .shutdownEscalation, .executor, .remote, .fencer, .attribute:
+        case .action, .startWait, .departure, .shutdownEscalation, .executor, .remote, .fencer, .attribute, .heartbeat,
+            .pacemakerGrace:
             break  // The node's own.
         }
     }

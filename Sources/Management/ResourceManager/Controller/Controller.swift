@@ -66,6 +66,10 @@ struct Controller: Sendable {
         var awaitsChanges: Bool
         var loads = MachineLoads()
         var memberCount = 1
+        /// Whether a node of the ring is running Pacemaker (see `PacemakerPresence`).
+        var isBesidePacemaker = false
+        /// The nodes that are being fenced.
+        var fencingTargets: [String] = []
     }
 
     enum Wish: Sendable, Comparable { case none, soft, urgent }
@@ -100,6 +104,8 @@ struct Controller: Sendable {
     private var scheduleNumber: UInt64
     /// Fencing actions of the present graph by request.
     var fencings: [(request: FencingRequest.ID, action: TransitionGraph.ActionID)] = []
+    /// Whether the current graph has actions that were withheld from a node because it is being fenced.
+    var awaitsEndOfFencing = false
     private(set) var announced: NodeStatus.Activity?
     private var repetition = ScheduleRepetition()
     /// Whether the next schedule has waited for other events that may follow the one that wants it: `transition-delay`.
@@ -165,6 +171,7 @@ struct Controller: Sendable {
         foundResources = []
         takenOver = TakenOverActions()
         fencings = []
+        awaitsEndOfFencing = false
         announced = nil
         forgetRepetition(into: &effects)
         effects += [.cancel(.recheck), .cancel(.retry), .cancel(.transitionDelay)]
@@ -232,7 +239,7 @@ struct Controller: Sendable {
         var activity = NodeStatus.Activity.computing
         if let run, !run.isFinished || isRunStopped {
             activity = .transition(id: run.id, completed: run.doneCount, actions: run.graph.actions.count)
-        } else if phase == .active && wish == .none && formerRuns.isEmpty {
+        } else if phase == .active && wish == .none && formerRuns.isEmpty && !awaitsEndOfFencing {
             activity = .idle
             if let run, !run.graph.actions.isEmpty {
                 effects.append(.publish(.transitionFinished(id: run.id)))
@@ -281,6 +288,7 @@ extension Controller {
         self.run = run
         isRunStopped = false
         fencings = []
+        awaitsEndOfFencing = false
         if !staleComponents.isEmpty { wish = max(wish, .soft) }
         for warning in schedule.warnings { effects.append(.report(.warning, warning)) }
         for line in schedule.summary { effects.append(.report(.info, line)) }

@@ -58,9 +58,9 @@ package enum ClientRequest: Sendable, Equatable {
     case shareSecrets
     /// Has every member change its files in the same way, or none. For root alone, and `hacluster`.
     case changeFiles(ClusterFileChange)
-    /// `timeout`: in the place of `stonith-timeout`. `delay`: before the device's own; without one, no delay counts.
+    /// `timeout`: in the place of `stonith-timeout`. `delay`: added to the device's own; `nil` switches all delays off.
     case fence(
-        node: String, action: FencingAction, isTrial: Bool = false, timeout: Duration? = nil, delay: Duration? = nil)
+        node: String, action: FencingAction, isTrial: Bool = false, timeout: Duration? = nil, delay: Duration? = .zero)
     /// Has a member ask a fence device how a node stands; refused with what is wrong.
     case checkDevice(String, target: String, from: String)
     /// Has every member forget the fencings of a node, or of all.
@@ -109,5 +109,27 @@ package struct NodeAttributeChange: Sendable, Equatable {
         self.name = name
         self.value = value
         self.lifetime = lifetime
+    }
+}
+
+extension ClientRequest {
+    /// The same request with its node names as the cluster spells them.
+    func spellingNodeNames(as spelling: (NodeName) -> String) -> ClientRequest {
+        func spelled(_ name: String) -> String { spelling(NodeName(name)) }
+        switch self {
+        case .cleanup(let resource, let node): return .cleanup(resource: resource, node: node.map(spelled))
+        case .refresh(let resource, let node): return .refresh(resource: resource, node: node.map(spelled))
+        case .reportFailure(let resource, let node): return .reportFailure(resource: resource, node: spelled(node))
+        case .setAttribute(var change):
+            change.node = spelled(change.node)
+            return .setAttribute(change)
+        case .fence(let node, let action, let isTrial, let timeout, let delay):
+            return .fence(node: spelled(node), action: action, isTrial: isTrial, timeout: timeout, delay: delay)
+        case .checkDevice(let device, let target, let member):
+            return .checkDevice(device, target: spelled(target), from: spelled(member))
+        case .forgetFencing(let node): return .forgetFencing(node: node.map(spelled))
+        case .confirmFenced(let node): return .confirmFenced(node: spelled(node))
+        default: return self
+        }
     }
 }

@@ -3,6 +3,7 @@ package import ClusterTypes
 package import Executor
 package import Fencing
 internal import RemoteExecution
+package import Replication
 
 /// What a resource manager knows from the start: who it is and who its peers may be.
 package struct ManagerSettings: Sendable, Equatable {
@@ -18,6 +19,7 @@ package struct ManagerSettings: Sendable, Equatable {
     package var seed: UInt64
     package var executor: ExecutorSettings
     package var fencer: FencerSettings
+    package var replication = ReplicationSettings(versions: ClusterMessage.versions)
     /// How long a cold start waits for configured nodes that are not yet members before it acts without them.
     ///
     /// Default 1 s; the cluster option `dc-deadtime` counts before it. Raising it avoids fencing of nodes that start late; lowering it speeds up a start without the peer.
@@ -63,5 +65,5 @@ package struct ManagerSettings: Sendable, Equatable {
     package func name(of node: NodeID) -> String? { nodes.first { $0.id == node }?.name }
 
     /// The node of that name.
-    package func node(named name: String) -> NodeID? { nodes.first { $0.name == name }?.id }
+    package func node(named name: String) -> NodeID? { nodes.first { NodeName(name).matches($0.name) }?.id }
 }

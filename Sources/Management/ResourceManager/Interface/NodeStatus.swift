@@ -47,6 +47,12 @@ package struct NodeStatus: Sendable, Equatable {
     package var clockDifferences: [String: Int64] = [:]
     /// The names of nodes that send with another key, and so cannot become members.
     package var unreadableNodes: [String]
+    /// The nodes that are running Pacemaker. While there are any, no node is fenced and no resource is started.
+    package var pacemakerNodes: [String] = []
+    /// By node name, why a reachable node was excluded from the cluster and what to do about it.
+    package var excludedNodes: [String: String] = [:]
+    /// The protocol version that the members have agreed on; `nil` while they are negotiating.
+    package var protocolVersion: Int?
     /// The name of the designated controller.
     package var controller: String?
     /// As the designated controller last announced it; the same on every member.

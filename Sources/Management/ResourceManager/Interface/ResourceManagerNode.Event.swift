@@ -81,6 +81,10 @@ extension ResourceManagerNode {
         case recheck
         /// An action sent to a node did not report back in its timeout plus `cluster-delay`.
         case action(key: String)
+        /// The next heartbeat to the other members is due.
+        case heartbeat
+        /// Pacemaker stopped on a node, and has not come back.
+        case pacemakerGrace
         /// This node asked to leave the group and has not seen that it did.
         case departure
         /// Of an operation on this node, or on a remote node that it is connected to.
@@ -160,12 +164,14 @@ package enum ExitReason: Sendable, Equatable, CustomStringConvertible {
     case fenced(by: String, resetsMachine: Bool)
     /// This node cannot go on (its document cannot be stored, it violates the protocol); it may be restarted.
     case failed(String)
+    /// This node's software cannot work with that of the other nodes. Restarting it would not help.
+    case incompatible(String)
 
     package var description: String {
         switch self {
         case .shutDown: "clean shutdown"
         case .fenced(let peer, _): "this node was fenced by \(peer)"
-        case .failed(let reason): reason
+        case .failed(let reason), .incompatible(let reason): reason
         }
     }
 }

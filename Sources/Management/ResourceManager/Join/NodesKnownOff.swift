@@ -1,4 +1,5 @@
 import ClusterTypes
+import Replication
 
 /// The nodes of which it is certain that they do nothing for the cluster: fenced, or stopped cleanly, and not seen since.
 struct NodesKnownOff: Sendable {
@@ -6,9 +7,9 @@ struct NodesKnownOff: Sendable {
 
     /// Who left the group of its own accord has stopped its resources and changes nothing any more; who was lost may go on
     /// alone.
-    mutating func groupChanged(_ configuration: GroupConfiguration) {
-        for change in configuration.left where change.reason == .left { nodes.insert(change.member.node) }
-        for member in configuration.members { nodes.remove(member.node) }
+    mutating func viewChanged(_ view: GroupView) {
+        for change in view.left where change.reason == .left { nodes.insert(change.member.node) }
+        for member in view.members { nodes.remove(member.node) }
     }
 
     mutating func fenced(_ node: NodeID) { nodes.insert(node) }

@@ -1,4 +1,5 @@
 import ClusterTypes
+import Replication
 import XMLTree
 
 /// Who is in the group, in which life, and which member is the designated controller.
@@ -11,7 +12,7 @@ import XMLTree
 /// new member.
 struct Roster: Sendable {
     enum Event: Equatable {
-        case groupChanged(GroupConfiguration)
+        case viewChanged(GroupView?)
         case helloDelivered(GroupMember, Hello)
     }
 
@@ -39,8 +40,8 @@ struct Roster: Sendable {
     private let incarnation: UInt64
     /// The ring in which this incarnation joined; `nil` before it did.
     private var joinedRing: RingID?
-    private var configuration: GroupConfiguration?
-    private var hellos: [(member: GroupMember, hello: Hello)] = []
+    private var reports = MemberReports<Hello>()
+    private var hellos: [(member: GroupMember, hello: Hello)] { reports.all.map { ($0.member, $0.report) } }
     /// As of the last establishment.
     private(set) var members: [Member] = []
     /// As of the last choice; `nil` before the first.
@@ -57,20 +58,16 @@ struct Roster: Sendable {
 
     mutating func receive(_ event: Event) -> [Effect] {
         switch event {
-        case .groupChanged(let configuration): groupChanged(configuration)
+        case .viewChanged(let view): viewChanged(view)
         case .helloDelivered(let member, let hello): helloDelivered(member, hello)
         }
     }
 
-    private mutating func groupChanged(_ configuration: GroupConfiguration) -> [Effect] {
+    private mutating func viewChanged(_ view: GroupView?) -> [Effect] {
         isEstablished = false
-        hellos = []
-        guard configuration.members.contains(own) else {
-            self.configuration = nil
-            return []  // This node is not in the group (yet, or any more).
-        }
-        self.configuration = configuration
-        let joined = joinedRing ?? configuration.ring
+        reports = MemberReports(from: view?.members ?? [])
+        guard let view else { return [] }
+        let joined = joinedRing ?? view.ring
         joinedRing = joined
         return [
             .say(
@@ -80,13 +77,7 @@ struct Roster: Sendable {
     }
 
     private mutating func helloDelivered(_ member: GroupMember, _ hello: Hello) -> [Effect] {
-        guard let configuration, !isEstablished, configuration.members.contains(member),
-            !hellos.contains(where: { $0.member == member })
-        else { return [] }  // Said twice.
-        hellos.append((member, hello))
-        guard hellos.count == configuration.members.count else { return [] }
-        hellos.sort { $0.member < $1.member }
-        return [.established(establish())]
+        reports.add(hello, from: member) ? [.established(establish())] : []
     }
 
     private mutating func establish() -> Establishment {

@@ -6,17 +6,9 @@ import Fencing
 import XMLTree
 
 extension ManagerMessage {
-    /// Reads what follows the route byte.
-    ///
-    /// - Throws: `DecodingFailure` for a kind that is unknown here, a length that does not fit, or bytes left over.
-    static func decode(
-        _ bytes: ArraySlice<UInt8>
-    ) throws(DecodingFailure) -> (message: ManagerMessage, configuration: UInt64) {
-        var reader = ByteReader(bytes)
-        let configuration = try reader.read(UInt64.self)
-        let message = try read(Kind(from: &reader), from: &reader)
-        try reader.expectEnd()
-        return (message, configuration)
+    /// - Throws: `DecodingFailure` for a kind that is unknown here, or a length that does not fit.
+    init(from reader: inout ByteReader) throws(DecodingFailure) {
+        self = try Self.read(Kind(from: &reader), from: &reader)
     }
 
     /// Reads one of the messages of fencing that a member still had in hand.
@@ -46,7 +38,6 @@ extension ManagerMessage {
                 throw reader.failure("there is no load of level \(number)")
             }
             return .load(level)
-        case .processors: return .processors(try reader.read())
         case .clock: return .clock(WallTime(seconds: try reader.read()))
         case .attribute: return .attribute(try AttributeOrder(from: &reader))
         case .attributeNoted:
@@ -108,6 +99,7 @@ extension Hello {
         joined = RingID(representative: representative, sequence: try reader.read())
         isController = try reader.readFlag()
         name = try reader.readText()
+        processors = try reader.read()
         attributes = try reader.readList { (reader) throws(DecodingFailure) in
             try HeldAttributes.Entry(from: &reader)
         }

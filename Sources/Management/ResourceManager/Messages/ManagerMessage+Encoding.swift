@@ -6,16 +6,7 @@ import Fencing
 import XMLTree
 
 extension ManagerMessage {
-    /// The payload of the multicast, with its route and the tag of the group configuration that it is sent in.
-    func encoded(in configuration: UInt64) -> [UInt8] {
-        var writer = ByteWriter()
-        writer.write(MessageRoute.controller.rawValue)
-        writer.write(configuration)
-        write(to: &writer)
-        return writer.bytes
-    }
-
-    fileprivate func write(to writer: inout ByteWriter) {
+    func write(to writer: inout ByteWriter) {
         switch self {
         case .hello(let hello):
             writer.write(Kind.hello.rawValue)
@@ -42,9 +33,6 @@ extension ManagerMessage {
         case .load(let level):
             writer.write(Kind.load.rawValue)
             writer.write(level.rawValue)
-        case .processors(let count):
-            writer.write(Kind.processors.rawValue)
-            writer.write(count)
         case .clock(let time):
             writer.write(Kind.clock.rawValue)
             writer.write(time.seconds)
@@ -102,13 +90,13 @@ extension ManagerMessage {
         }
     }
 
-    /// What a controller message is, after route and tag.
+    /// The first byte of a message. The numbers are part of the protocol: add new cases at the end.
     enum Kind: UInt8 {
         case hello = 1
         case execute, reported, forget, shutDown, activity, reconsider
         case fencingWanted, fencingStepRequested, fencingStepFinished, fencingFinished
         case attribute, fencingForgotten, secret, load, changeFiles, changedFiles
-        case deviceCheckWanted, deviceChecked, clock, attributeNoted, fencingRegistered, processors
+        case deviceCheckWanted, deviceChecked, clock, attributeNoted, fencingRegistered
     }
 }
 
@@ -119,6 +107,7 @@ extension Hello {
         writer.write(joined.sequence)
         writer.write(isController)
         writer.write(name)
+        writer.write(processors)
         writer.writeList(attributes) { writer, entry in entry.write(to: &writer) }
         writer.write(startsInStandby != nil)
         writer.write(startsInStandby ?? false)

@@ -5,17 +5,8 @@ import Executor
 import Fencing
 import XMLTree
 
-/// The first byte of every multicast of the resource managers: which part of them it is for.
-enum MessageRoute: UInt8 {
-    case replica = 1
-    case controller = 2
-}
-
 /// What resource managers tell each other beside CIB changes; all members receive all of them in the agreed order.
-///
-/// A message counts only in the group configuration that it was sent in; after a change of the group its sender sends it
-/// again (see `Outbox`). So it keeps its place behind the CIB changes that were sent before it.
-enum ManagerMessage: Equatable {
+enum ManagerMessage: Sendable, Equatable {
     case hello(Hello)
     /// The designated controller orders an operation.
     case execute(ExecutionOrder)
@@ -30,9 +21,6 @@ enum ManagerMessage: Equatable {
     case reconsider(reason: String)
     /// How busy the sender's machine is from now on.
     case load(LoadLevel)
-    /// How many the sender's machine has: said after its `hello`, when they earn it more actions. No part of that, because a node that
-    /// is not upgraded yet can skip a message that it does not know, but cannot do without a greeting.
-    case processors(UInt16)
     /// What the sender's clock shows.
     case clock(WallTime)
     case attribute(AttributeOrder)
@@ -69,6 +57,8 @@ struct Hello: Equatable {
     var isController: Bool
     /// What the member's node is called: a node without a name in corosync.conf is the only one that knows.
     var name = ""
+    /// The number of CPUs of its node, which determines how many actions it runs at a time.
+    var processors: UInt16 = 1
     /// What `standby` of its node must be, until a designated controller has taken the node in; `nil`: as it is.
     var startsInStandby: Bool?
     /// What its node has of the attributes that the document does not tell of.

@@ -13,7 +13,7 @@ struct ClusterState: Sendable {
     var nodes = Table<Node>()
     /// The nodes by name, digits compared as numbers.
     var nodeOrder: [NodeIndex] = []
-    var nodeByName: [String: NodeIndex] = [:]
+    var nodeByName: [NodeName: NodeIndex] = [:]
     var resources = Table<Resource>()
     var resourceByID: [String: ResourceIndex] = [:]
     var designatedController: NodeIndex?
@@ -80,7 +80,7 @@ extension ClusterState {
     /// The instant as whole seconds, as failure times are kept.
     var epoch: Int64 { input.now.seconds }
 
-    func node(named name: String?) -> NodeIndex? { name.flatMap { nodeByName[$0.lowercased()] } }
+    func node(named name: String?) -> NodeIndex? { name.flatMap { nodeByName[NodeName($0)] } }
 
     // MARK: - Ancestors
 

@@ -254,7 +254,7 @@ extension ClusterReader {
         guard placement[reading.node].flags.contains(.online) else { return }
         let name = state.nodes[reading.node].name
         let isKnown = state.failedOperations.contains {
-            $0.key == entry.key && $0.nodeName.lowercased() == name.lowercased()
+            $0.key == entry.key && NodeName(name).matches($0.nodeName)
         }
         if isKnown { return }
         state.failedOperations.append(

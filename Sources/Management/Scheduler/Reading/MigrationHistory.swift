@@ -9,8 +9,8 @@ extension ClusterReader {
         source: String, target: String
     )? {
         guard let from = entry.element["migrate_source"], let to = entry.element["migrate_target"] else { return nil }
-        if let source, state.nodes[source].name.lowercased() != from.lowercased() { return nil }
-        if let target, state.nodes[target].name.lowercased() != to.lowercased() { return nil }
+        if let source, !NodeName(from).matches(state.nodes[source].name) { return nil }
+        if let target, !NodeName(to).matches(state.nodes[target].name) { return nil }
         return (from, to)
     }
 
@@ -50,7 +50,7 @@ extension ClusterReader {
 
     private func stateIsNewer(_ id: String, on node: String, migrateTo: XMLElement?, migrateFrom: XMLElement?) -> Bool {
         guard var reference = migrateFrom ?? migrateTo else { return false }
-        if migrateFrom != nil, let migrateTo, reference["migrate_source"]?.lowercased() == node.lowercased() {
+        if migrateFrom != nil, let migrateTo, NodeName(node).matches(reference["migrate_source"]) {
             reference = migrateTo
         }
         if changedAfter(id, on: node, reference) { return true }

@@ -148,7 +148,7 @@ extension ClusterReader {
             state.nodeOrder.firstIndex { TextValue.compareNumerically(state.nodes[$0].name, name) >= 0 }
             ?? state.nodeOrder.count
         state.nodeOrder.insert(index, at: position)
-        if state.nodeByName[name.lowercased()] == nil { state.nodeByName[name.lowercased()] = index }
+        if state.nodeByName[NodeName(name)] == nil { state.nodeByName[NodeName(name)] = index }
         placement.resize(resources: state.resources.count, nodes: state.nodes.count)
         return index
     }

@@ -247,7 +247,7 @@ struct StatusReader: DecidingPhase {
         let failures = probeFailures[probeKey(index)] ?? []
         return nodes.filter { !resource.activeNodes.contains($0) }.map { node in
             let name = state.nodes[node].name
-            return .init(name: name, probeFailure: failures.first { $0.node.lowercased() == name.lowercased() }?.code)
+            return .init(name: name, probeFailure: failures.first { NodeName(name).matches($0.node) }?.code)
         }
     }
 

@@ -54,13 +54,13 @@ extension SettingsReader {
     /// Ids, names and addresses must tell the nodes apart, and all nodes must have the same links.
     mutating func checkNodes(_ settings: ClusterSettings) {
         var ids: [NodeID: Int] = [:]
-        var names: [String: Int] = [:]
+        var names: [NodeName: Int] = [:]
         var endpoints: [String: Int] = [:]
         for node in settings.nodes.sorted(by: { $0.line < $1.line }) {
             if let earlier = ids.updateValue(node.line, forKey: node.id) {
                 report(.error, node.line, "nodeid \(node.id) is already taken by the node at line \(earlier)")
             }
-            if let earlier = names.updateValue(node.line, forKey: node.name) {
+            if let earlier = names.updateValue(node.line, forKey: NodeName(node.name)) {
                 report(.error, node.line, "the name '\(node.name)' is already taken by the node at line \(earlier)")
             }
             for address in node.addresses {

@@ -94,6 +94,7 @@ struct SettingsReader {
         settings.messaging = reader.choice("messaging", of: LockstepSettings.Messaging.self) ?? .builtIn
         settings.runsResourceManager =
             reader.choice("resource_manager", of: ResourceManagerChoice.self) != ResourceManagerChoice.none
+        settings.memberTimeout = reader.milliseconds("member_timeout", in: 1000...3_600_000) ?? settings.memberTimeout
         settings.panicAction = reader.choice("panic_action", of: LockstepSettings.PanicAction.self)
         problems += reader.finish()
         return settings

@@ -14,6 +14,9 @@ package struct LockstepSettings: Sendable, Equatable {
     package var runsResourceManager = true
     /// `panic_action`: how the machine is reset with `fencing-reaction=panic`. Default: what `PCMK_panic_action` says, else `reboot`.
     package var panicAction: PanicAction?
+    /// `member_timeout`, in milliseconds (at least 1000): how long a reachable node's resource manager may be unresponsive before
+    /// the node is treated as failed. Default 30 s.
+    package var memberTimeout = Duration.seconds(30)
     /// `uidgid` sections: users and groups, by name or number, that may use the messaging services.
     package var allowedUsers: [String] = []
     package var allowedGroups: [String] = []

@@ -104,7 +104,8 @@ struct DeliveryRun {
             delivery.payloads.append(payload.indices)
             self.delivery = delivery
             self.processIDs = processIDs
-        case .multicast, .multicastRun, .deliver, .deliverMessages, .deliverPiece, .report: return nil
+        case .multicast, .multicastRun, .deliver, .deliverMessages, .deliverPiece, .pacemakerGroupChanged, .report:
+            return nil
         }
         self.first = first
         self.block = block

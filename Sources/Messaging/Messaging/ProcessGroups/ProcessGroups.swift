@@ -17,6 +17,8 @@ struct ProcessGroups: Sendable {
         case deliver(processID: UInt32, MessagingEvent)
         case deliverMessages(processIDs: [UInt32], GroupDelivery)
         case deliverPiece(processID: UInt32, GroupMessagePiece)
+        /// `pacemakerNodes` may have changed.
+        case pacemakerGroupChanged
         case report(MessagingReport)
     }
 
@@ -48,6 +50,9 @@ struct ProcessGroups: Sendable {
 
     /// The members of a group now, ascending.
     func members(of group: GroupName) -> [GroupMember] { groups[group] ?? [] }
+
+    /// The nodes with a process in one of Pacemaker's groups, ascending.
+    var pacemakerNodes: [NodeID] { Set(GroupName.pacemaker.flatMap(members(of:)).map(\.node)).sorted() }
 
     /// The groups that have members, by the bytes of their names.
     var names: [GroupName] { groups.keys.sorted { $0.bytes.lexicographicallyPrecedes($1.bytes) } }
@@ -257,8 +262,9 @@ extension ProcessGroups {
         }
         let configuration = GroupConfiguration(
             group: group, ring: ring, members: groups[group] ?? [], joined: joined, left: left)
-        return clients.filter { $0.group == group && $0.state != .joining }
+        let deliveries: [Effect] = clients.filter { $0.group == group && $0.state != .joining }
             .map { .deliver(processID: $0.processID, .groupChanged(configuration)) }
+        return GroupName.pacemaker.contains(group) ? deliveries + [.pacemakerGroupChanged] : deliveries
     }
 
     private func change(_ member: GroupMember, _ reason: UInt32, or other: GroupChangeReason) -> GroupMembershipChange {

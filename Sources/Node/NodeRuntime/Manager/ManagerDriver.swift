@@ -29,6 +29,8 @@ final class ManagerDriver {
         case configured([NamedNode])
         /// Somebody wants to know whether this thread and that of the agents answer.
         case called(@Sendable () -> Void)
+        /// The same for this thread alone.
+        case probed(@Sendable () -> Void)
         /// This node's files were changed, or cannot be for that reason.
         case filesChanged(ClusterFileOrder, refusal: String?)
         case shutDown
@@ -109,6 +111,7 @@ final class ManagerDriver {
                     time: .now(), kind: .ringFormed(description: description, interruption: interruption)))
         case .configured(let nodes): process(.nodesConfigured(nodes))
         case .called(let answer): outlets.agents.post(.called(answer))
+        case .probed(let answer): answer()
         case .filesChanged(let order, let refusal): process(.filesChanged(order, refusal: refusal))
         case .shutDown: process(.shutdownRequested)
         case .stop: stop()

@@ -1,4 +1,5 @@
 internal import ClusterConfiguration
+internal import ClusterTypes
 internal import Fencing
 internal import JSONText
 internal import Scheduler
@@ -24,11 +25,12 @@ private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
     let present = try session.presentState(of: session.connection().document())
     let settings = try? PresentCluster(session).settings
     let trial = SurvivalTrial(present, settings)
-    for name in arguments.words where !trial.members.contains(name) {
+    let named = arguments.words.map { NodeName($0).spelling(among: trial.members) }
+    for name in named where !trial.members.contains(name) {
         throw CommandFailure.noSuchObject(
             "there is no node \"\(name)\" online", advice: suggestion(for: name, among: trial.members))
     }
-    var losses = (arguments.words.isEmpty ? trial.members : arguments.words).map(Survival.Loss.node)
+    var losses = (named.isEmpty ? trial.members : named).map(Survival.Loss.node)
     if arguments.words.isEmpty {
         losses += session.lostLinks(among: trial.members, settings)
         for device in trial.fencing.devices {

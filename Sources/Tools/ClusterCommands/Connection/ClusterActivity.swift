@@ -24,6 +24,10 @@ package struct ClusterActivity: Sendable, Equatable {
     package var lacksDeviceVotes = false
     /// Nodes that cannot become members: they send with another key.
     package var unreadableNodes: [String]
+    /// The nodes that are running Pacemaker. While there are any, no node is fenced and no resource is started.
+    package var pacemakerNodes: [String] = []
+    /// By node name, why a reachable node was excluded from the cluster and what to do about it.
+    package var excludedNodes: [String: String] = [:]
     /// By member, how many seconds its clock is ahead of that of the node that answered, where they differ.
     package var clockDifferences: [String: Int64] = [:]
     package var controller: String?

@@ -113,7 +113,7 @@ extension ClusterConnection {
 
     /// Fences a node at once, within `stonith-timeout`.
     func fence(node: String, action: String, isTrial: Bool = false) throws(CommandFailure) {
-        try fence(node: node, action: action, isTrial: isTrial, timeout: nil, delay: nil)
+        try fence(node: node, action: action, isTrial: isTrial, timeout: nil, delay: isTrial ? nil : .zero)
     }
 
     /// Sets or removes an attribute in the plain manner.

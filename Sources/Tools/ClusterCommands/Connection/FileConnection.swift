@@ -1,5 +1,6 @@
 package import CIB
 package import ClusterClient
+internal import ClusterTypes
 internal import ToolReports
 package import XMLTree
 
@@ -85,8 +86,12 @@ package final class FileConnection: ClusterConnection {
     ) throws(CommandFailure) {
         if manner.isPrivate || [.delay, .refresh].contains(manner.part) { return }  // Nothing that a CIB has.
         if manner.isUtilization { throw notRunning("utilization that ends with the node") }
-        let state = try query(xpath: "/cib/status/node_state").first { $0["uname"] == node || $0.id == node }
-        let entry = try query(xpath: "/cib/configuration/nodes/node").first { $0["uname"] == node || $0.id == node }
+        let state = try query(xpath: "/cib/status/node_state").first {
+            NodeName(node).matches($0["uname"]) || $0.id == node
+        }
+        let entry = try query(xpath: "/cib/configuration/nodes/node").first {
+            NodeName(node).matches($0["uname"]) || $0.id == node
+        }
         guard lifetime == .reboot, let id = state?.id ?? entry?.id else {
             throw .noSuchObject("node \"\(node)\" is not in \(path)")
         }

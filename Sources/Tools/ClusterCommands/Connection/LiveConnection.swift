@@ -77,6 +77,8 @@ package final class LiveConnection: ClusterConnection {
             controller: report.controller, work: work, pendingActions: report.pendingActions,
             fencing: report.fencing.map(\.text), version: report.version)
         activity.lacksDeviceVotes = report.lacksDeviceVotes
+        activity.pacemakerNodes = report.pacemakerNodes
+        activity.excludedNodes = report.excludedNodes
         activity.clockDifferences = report.clockDifferences
         return activity
     }

@@ -98,9 +98,7 @@ extension Session {
     /// A document with which the cluster would act without fencing.
     private func withoutFencing(_ document: CIBDocument) throws(CommandFailure) -> CIBDocument {
         var draft = ConfigurationDraft(document)
-        for name in ["fencing-enabled", "stonith-enabled"] where draft.clusterOption(name) != nil {
-            try draft.removeOptions([name], from: .clusterOptions)
-        }
+        _ = draft.resetFencingEnabled()
         let option = XMLElement("nvpair", ["name": "stonith-enabled", "value": "false"])
         try draft.mergeOptions(XMLElement("cluster_property_set", children: [option]), into: .clusterOptions)
         do { return try CIBDocument(draft.edited) } catch { throw CommandFailure(error) }

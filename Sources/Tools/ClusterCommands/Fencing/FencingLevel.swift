@@ -64,6 +64,7 @@ extension Session {
     /// The nodes of `fencing …` that are named, or all members of the cluster.
     func fencedNodes(_ words: [String], _ status: ClusterStatus) throws(CommandFailure) -> [String] {
         let known = status.nodes.filter { $0.kind == .member }.map(\.name)
+        let words = words.map { NodeName($0).spelling(among: known) }
         for word in words where !known.contains(word) {
             throw .noSuchObject("there is no node \"\(word)\"", advice: suggestion(for: word, among: known))
         }

@@ -313,9 +313,9 @@ private struct FencingSetup {
                 words += ["op", "monitor", "interval=60s"]
                 try draft.add(try parseStatement(words))
             }
-            for name in ["fencing-enabled", "stonith-enabled"]
-            where draft.clusterOption(name).flatMap({ Bool(flagText: $0) }) == false {
-                try draft.removeOptions([name], from: .clusterOptions)
+            if draft.clusterOption("fencing-enabled").flatMap({ Bool(flagText: $0) }) == false,
+                let name = draft.resetFencingEnabled()
+            {
                 session.once("fencing is switched on: \(name) was false", console.note)
             }
         }

@@ -13,7 +13,7 @@ func testFencing(_ session: Session, _ arguments: Arguments) throws {
     let (status, fencing) = (present.status, present.fencing())
     let nodes = try session.fencedNodes(arguments.words, status)
     if arguments.has("for-real") {
-        guard let node = arguments.word(0), nodes.count == 1 else {
+        guard !arguments.words.isEmpty, let node = nodes.first, nodes.count == 1 else {
             throw CommandFailure.usage("fencing test --for-real: which node? One at a time.")
         }
         let limit = try returnLimit(arguments)

@@ -146,7 +146,7 @@ private func showAttribute(
     }
     var shown = known
     if let node {
-        shown = known.filter { $0.node == node }
+        shown = known.filter { NodeName(node).matches($0.node) }
         if shown.isEmpty { shown = [TransientAttribute(node: node, name: name, value: "")] }
     }
     for attribute in shown {

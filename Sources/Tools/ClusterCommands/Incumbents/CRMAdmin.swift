@@ -57,11 +57,12 @@ func daemonElement(at time: Int64) -> XMLElement {
 
 /// In the words of the incumbent's state machine.
 private func controllerState(of node: String, _ session: Session) throws(CommandFailure) -> String {
-    guard let activity = try session.connection().activity(), activity.members.contains(node) else {
+    guard let activity = try session.connection().activity(), activity.members.contains(where: NodeName(node).matches)
+    else {
         throw CommandFailure(
             .timeout, "the controller of \(node) does not answer: the node is no member of the cluster")
     }
-    guard activity.controller == node else { return "S_NOT_DC" }
+    guard NodeName(node).matches(activity.controller) else { return "S_NOT_DC" }
     return switch activity.work {
     case .joining: "S_PENDING"
     case .leaving: "S_STOPPING"

@@ -77,7 +77,7 @@ private func runResourceProgram(_ session: Session, _ arguments: Arguments) thro
 /// What needs no resource; `false` when one must be named.
 private func answerAboutAll(_ session: Session, _ arguments: Arguments, _ output: inout ToolOutput) throws -> Bool {
     let resource = arguments.value("resource")
-    let node = arguments.value("node") ?? arguments.value("host-uname")
+    let node = session.nodeOption(arguments)
     let kinds = [("cleanup", HistoryKind.cleanup), ("refresh", .refresh)]
     if let (_, kind) = kinds.first(where: { arguments.has($0.0) }) {
         if let operation = arguments.value("operation"), kind == .cleanup {
@@ -164,7 +164,7 @@ private func workOnResource(_ session: Session, _ arguments: Arguments, _ output
     if arguments.has("locate") { return try locate(id, session, arguments, &output) }
     let element = try requireConfigured(id, session)
     try forceOperation(on: element, id: id, session, arguments)
-    let node = arguments.value("node") ?? arguments.value("host-uname")
+    let node = session.nodeOption(arguments)
     if arguments.has("constraints") || arguments.has("stack") {
         let draft = try session.currentDraft()
         let isRecursive = arguments.has("stack") || arguments.has("recursive")

@@ -1,3 +1,4 @@
+internal import ClusterTypes
 internal import ToolReports
 internal import XMLTree
 
@@ -130,13 +131,22 @@ extension Session {
         return try connection().activity()?.node ?? facilities.hostName
     }
 
+    /// The node that `--node` or `--host-uname` names, as the cluster spells it if it knows the node.
+    func nodeOption(_ arguments: Arguments) -> String? {
+        (arguments.value("node") ?? arguments.value("host-uname")).map { name in
+            NodeName(name).spelling(among: (try? [nodeElement(name).name]) ?? [])
+        }
+    }
+
     /// A node of the configuration by name or id, as the cluster calls it.
     func nodeElement(_ name: String) throws(CommandFailure) -> NodeElement {
         let nodes = try connection().query(xpath: "/cib/configuration/nodes/node").map(NodeElement.init)
-        if let node = nodes.first(where: { $0.name == name }) ?? nodes.first(where: { $0.id == name }) { return node }
+        if let node = nodes.first(where: { NodeName(name).matches($0.name) }) ?? nodes.first(where: { $0.id == name }) {
+            return node
+        }
         let places = try connection().query(
             xpath: "/cib/configuration/resources | /cib/status/node_state[@remote_node='true']")
-        if remoteNodeNames(in: places).contains(name) {
+        if let name = remoteNodeNames(in: places).first(where: NodeName(name).matches) {
             return NodeElement(XMLElement("node", ["id": name, "type": "remote", "uname": name]))
         }
         throw CommandFailure(.noSuchObject, "Could not map name=\(name) to a UUID")
@@ -144,7 +154,7 @@ extension Session {
 
     /// The attributes that a node has until it leaves, or every node when `node` is `nil`, in the nodes' order.
     func transientAttributes(node: String?) throws(CommandFailure) -> [TransientAttribute] {
-        try knownAttributes().filter { !$0.isRemoved && (node == nil || node == $0.node) }
+        try knownAttributes().filter { !$0.isRemoved && (node == nil || NodeName($0.node).matches(node)) }
     }
 
     /// The same with those that were removed.

@@ -16,7 +16,7 @@ let operationQueries =
 /// Answers such a query; `false` when it is none.
 func answerOperationQuery(_ session: Session, _ arguments: Arguments) throws(CommandFailure) -> Bool {
     guard arguments.has("list-operations") || arguments.has("list-all-operations") else { return false }
-    let node = arguments.value("node") ?? arguments.value("host-uname")
+    let node = session.nodeOption(arguments)
     let document = try session.connection().document()
     let status = try session.status(of: document)
     if let node, !status.nodes.contains(where: { $0.name == node }) { throw .noSuchObject("Node '\(node)' not found") }

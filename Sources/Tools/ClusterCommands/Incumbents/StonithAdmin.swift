@@ -40,7 +40,8 @@ let stonithAdminProgram = Command(
         CommandOption("agent", "a", value: "AGENT", "With --metadata, --validate and --register: the agent"),
         CommandOption("tolerance", value: "SECONDS", "Do nothing when that succeeded so recently"),
         CommandOption("timeout", "t", value: "SECONDS", "How long the devices may take, instead of stonith-timeout"),
-        CommandOption("delay", "y", value: "SECONDS", "Wait so long, and then for the device's own delay"),
+        CommandOption(
+            "delay", "y", value: "SECONDS", "Wait this long in addition to the device's delay; -1 for no delay at all"),
         CommandOption("tag", "T", value: "TAG", "Accepted, has no effect"),
         CommandOption("quiet", "q", "Show the time only, as seconds since 1970"),
         CommandOption("verbose", "V", "With --history: all that is known"),
@@ -73,17 +74,19 @@ private func fence(_ session: Session, _ arguments: Arguments) throws(CommandFai
             }
             let earliest = session.facilities.now().seconds - tolerance.milliseconds / 1000
             let isDone = try session.connection().fencing().contains {
-                $0.target == node && $0.action == action && $0.state == .succeeded && $0.completed ?? 0 >= earliest
+                NodeName(node).matches($0.target) && $0.action == action && $0.state == .succeeded
+                    && $0.completed ?? 0 >= earliest
             }
             if isDone { return true }
         }
-        func time(_ option: String) throws(CommandFailure) -> Duration? {
+        func seconds(_ option: String) throws(CommandFailure) -> String? {
             if let text = arguments.value(option), Int64(text) == nil {
                 throw .usage("the \(option) is \"\(text)\", expected seconds")
             }
-            return FencingRequest.time(seconds: arguments.value(option))
+            return arguments.value(option)
         }
-        let (timeout, delay) = (try time("timeout"), try time("delay"))
+        let timeout = FencingRequest.time(seconds: try seconds("timeout"))
+        let delay = FencingRequest.delay(seconds: try seconds("delay"))
         let began = session.facilities.now()
         do {
             try session.connection().fence(node: node, action: action, isTrial: false, timeout: timeout, delay: delay)
@@ -105,7 +108,9 @@ private func tellHistory(
 ) throws(CommandFailure) -> Bool {
     if let asked = arguments.value("last") {
         let node = arguments.has("as-node-id") ? try session.nodeElement(asked).name : asked
-        let last = try session.connection().fencing().last { $0.target == node && $0.state == .succeeded }?.completed
+        let last = try session.connection().fencing().last {
+            NodeName(node).matches($0.target) && $0.state == .succeeded
+        }?.completed
         let text = last.map { "last fenced at: \(TimeText.local.local($0))" }
         output.item(
             "Node \(asked) \(text ?? "has never been fenced")",
@@ -121,7 +126,9 @@ private func tellHistory(
         return true
     }
     if arguments.has("broadcast") { output.remark("gather fencing-history from all nodes") }
-    var events = try session.connection().fencing().reversed().filter { isForAll || $0.target == target }
+    var events = try session.connection().fencing().reversed().filter {
+        isForAll || NodeName(target).matches($0.target)
+    }
     if arguments.has("quiet"), let last = events.first(where: { $0.completed != nil })?.completed {
         output.verbatim("\(last)\n")
         return true

@@ -18,7 +18,7 @@ enum Admission: Sendable, Equatable {
         }
         let addresses = try Self.addresses(of: request, for: settings)
         let namesake = settings.node(named: name)
-        if let namesake, online.contains(name) {
+        if let namesake, online.contains(namesake.name) {
             throw JoinRefusal(
                 "the cluster has a node \(name) already, at \(namesake.addresses.map(\.address).joined(separator: ", ")): "
                     + "choose another name with --as NAME")

@@ -42,7 +42,7 @@ let addressCommand = Command(
     let places = addresses.joined(separator: " and ")
     session.console.note("\(name) is at \(places) now")
     guard isOnline else { return }
-    if try session.connection().activity()?.members.contains(name) == false {
+    if try session.connection().activity()?.members.contains(node.name) == false {
         session.console.note(
             "\(name) has not heard of it, and cannot start with its old file: copy \(NodeDirectory(root: session.root).configuration) there"
         )

@@ -32,7 +32,10 @@ private func remove(_ name: String, _ session: Session, isQuiet: Bool) throws(Co
         throw CommandFailure(.unavailable, "this is a file, and no cluster")
     }
     let settings = try PresentCluster(session).settings
-    guard let node = settings.nodes.first(where: { $0.name == name || $0.addresses.contains { $0.address == name } })
+    guard
+        let node = settings.nodes.first(where: {
+            NodeName(name).matches($0.name) || $0.addresses.contains { $0.address == name }
+        })
     else {
         throw .noSuchObject(
             "there is no node \"\(name)\"; the cluster has \(settings.nodes.map(\.name).joined(separator: ", "))")

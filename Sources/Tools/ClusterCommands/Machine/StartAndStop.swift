@@ -70,7 +70,7 @@ extension Session {
     /// Whether this node is among those named, or among all when none is, and which others are.
     func nodes(_ names: [String]) throws(CommandFailure) -> (isHereToo: Bool, others: [String]) {
         let known = (try? PresentCluster(self))?.settings.nodes.map(\.name) ?? []
-        let names = names.isEmpty ? known : names
+        let names = names.isEmpty ? known : names.map { NodeName($0).spelling(among: known) }
         guard !names.isEmpty else { return (true, []) }
         if let stranger = names.first(where: { !known.contains($0) }) {
             throw .noSuchObject("there is no node \"\(stranger)\"", advice: suggestion(for: stranger, among: known))

@@ -25,7 +25,7 @@ private struct MoveRequest {
         resource = words.removeFirst()
         _ = try draft.requireResource(resource)
         // What cannot be a node's name must be a lifetime.
-        if let word = words.first, draft.nodeNames.contains(word) || !word.hasPrefix("P") {
+        if let word = words.first, draft.nodeNames.contains(where: NodeName(word).matches) || !word.hasPrefix("P") {
             node = try draft.requireNode(word)["uname"]
             words.removeFirst()
         }

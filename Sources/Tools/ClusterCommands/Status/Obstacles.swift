@@ -37,6 +37,8 @@ extension Session {
     /// What keeps the whole cluster from its work, and what to type: a sentence or two each.
     func obstacles(_ status: ClusterStatus, _ activity: ClusterActivity?) -> [String] {
         guard let activity else { return [] }
+        // Advice about fencing and quorum would be wrong, or dangerous, while another cluster manager is running.
+        guard activity.pacemakerNodes.isEmpty else { return obstacles(among: status.nodes, activity) }
         let options = status.summary.options
         let isJoining = activity.isJoining(status.nodes)
         guard options.isFencingEnabled, !options.hasFencing, !isJoining else {
@@ -52,7 +54,8 @@ extension Session {
 
     /// Why nodes are not together: what no schedule can know.
     func obstacles(among nodes: [NodeCondition], _ activity: ClusterActivity) -> [String] {
-        var obstacles = otherKeys(activity)
+        if !activity.pacemakerNodes.isEmpty { return [pacemakerWarning(activity.pacemakerNodes)] }
+        var obstacles = activity.excludedNodes.sorted { $0.key < $1.key }.map(\.value) + otherKeys(activity)
         if activity.isJoining(nodes) { return ["\(activity.node) is joining the cluster"] + obstacles }
         let missing = nodes.filter { node in
             node.kind == .member && !activity.members.contains(node.name)
@@ -77,6 +80,14 @@ extension Session {
                     + "for the reason: systemctl status corosync-qdevice; corosync-qdevice-tool -s")
         }
         return obstacles
+    }
+
+    private func pacemakerWarning(_ nodes: [String]) -> String {
+        let names = list(nodes, last: "and")
+        return
+            "\(names) \(nodes.count == 1 ? "is" : "are") running Pacemaker, so Lockstep does not fence nodes or start "
+            + "resources. To finish the migration, run \(programName) maintenance on here and in Pacemaker's cluster, then run "
+            + "on \(names): systemctl disable --now pacemaker corosync; lockstep cluster start"
     }
 
     /// That the members do not agree on the time; `nil` when they do.

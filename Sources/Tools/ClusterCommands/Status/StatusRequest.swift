@@ -128,7 +128,7 @@ struct StatusRequest {
         var view = view
         view.nodes = view.nodes.map { names in
             names.flatMap { name in
-                if name == "*" || status.nodes.contains(where: { $0.name.lowercased() == name.lowercased() }) {
+                if name == "*" || status.nodes.contains(where: { NodeName(name).matches($0.name) }) {
                     return [name]
                 }
                 let members = status.tags[name] ?? []

@@ -1,3 +1,4 @@
+internal import ClusterTypes
 internal import XMLTree
 
 /// A CIB that is edited as the cluster would edit it: every change counts in the document's version.
@@ -112,12 +113,12 @@ struct SimulatedCIB: Sendable {
     }
 
     private static func isState(_ element: XMLElement, of name: String) -> Bool {
-        element.name == "node_state" && element["uname"] == name
+        element.name == "node_state" && NodeName(name).matches(element["uname"])
     }
 
     private mutating func addNodeEntry(_ name: String) {
         let nodes = document.child("configuration")?.child("nodes")?.children ?? []
-        guard !nodes.contains(where: { $0.name == "node" && $0["uname"] == name }) else { return }
+        guard !nodes.contains(where: { $0.name == "node" && NodeName(name).matches($0["uname"]) }) else { return }
         updateConfiguration { configuration in
             configuration.withChild("nodes") { $0.children.append(XMLElement("node", ["id": name, "uname": name])) }
         }
@@ -127,7 +128,7 @@ struct SimulatedCIB: Sendable {
     private func configuredID(of name: String) -> String? {
         let configuration = document.child("configuration")
         for node in configuration?.child("nodes")?.children ?? []
-        where node["uname"]?.lowercased() == name.lowercased() {
+        where NodeName(name).matches(node["uname"]) {
             return node.id
         }
         var isRemote = false

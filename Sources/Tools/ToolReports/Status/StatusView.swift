@@ -1,4 +1,5 @@
 import Agents
+import ClusterTypes
 import Scheduler
 
 /// The parts of a status that can be shown and left out one by one.
@@ -91,7 +92,7 @@ package struct StatusView: Sendable {
 
 extension StatusView {
     func shows(node name: String) -> Bool {
-        nodes.map { $0.contains { $0.lowercased() == name.lowercased() } } ?? true
+        nodes.map { $0.contains(where: NodeName(name).matches) } ?? true
     }
 
     /// Whether it is active where somebody looks.

@@ -1,4 +1,5 @@
 import ClusterTypes
+import Replication
 import Testing
 import XMLTree
 
@@ -146,10 +147,9 @@ import XMLTree
             isQuorate: true, ring: ring, members: [NodeID(1), NodeID(2), NodeID(3)], votes: 3, expectedVotes: 3,
             quorum: 2)
         _ = replica.receive(.quorumChanged(view))
-        let group = GroupConfiguration(
-            group: .resourceManager, ring: ring, members: [member], joined: [], left: [])
-        for case .multicast(let payload) in replica.receive(.groupChanged(group, othersAreOff: false)) {
-            let effects = replica.receive(.messageDelivered(from: member, payload))
+        let group = GroupView(id: GroupView.ID(1), ring: ring, members: [member])
+        for case .send(let message) in replica.receive(.viewChanged(group, othersAreOff: false)) {
+            let effects = replica.receive(.messageDelivered(from: member, message))
             #expect(!effects.contains { if case .store(_, _, let lineage) = $0 { lineage != .none } else { false } })
         }
         #expect(replica.isSynchronised)

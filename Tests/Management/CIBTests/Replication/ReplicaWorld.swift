@@ -1,4 +1,5 @@
 import ClusterTypes
+import Replication
 import Testing
 import XMLTree
 
@@ -9,6 +10,7 @@ import XMLTree
 struct ReplicaWorld {
     struct Node {
         var replica: CIBReplica
+        var channel: GroupChannel<ReplicaMessage>
         var isUp = true
         var processID: UInt32 = 1
         var disk: CIBDocument?
@@ -33,8 +35,12 @@ struct ReplicaWorld {
         for id in 1...count {
             let member = GroupMember(node: NodeID(id), processID: 1)
             let replica = CIBReplica(member: member, document: disk ?? CIBDocument(), storedVersion: disk?.version)
-            nodes[NodeID(id)] = Node(replica: replica, disk: disk)
+            nodes[NodeID(id)] = Node(replica: replica, channel: Self.channel(of: member), disk: disk)
         }
+    }
+
+    private static func channel(of member: GroupMember) -> GroupChannel<ReplicaMessage> {
+        GroupChannel(member: member, settings: ReplicationSettings(versions: 1...1))
     }
 
     var up: [NodeID] { nodes.filter(\.value.isUp).map(\.key).sorted() }
@@ -56,7 +62,7 @@ struct ReplicaWorld {
         for id in up { give(.quorumChanged(view), to: id) }
         let configuration = GroupConfiguration(
             group: .resourceManager, ring: ring, members: members, joined: [], left: [])
-        for id in up { give(.groupChanged(configuration, othersAreOff: false), to: id) }
+        for id in up { changeGroup(configuration, othersAreOff: false, at: id) }
     }
 
     /// A node stops cleanly: it leaves the group while the ring stays, and then the ring without another change of the group.
@@ -67,7 +73,7 @@ struct ReplicaWorld {
         let configuration = GroupConfiguration(
             group: .resourceManager, ring: ring, members: up.map(member), joined: [],
             left: [GroupMembershipChange(leaving, .left)])
-        for other in up { give(.groupChanged(configuration, othersAreOff: isPair), to: other) }
+        for other in up { changeGroup(configuration, othersAreOff: isPair, at: other) }
         settle()
         ringSequence += 4
         let view = QuorumView(
@@ -97,6 +103,7 @@ struct ReplicaWorld {
             member: GroupMember(node: id, processID: node.processID),
             document: node.disk?.withoutStatus ?? CIBDocument(), storedVersion: node.disk?.version,
             lineage: node.lineage)
+        node.channel = Self.channel(of: GroupMember(node: id, processID: node.processID))
         nodes[id] = node
     }
 
@@ -109,7 +116,7 @@ struct ReplicaWorld {
     mutating func deliverNext() {
         guard !underway.isEmpty else { return }
         let message = underway.removeFirst()
-        for id in up { give(.messageDelivered(from: message.sender, message.payload), to: id) }
+        for id in up { perform(nodes[id]?.channel.receive(message.payload, from: message.sender, at: .origin), at: id) }
     }
 
     mutating func finishWrite(_ id: NodeID) {
@@ -137,13 +144,34 @@ struct ReplicaWorld {
         }
     }
 
-    mutating func give(_ event: CIBReplica.Event, to id: NodeID) {
-        guard let effects = nodes[id]?.replica.receive(event) else { return }
-        for effect in effects {
+    private mutating func changeGroup(_ configuration: GroupConfiguration, othersAreOff: Bool, at id: NodeID) {
+        perform(nodes[id]?.channel.groupChanged(configuration, at: .origin), othersAreOff: othersAreOff, at: id)
+    }
+
+    private mutating func perform(
+        _ effects: [GroupChannel<ReplicaMessage>.Effect]?, othersAreOff: Bool = false, at id: NodeID
+    ) {
+        for effect in effects ?? [] {
             switch effect {
             case .multicast(let payload):
                 #expect(payload.count < MessageLimits.payload)
                 underway.append((member(id), payload))
+            case .viewChanged(let view): give(.viewChanged(view, othersAreOff: othersAreOff), to: id)
+            case .delivered(let message, let sender): give(.messageDelivered(from: sender, message), to: id)
+            case .undelivered(let message, let failure): give(.undelivered(message, failure), to: id)
+            case .unreadable, .excluded: Issue.record("\(effect)")
+            case .armHeartbeat: break
+            }
+        }
+    }
+
+    mutating func give(_ event: CIBReplica.Event, to id: NodeID) {
+        guard let effects = nodes[id]?.replica.receive(event) else { return }
+        for effect in effects {
+            switch effect {
+            case .send(let message): perform(nodes[id]?.channel.send(message), at: id)
+            case .resend(let messages): nodes[id]?.channel.resend(messages)
+            case .reject(_, let failure): Issue.record(failure)
             case .store(let store, let document, let lineage):
                 #expect(nodes[id]?.writing.isEmpty == true, "one write at a time")
                 nodes[id]?.writing.append((store, document, lineage))

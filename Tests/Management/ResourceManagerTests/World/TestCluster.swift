@@ -4,6 +4,7 @@ import ClusterTypes
 import Executor
 import Fencing
 import PacemakerServices
+import Replication
 import ResourceManager
 import TransitionGraph
 import XMLTree
@@ -50,6 +51,10 @@ final class TestCluster {
     var startsInStandby: Bool?
     /// Of the machines that have not two, by their numbers.
     var processors: [Int: Int] = [:]
+    /// Changes the replication settings of a node that is about to start.
+    var replication: (Int, inout ReplicationSettings) -> Void = { _, _ in }
+    /// By node, the events that wait for a resource manager that hangs.
+    private var backlogs: [Int: [ResourceManagerNode.Event]] = [:]
     /// Whether who joins next is in the ring already.
     private var isRingFormed = false
     /// Of the watchdog that each node has, if it resets the machine when quorum is lost.
@@ -130,6 +135,8 @@ final class TestCluster {
         settings.watchdogTimeout = watchdogTimeout
         settings.startsInStandby = startsInStandby
         settings.processors = processors[number] ?? 2
+        replication(number, &settings.replication)
+        backlogs[number] = nil
         nodes[index].manager = ResourceManagerNode(settings: settings)
         let incarnation = UInt64(1000 * number + nodes[index].life)
         if hearsOfRingFirst {
@@ -145,6 +152,11 @@ final class TestCluster {
 
     /// The daemon dies; what it started keeps running. The group notices at once.
     func killDaemon(_ number: Int) { remove(number, reason: .processDown, machine: false) }
+
+    /// The resource manager stops responding; its node stays in the ring and in the group.
+    func hang(_ number: Int) { backlogs[number] = [] }
+
+    func resume(_ number: Int) { for event in backlogs.removeValue(forKey: number) ?? [] { give(number, event) } }
 
     /// The machine dies.
     func crash(_ number: Int) { remove(number, reason: .nodeDown, machine: true) }
@@ -298,6 +310,7 @@ final class TestCluster {
 
     func give(_ number: Int, _ event: ResourceManagerNode.Event) {
         guard nodes[number - 1].manager != nil else { return }
+        if backlogs[number]?.append(event) != nil { return }
         var effects: [ResourceManagerNode.Effect] = []
         if isTracing {
             switch event {

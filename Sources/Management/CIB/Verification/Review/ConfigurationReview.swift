@@ -55,7 +55,7 @@ package struct ConfigurationReview {
         return problems
     }
 
-    var isFencingEnabled: Bool { flag("stonith-enabled") ?? true }
+    var isFencingEnabled: Bool { flag("fencing-enabled") ?? flag("stonith-enabled") ?? true }
 
     func flag(_ name: String) -> Bool? { options[name]?["value"].flatMap { Bool(flagText: $0) } }
 

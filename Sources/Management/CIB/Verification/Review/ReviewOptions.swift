@@ -38,10 +38,10 @@ extension ConfigurationReview {
     }
 
     mutating func reviewNodes() {
-        var names: Set<String> = []
+        var names: Set<NodeName> = []
         for node in configuration.child("nodes")?.children("node") ?? [] {
             let name = node["uname"] ?? ""
-            if !names.insert(name.lowercased()).inserted {
+            if !names.insert(NodeName(name)).inserted {
                 warn("pe_create_node", "More than one node entry has name '\(name)'", node)
             }
             if node["type"]?.lowercased() == "ping" {

@@ -1,3 +1,4 @@
+internal import ClusterTypes
 internal import XMLTree
 
 extension ConfigurationReview {
@@ -9,7 +10,7 @@ extension ConfigurationReview {
         for state in status.children("node_state") {
             let name = state["uname"] ?? state.id ?? ""
             let isKnown =
-                nodes.contains(name) || state.id.map(ids.contains) ?? false || index.nodeNames.contains(name)
+                nodes.contains(name) || state.id.map(ids.contains) ?? false || index.nodeNames.contains(NodeName(name))
                 || state["remote_node"] != nil
             guard isKnown else {
                 warn(
@@ -27,7 +28,7 @@ extension ConfigurationReview {
     private mutating func reviewHistory(_ history: XMLElement, on node: String, _ bundles: [String]) {
         let id = history.id ?? ""
         let base = String(id.prefix { $0 != ":" })
-        guard !index.isResource(base), !index.nodeNames.contains(base),
+        guard !index.isResource(base), !index.nodeNames.contains(NodeName(base)),
             !bundles.contains(where: { base.hasPrefix($0 + "-") }), Self.isActive(history)
         else { return }
         if flag("stop-orphan-resources") == false {

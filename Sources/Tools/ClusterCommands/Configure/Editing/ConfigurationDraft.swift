@@ -1,4 +1,5 @@
 package import CIB
+internal import ClusterTypes
 package import XMLTree
 
 /// A configuration being edited: the copy that was read, and the changes made to it since.
@@ -70,7 +71,9 @@ extension ConfigurationDraft {
 
     func requireNode(_ name: String) throws(CommandFailure) -> XMLElement {
         let nodes = configuration.child("nodes")?.children("node") ?? []
-        if let node = nodes.first(where: { $0["uname"] == name }) ?? nodes.first(where: { $0.id == name }) {
+        if let node = nodes.first(where: { NodeName(name).matches($0["uname"]) })
+            ?? nodes.first(where: { $0.id == name })
+        {
             return node
         }
         if let node = remoteNode(name) { return node }

@@ -1,4 +1,5 @@
 package import CIB
+internal import ClusterTypes
 internal import XMLTree
 
 extension ConfigurationDraft {
@@ -14,6 +15,7 @@ extension ConfigurationDraft {
             if element.children.isEmpty { return }
         }
         let id = element.id ?? defaultSetID(section, element)
+        updateOtherNames(of: element, inSet: id, of: section)
         // Ids are made outside the set, so that a set of this id that is there keeps its own.
         var identifiers = IdentifierMaker(configuration)
         configuration.withChild(section.rawValue) { section in
@@ -26,6 +28,26 @@ extension ConfigurationDraft {
                 for comment in element.comments where !known.contains(comment) { set.append(.comment(comment)) }
             }
         }
+    }
+
+    /// Where an option is already set under another of its names, gives that one the new value too: it may be the one that counts.
+    private mutating func updateOtherNames(of given: XMLElement, inSet id: String, of section: CIBSection) {
+        let table = section == .clusterOptions ? OptionTable.cluster : .resourceMeta
+        guard let place = configuration.child(section.rawValue)?.childIndex(given.name, id: id) else { return }
+        let names = given.children.compactMap { $0["name"] }
+        var changed: [String] = []
+        configuration.withChild(section.rawValue) { section in
+            for (index, pair) in section.children[place].children.enumerated() {
+                guard let name = pair["name"], !names.contains(name), let option = table[name],
+                    let new = given.children.first(where: { option.names.contains($0["name"] ?? "") }),
+                    new["value"] != pair["value"]
+                else { continue }
+                section.children[place].children[index]["value"] = new["value"]
+                changed.append(
+                    "\(name) is another name for \(new["name"] ?? ""), so it is now \(new["value"] ?? "") too")
+            }
+        }
+        notes += changed
     }
 
     /// The set that options without a named one belong to: the usual one, or the first that is there.
@@ -62,12 +84,20 @@ extension ConfigurationDraft {
         }
     }
 
-    /// The value of a cluster option, `nil` when it is not set.
+    /// Removes `fencing-enabled` under all its names.
+    ///
+    /// - Returns: the name that was in effect; `nil` if it was not set.
+    mutating func resetFencingEnabled() -> String? {
+        let names = OptionTable.cluster["fencing-enabled"]?.names ?? []
+        return names.filter { (try? removeOptions([$0], from: .clusterOptions)) != nil }.first
+    }
+
+    /// The value of a cluster option, under whichever of its names counts; `nil` when it is not set.
     package func clusterOption(_ name: String) -> String? {
-        for set in configuration.child("crm_config")?.children("cluster_property_set") ?? [] {
-            if let pair = set.children.first(where: { $0["name"] == name }) { return pair["value"] }
-        }
-        return nil
+        let pairs = configuration.child("crm_config")?.children("cluster_property_set").flatMap(\.children) ?? []
+        return (OptionTable.cluster[name]?.names ?? [name]).lazy.compactMap { name in
+            pairs.first { $0["name"] == name }?["value"]
+        }.first
     }
 
     /// Sets, or with `nil` removes, a value in a set (`meta_attributes`, …) of a resource.

@@ -1,4 +1,5 @@
 internal import CIB
+internal import ClusterTypes
 internal import XMLTree
 
 /// The names of nodes that are no members, each once: remote nodes and guests as resources name them, and whatever the status has
@@ -33,7 +34,9 @@ extension ConfigurationDraft {
 
     /// What a remote node's entry is before it has attributes.
     func remoteNode(_ name: String) -> XMLElement? {
-        remoteNames.contains(name) ? XMLElement("node", ["id": name, "type": "remote", "uname": name]) : nil
+        remoteNames.first(where: NodeName(name).matches).map {
+            XMLElement("node", ["id": $0, "type": "remote", "uname": $0])
+        }
     }
 
     private var remoteNames: [String] {

@@ -1,0 +1,202 @@
+package import ClusterTypes
+
+/// Carries the messages of one replicated service over a process group.
+///
+/// - Messages of any size up to `ReplicationSettings.messageLimit` are delivered to all members of a view in the same order.
+/// - A message counts only in the view in which it was sent. It is delivered exactly once, or reported as `.undelivered`; if its
+///   sender fails, the members that stay together all get it or all do not.
+/// - Each view starts with a round of greetings, in which the members agree on a protocol version. Messages wait until then.
+/// - A member that has no version in common with the others, stays silent, or cannot be understood is excluded, and the others get a
+///   view without it. An excluded member takes no further part and must end its process.
+///
+/// A pure value: every method returns what the caller must do, in order.
+package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
+    package enum Effect: Sendable {
+        /// At most `ReplicationSettings.payloadLimit` bytes.
+        case multicast([UInt8])
+        /// Call `heartbeatDue()` after this time.
+        case armHeartbeat(after: Duration)
+        /// `nil` if this member has left the group.
+        case viewChanged(GroupView?)
+        case delivered(Message, from: GroupMember)
+        /// One of this member's messages that no member will get.
+        case undelivered(Message, SendFailure)
+        /// This member could not read a message; it is asking the group to exclude the sender or itself. Other members
+        /// may have applied the message, so the replicas must be compared in full in the next view.
+        case unreadable(from: GroupMember, DecodingFailure)
+        /// A new view follows, unless it is this member that was excluded.
+        case excluded(Exclusion)
+    }
+
+    /// `nil` outside the group.
+    package private(set) var view: GroupView?
+    /// The version that the members of the current view agreed on; `nil` until they have.
+    package private(set) var version: ProtocolVersion?
+    /// The latest exclusion of each node that has not been a member since.
+    package private(set) var exclusions: [NodeID: Exclusion] = [:]
+
+    private let member: GroupMember
+    private let settings: ReplicationSettings
+    private var views = ViewSequence()
+    private var greetings = MemberReports<Greeting>()
+    private var outbox = Outbox<Message>()
+    private var reassembly = Reassembly()
+    private var detector = SilenceDetector()
+    private var isHeartbeatArmed = false
+    private var servingSince: Instant?
+    /// Whether this member has already asked for an exclusion in the current view because of an unreadable message.
+    private var hasRejected = false
+
+    package init(member: GroupMember, settings: ReplicationSettings) {
+        self.member = member
+        self.settings = settings
+    }
+
+    /// Whether one of this member's messages that has not been delivered yet meets a condition.
+    package func hasUndelivered(where predicate: (Message) -> Bool) -> Bool { outbox.contains(where: predicate) }
+
+    /// This member is doing the service's work from now on. In a conflict with a newcomer, the newcomer is excluded.
+    package mutating func beginServing(at now: Instant) { servingSince = servingSince ?? now }
+
+    // MARK: - Sending
+
+    /// Sends a message to all members, this one included, as soon as there is a view with an agreed version.
+    package mutating func send(_ message: Message) -> [Effect] {
+        outbox.append(message)
+        return flush()
+    }
+
+    /// Sends messages again that were delivered in the previous view but not applied. They go ahead of this member's newer messages.
+    ///
+    /// Call it while handling `.viewChanged`.
+    package mutating func resend(_ messages: [Message]) { outbox.prepend(messages) }
+
+    private mutating func flush() -> [Effect] {
+        guard let version else { return [] }
+        let (fragments, failures) = outbox.flush(version: version, settings: settings)
+        // Failures come last: the caller may react by sending, and that must not overtake these fragments.
+        return fragments.flatMap { multicast(.fragment($0)) } + failures.map { .undelivered($0, $1) }
+    }
+
+    private func multicast(_ content: Frame.Content) -> [Effect] {
+        view.map { [.multicast(Frame(view: $0.id, content: content).encoded)] } ?? []
+    }
+
+    // MARK: - Views
+
+    /// The process group has changed.
+    package mutating func groupChanged(_ configuration: GroupConfiguration, at now: Instant) -> [Effect] {
+        if exclusions[member.node]?.member == member { return [] }
+        guard configuration.members.contains(member) else {
+            views = ViewSequence()
+            return install(nil, at: now)
+        }
+        let next = views.next(ring: configuration.ring, members: configuration.members, left: configuration.left)
+        let effects = install(next, at: now)
+        // A member that has just joined does not know who was excluded earlier, and would wait for the timeout again.
+        let repeated = next.members.compactMap { other in
+            exclusions[other.node].flatMap { $0.member == other && $0.cause == .silent ? $0 : nil }
+        }
+        return effects + repeated.flatMap { multicast(.exclusion($0)) }
+    }
+
+    private mutating func install(_ next: GroupView?, at now: Instant) -> [Effect] {
+        view = next
+        version = nil
+        hasRejected = false
+        greetings = MemberReports(from: next?.members ?? [])
+        reassembly = Reassembly()
+        detector.watch(next?.members.filter { $0 != member } ?? [])
+        let seniority = servingSince.map { UInt64(clamping: (now - $0).nanoseconds / 1_000_000) + 1 } ?? 0
+        let greeting = Greeting(versions: settings.versions, seniority: seniority, release: settings.release)
+        let dropped = outbox.viewEnded().map { Effect.undelivered($0, .viewEnded) }
+        return multicast(.greeting(greeting)) + armHeartbeat() + [.viewChanged(next)] + dropped
+    }
+
+    private mutating func exclude(_ excluded: [Exclusion], from view: GroupView, at now: Instant) -> [Effect] {
+        for exclusion in excluded { exclusions[exclusion.member.node] = exclusion }
+        if let own = excluded.first(where: { $0.member == member }) {
+            exclusions[member.node] = own
+            (self.view, version) = (nil, nil)
+            return [.excluded(own)]
+        }
+        let remaining = view.members.filter { other in !excluded.contains { $0.member == other } }
+        let next = views.next(ring: view.ring, members: remaining, left: excluded.map(\.change))
+        return excluded.map { .excluded($0) } + install(next, at: now)
+    }
+
+    // MARK: - Heartbeats
+
+    package mutating func heartbeatDue() -> [Effect] {
+        isHeartbeatArmed = false
+        guard view != nil, detector.isWatching else { return [] }
+        let silent = detector.intervalEnded().flatMap { multicast(.exclusion(Exclusion($0, .silent))) }
+        return silent + multicast(.heartbeat) + armHeartbeat()
+    }
+
+    private mutating func armHeartbeat() -> [Effect] {
+        guard detector.isWatching, !isHeartbeatArmed else { return [] }
+        isHeartbeatArmed = true
+        return [.armHeartbeat(after: settings.memberTimeout / SilenceDetector.intervalsPerTimeout)]
+    }
+
+    // MARK: - Receiving
+
+    /// The process group has delivered a multicast.
+    package mutating func receive(_ payload: [UInt8], from sender: GroupMember, at now: Instant) -> [Effect] {
+        guard let view, view.members.contains(sender) else { return [] }
+        do throws(DecodingFailure) {
+            let frame = try Frame(decoding: payload)
+            // Obeyed in any view: if members ever disagreed about the view, this is what keeps them from both going on.
+            if case .exclusion(let exclusion) = frame.content, exclusion.member == member {
+                return exclude([exclusion], from: view, at: now)
+            }
+            guard frame.view == view.id else { return [] }
+            detector.heard(from: sender)
+            return try receive(frame.content, from: sender, in: view, at: now)
+        } catch { return reject(from: sender, error) }
+    }
+
+    /// A member sent something that this member cannot use. They cannot go on together, so one of them is excluded: this member if it
+    /// is a newcomer and the sender may be serving, otherwise the sender.
+    package mutating func reject(from sender: GroupMember, _ failure: DecodingFailure) -> [Effect] {
+        guard !hasRejected else { return [] }
+        hasRejected = true
+        let yields = servingSince == nil && greetings[sender]?.isServing != false
+        let exclusion = yields ? Exclusion(member, .cannotRead) : Exclusion(sender, .unreadable)
+        return multicast(.exclusion(exclusion)) + [.unreadable(from: sender, failure)]
+    }
+
+    private mutating func receive(
+        _ content: Frame.Content, from sender: GroupMember, in view: GroupView, at now: Instant
+    ) throws(DecodingFailure) -> [Effect] {
+        switch content {
+        case .greeting(let greeting):
+            guard greetings.add(greeting, from: sender) else { return [] }
+            let negotiation = Negotiation(greetings.all)
+            guard negotiation.refused.isEmpty else { return exclude(negotiation.refused, from: view, at: now) }
+            version = negotiation.version
+            for admitted in view.members { exclusions[admitted.node] = nil }
+            return flush()
+        case .heartbeat:
+            guard greetings[sender] != nil else { throw DecodingFailure(message: "it sent no greeting", offset: 0) }
+            if sender == member { detector.ownHeartbeatDelivered() }
+            return []
+        case .exclusion(let exclusion):
+            return view.members.contains(exclusion.member) ? exclude([exclusion], from: view, at: now) : []
+        case .fragment(let fragment):
+            return try message(endingWith: fragment, from: sender).map { [.delivered($0, from: sender)] } ?? []
+        }
+    }
+
+    private mutating func message(
+        endingWith fragment: Frame.Fragment, from sender: GroupMember
+    ) throws(DecodingFailure) -> Message? {
+        guard fragment.version == version else {
+            throw DecodingFailure(message: "protocol version \(fragment.version) was not agreed on", offset: 0)
+        }
+        if sender == member { return fragment.isLast ? outbox.takeDelivered() : nil }
+        guard let bytes = try reassembly.add(fragment, from: sender, limit: settings.messageLimit) else { return nil }
+        return try Message(decoding: bytes, version: fragment.version)
+    }
+}

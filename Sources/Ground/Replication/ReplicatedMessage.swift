@@ -1,0 +1,46 @@
+package import ClusterTypes
+
+/// The version of the messages that a service's members exchange. It starts at 1 and increases with every change to their format or
+/// meaning; see docs/protocol.md.
+package typealias ProtocolVersion = UInt16
+
+/// A message that a service sends to all its members through a ``GroupChannel``.
+package protocol ReplicatedMessage: Sendable {
+    var lifetime: MessageLifetime { get }
+
+    /// Encodes the message in the version that the members agreed on.
+    func write(to writer: inout ByteWriter, version: ProtocolVersion)
+
+    /// Decodes what `write(to:version:)` encoded.
+    ///
+    /// - Throws: `DecodingFailure` for any other bytes.
+    init(from reader: inout ByteReader, version: ProtocolVersion) throws(DecodingFailure)
+}
+
+/// What happens to a message when the view changes before the message is delivered.
+package enum MessageLifetime: Sendable, Equatable {
+    /// Dropped. It describes the sender's state to the members of one view, so it is sent ahead of all other waiting messages.
+    case state
+    /// Dropped: it only makes sense to the members of the view in which it was sent.
+    case view
+    /// Sent again in the next view, in its original order.
+    case untilDelivered
+}
+
+/// Why a message was not delivered to any member.
+package enum SendFailure: Error, Sendable, Equatable, CustomStringConvertible {
+    /// The view changed, and the message's lifetime ended with it.
+    case viewEnded
+    /// Sizes are in bytes.
+    case tooLarge(size: Int, limit: Int)
+    /// The sender could not decode its own encoding, so no other member could either.
+    case unreadable(DecodingFailure)
+
+    package var description: String {
+        switch self {
+        case .viewEnded: "the cluster membership changed before it was delivered"
+        case .tooLarge(let size, let limit): "its size is \(size) bytes, and the limit is \(limit) bytes"
+        case .unreadable(let failure): "other nodes would not be able to read it: \(failure.message)"
+        }
+    }
+}

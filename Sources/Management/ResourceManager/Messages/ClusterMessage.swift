@@ -1,0 +1,66 @@
+import CIB
+import ClusterTypes
+import Fencing
+import Replication
+
+/// Everything that the resource managers of a cluster send to each other.
+///
+/// Any change to the bytes of a message, or to what a member does with one, needs a new protocol version: see docs/protocol.md.
+enum ClusterMessage: ReplicatedMessage, Equatable {
+    case replica(ReplicaMessage)
+    case manager(ManagerMessage)
+
+    /// The protocol versions that this build can speak.
+    static let versions: ClosedRange<ProtocolVersion> = 1...1
+
+    var lifetime: MessageLifetime {
+        switch self {
+        case .replica(let message): message.lifetime
+        case .manager(let message): message.lifetime
+        }
+    }
+
+    func write(to writer: inout ByteWriter, version: ProtocolVersion) {
+        switch self {
+        case .replica(let message):
+            writer.write(UInt8(1))
+            message.write(to: &writer, version: version)
+        case .manager(let message):
+            writer.write(UInt8(2))
+            message.write(to: &writer)
+        }
+    }
+
+    init(from reader: inout ByteReader, version: ProtocolVersion) throws(DecodingFailure) {
+        switch try reader.read(UInt8.self) {
+        case 1: self = .replica(try ReplicaMessage(from: &reader, version: version))
+        case 2: self = .manager(try ManagerMessage(from: &reader))
+        case let kind: throw reader.failure("unknown type of message \(kind)")
+        }
+    }
+}
+
+extension ManagerMessage {
+    /// Announcements mean nothing in a later view, and a DC's requests were made for the members of this one: the next transition
+    /// replaces them.
+    fileprivate var lifetime: MessageLifetime {
+        switch self {
+        case .hello: .state
+        case .activity, .execute, .shutDown, .load, .clock: .view
+        case .reported, .forget, .reconsider, .attribute, .attributeNoted, .fencingRegistered, .fencingWanted,
+            .fencingStepRequested, .fencingStepFinished, .fencingFinished, .fencingForgotten, .secret, .changeFiles,
+            .changedFiles, .deviceCheckWanted, .deviceChecked:
+            .untilDelivered
+        }
+    }
+
+    /// The number under which a client waits for this message to be delivered (see `OpenRequests.openMessage(for:)`).
+    var clientNumber: UInt64? {
+        switch self {
+        case .attribute(let order): order.number
+        case .attributeNoted(_, let number), .fencingRegistered(_, let number), .secret(_, let number): number
+        case .deviceCheckWanted(let check): check.number
+        default: nil
+        }
+    }
+}

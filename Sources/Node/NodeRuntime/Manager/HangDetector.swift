@@ -1,0 +1,43 @@
+internal import ClusterTypes
+internal import EventLoop
+
+/// Notices on the main thread that the resource manager's thread has stopped responding.
+///
+/// The other nodes exclude such a node, but its messaging would go on voting and pinging the watchdog. So the daemon has to exit, also
+/// where systemd does not supervise it. Probes are counted rather than time, so that a pause of the whole process is not a hang.
+final class HangDetector {
+    /// Probes in `member_timeout`.
+    private static let probesPerTimeout = 10
+    /// Half as many again, so that the other nodes decide first and can say why.
+    private static let probeLimit = 15
+
+    private let loop: EventLoop
+    private let interval: Duration
+    private let probe: (@escaping @Sendable () -> Void) -> Void
+    private let hung: (Duration) -> Void
+    private var unanswered = 0
+    private lazy var answers = loop.makeMailbox { [unowned self] (_: Void) in if !hasHung { unanswered = 0 } }
+
+    var hasHung: Bool { unanswered > Self.probeLimit }
+
+    /// - Parameters:
+    ///   - probe: has the watched thread call its argument.
+    ///   - hung: called once, with how long the thread has not responded.
+    init(
+        loop: EventLoop, timeout: Duration, probe: @escaping (@escaping @Sendable () -> Void) -> Void,
+        hung: @escaping (Duration) -> Void
+    ) {
+        self.loop = loop
+        self.probe = probe
+        self.hung = hung
+        interval = timeout / Self.probesPerTimeout
+        check()
+    }
+
+    private func check() {
+        unanswered += 1
+        if hasHung { return hung(interval * Self.probeLimit) }
+        probe { [answers] in answers.post(()) }
+        loop.schedule(after: interval) { [unowned self] in check() }
+    }
+}

@@ -1,0 +1,148 @@
+import Agents
+import ClusterTypes
+import Executor
+import Fencing
+import XMLTree
+
+@testable import CIB
+@testable import ResourceManager
+
+/// At least one message of every kind, with every optional part. `Samples/` has their bytes, in this order: only append.
+enum MessageSamples {
+    static let all: [ClusterMessage] =
+        replicaMessages.map { .replica($0) } + (managerMessages + [.hello(fullHello)]).map { .manager($0) }
+
+    private static var replicaMessages: [ReplicaMessage] {
+        var element = XMLElement("a", ["id": "1"], children: [XMLElement("b", ["x": "<"])])
+        element.text = "text"
+        element.insert(.comment("1"), at: 0)
+        let operations: [CIBOperation] = [
+            .create(element), .modify(element, in: .section(.status), allowsCreation: true),
+            .modify(element, in: .xpath("//a")), .replace(element), .replace(element, allowsCreation: true),
+            .delete(element), .deleteMatching(xpath: "//a"), .deleteMatching(xpath: "//a", all: true), .erase, .bump,
+            .upgrade(), .upgrade(to: "pacemaker-3.9"),
+            .patch(
+                CIBPatch(
+                    source: .initial, target: nil,
+                    changes: [
+                        .create(path: "/cib", position: 2, element), .delete(path: "/cib/x", position: nil),
+                        .delete(path: "/cib/x", position: 4), .move(path: "/cib/x", position: 0),
+                        .comment(path: "/cib", position: 1, "why"),
+                        .modify(path: "/cib", [.init("a", "b"), .init("c", nil)]),
+                    ])),
+        ]
+        let version = CIBVersion(adminEpoch: 1, epoch: 2, updates: .max)
+        let origin = CIBOrigin(node: "n1", client: "crm", user: "ann", seconds: 5)
+        let changes = [
+            CIBChange(operations, expectedVersion: version, origin: origin),
+            CIBChange(
+                [.bump], isFromClient: true, subject: AccessSubject(user: "ann", groups: ["ops"]), origin: origin),
+        ]
+        return [
+            .copy(ReportedCopy(version: version, lineage: CIBLineage(9), digest: "d41d")),
+            .document(element), .stable(.max, CIBLineage(7, drawn: .max)), .notStored(3, "full"),
+        ]
+            + changes.map {
+                .change(.init(request: CIBRequestID(5), change: $0, isForPresentGroup: $0.subject != nil))
+            }
+    }
+
+    /// From a member that knows of fencing in progress.
+    static var fullHello: Hello {
+        var fencer = Fencer(settings: FencerSettings(nodeName: "n1"), generator: SeededGenerator(seed: 1))
+        let device = FencingDevice(id: "d", agent: "fence_x", parameters: [.init("pcmk_host_list", "n2")])
+        for event: Fencer.Event in [
+            .configurationChanged(FencingConfiguration(devices: [device])),
+            .membersChanged([FencingMember("n1", life: 1)], controller: "n1"),
+            .fencingRequested(
+                FencingRequest(id: .init("a"), target: "n2", action: .off, origin: "n1", client: "controller")),
+        ] { _ = fencer.receive(event, at: .origin, wallTime: WallTime(seconds: 0)) }
+        var hello = Hello(incarnation: 7, joined: RingID(representative: NodeID(1), sequence: 12), isController: true)
+        hello.startsInStandby = true
+        hello.notes = [.init(node: "r1", name: "load", value: "5")]
+        hello.registered = [XMLElement("primitive", ["id": "d"])]
+        hello.fencing = .init(
+            operations: fencer.operations, absent: [AbsentNode("n4", life: 3, hasEnded: true)],
+            messages: [.fencingForgotten(target: "n3")])
+        return hello
+    }
+
+    private static func order(_ step: ClusterFileChange.Step) -> ClusterFileOrder {
+        ClusterFileOrder(change: ClusterFileChange(step, basis: 9), asker: NodeID(1), number: 2, isRehearsal: false)
+    }
+
+    private static let managerMessages: [ManagerMessage] = [
+        .hello(
+            Hello(
+                incarnation: 7, joined: RingID(representative: NodeID(1), sequence: 12), isController: true, name: "n1",
+                processors: 96,
+                attributes: [
+                    .init(name: "a", keeping: .init(delay: .seconds(5), set: "s"), value: .text("1")),
+                    .init(name: "b", keeping: .init(isPrivate: true), value: .removed),
+                    .init(name: "c", keeping: .init(), value: nil),
+                ],
+                history: [XMLElement("lrm_resource", ["id": "web"], children: [XMLElement("lrm_rsc_op", ["id": "x"])])])
+        ),
+        .attribute(
+            AttributeOrder(
+                node: NodeID(2), change: NodeAttributeChange(node: "n2", name: "a", value: "1", lifetime: .reboot),
+                number: 3)),
+        .execute(
+            ExecutionOrder(
+                node: NodeID(2), transition: 3, action: 4,
+                request: OperationRequest(
+                    resource: "web", agent: AgentReference(.ocf, provider: "heartbeat", "Dummy"), operation: "start",
+                    attributes: [.init("CRM_meta_timeout", "20000"), .init("state", "ä")],
+                    transitionKey: "4:3:0:uuid"), cancels: nil)),
+        .reported(
+            ActionReport(
+                node: NodeID(2), transitionKey: "4:3:0:uuid",
+                key: OperationKey(resource: "web", operation: "monitor", interval: .seconds(10)), status: .timedOut,
+                code: .genericError, expectedCode: .ok, exitReason: "slow", ignoresFailure: true, isCancellation: false)
+        ),
+        .secret(
+            Secret(
+                resource: "d", parameter: "passwd", value: "ä", changed: WallTime(seconds: 5, nanoseconds: 999_999_999)),
+            number: 7),
+        .secret(Secret(resource: "d", parameter: "p", value: nil, changed: WallTime(seconds: 5)), number: 0),
+        .fencingRegistered(XMLElement("primitive", ["id": "d"]), number: 7), .fencingForgotten(target: "n2"),
+        .fencingForgotten(target: nil),
+        .deviceCheckWanted(DeviceCheck(device: "d", target: "n2", executor: "n1", origin: "n3", number: 5)),
+        .deviceChecked(
+            DeviceCheck(device: "d", target: "n2", executor: "n1", origin: "n3", number: 5), complaint: "no"),
+        .changeFiles(
+            ClusterFileOrder(
+                change: ClusterFileChange(
+                    .add(NamedNode(id: NodeID(3), name: "n3"), addresses: ["10.0.0.3", "fd00::3"]), basis: 9),
+                asker: NodeID(1), number: 2, isRehearsal: true)),
+        .changeFiles(order(.setAddresses(NamedNode(id: NodeID(3), name: "n3"), ["10.0.0.4"]))),
+        .changeFiles(order(.setName("pair"))), .changeFiles(order(.setKey([0, 255, 7]))),
+        .changedFiles(
+            ClusterFileOrder(
+                change: ClusterFileChange(.remove(NamedNode(id: NodeID(3), name: "n3")), basis: 9), asker: NodeID(1),
+                number: 2, isRehearsal: false), refusal: "no"),
+        .forget(resource: "web", node: NodeStateID("r1")), .shutDown(NodeID(9)),
+        .activity(
+            ActivityAnnouncement(
+                activity: .transition(id: 1, completed: 2, actions: 3),
+                version: CIBVersion(adminEpoch: 1, epoch: 2, updates: 3), considered: 5)),
+        .attributeNoted(.init(node: "r1", name: "load", value: "5"), number: 7),
+        .attributeNoted(.init(node: "1", name: "load", value: nil), number: 0), .reconsider(reason: "because"),
+        .load(.moderate),
+        .clock(WallTime(seconds: 1_700_000_000)),
+        .fencingWanted(
+            FencingRequest(
+                id: .init("a"), target: "n2", life: TargetLife(incarnation: 7, isLost: true), purpose: .order,
+                action: .off, delay: nil, origin: "n1", client: "root"),
+            isConfirmation: true),
+        .fencingStepRequested(
+            FencingStep(
+                id: .init(request: .init("a"), number: 1), device: "d", target: "n2", action: .reboot,
+                timeout: .seconds(60), delay: .seconds(1)), executor: "n3"),
+        .fencingStepFinished(.init(request: .init("a"), number: 1), .failed(reason: "no")),
+        .fencingFinished(
+            FencingOutcome(
+                requests: [.init("a"), .init("b")], target: "n2", action: .reboot, result: .failed(reason: "x"),
+                executor: "n1", devices: ["d"], origin: "n1", client: "controller", completed: WallTime(seconds: 5))),
+    ]
+}

@@ -1,0 +1,77 @@
+#!/bin/bash
+# Real builds with different protocol versions. A pair is upgraded node by node to a build that also speaks a next version, without
+# restarting its resource; a build with no version in common is turned away while the other node keeps working.
+#
+# The other builds are made from a copy of these sources, in which the next version has another message format.
+# shellcheck source-path=SCRIPTDIR source=library.sh
+. "$(dirname "$0")/library.sh"
+need swift curl /usr/lib/ocf/resource.d/pacemaker/Dummy
+
+messages=Sources/Management/ResourceManager/Messages/ClusterMessage.swift
+current=$(sed -n 's/.*static let versions.*\.\.\.\([0-9]*\)$/\1/p' "$top/$messages")
+next=$((current + 1))
+copy=$top/.build/upgrade
+mkdir -p "$copy"
+rm -rf "$copy/Sources" "$copy/Tests"
+cp -a "$top"/{Package.swift,Sources,Tests,tools} "$copy"
+
+# build NAME LOWEST HIGHEST
+build() {
+    sed -e "s/\(static let versions.*= \).*/\1$2...$3/" \
+        -e "/func write(to writer/a if version > $current { writer.write(UInt8(170)) }" \
+        -e "/init(from reader/a if version > $current { _ = try reader.read(UInt8.self) }" "$top/$messages" >"$copy/$messages"
+    swift build --package-path "$copy" --product lockstepd >"$scratch/build.log" 2>&1 || fail "$(tail -n 20 "$scratch/build.log")"
+    mkdir "$scratch/$1"
+    cp "$copy/.build/debug/lockstepd" "$bin/lockstep" "$scratch/$1"
+}
+build next "$current" $next
+build incompatible $next $next
+
+speaks() { curl -s --unix-socket "$scratch/$1/run/lockstep.sock" http://localhost/v1/status | grep -q "\"protocol\":$2,"; }
+stop_node() {
+    kill "$(daemon_of "$1")"
+    wait_for 30 "$1 to stop" is_stopped "$1"
+}
+
+write_configuration n1=127.65.43.1 n2=127.65.43.2
+recording_fence_agent
+for node in n1 n2; do
+    printf 'lockstep {\n    fence_agents: %s\n}\n' "$scratch/agents" >>"$scratch/$node/etc/corosync.conf"
+    start_node $node
+done
+wait_for 20 "both nodes online" both_online n1
+on n1 configure load update - >/dev/null 2>&1 <<LINES
+primitive f stonith:fence_record params pcmk_host_list="n1 n2"
+primitive d ocf:pacemaker:Dummy params state=$scratch/state-on-n1 op monitor interval=1s
+location only d resource-discovery=never -inf: n2
+LINES
+wait_for 20 "the resource on n1" runs_on n1 d n1
+
+for step in "n2 $current" "n1 $next"; do
+    read -r node version <<<"$step"
+    on n1 --wait maintenance on >/dev/null 2>&1
+    stop_node "$node"
+    bin=$scratch/next start_node "$node"
+    wait_for 30 "$node to rejoin with protocol version $version" speaks "$node" "$version"
+    on "$node" --wait maintenance off >/dev/null 2>&1
+    wait_for 20 "both nodes online" both_online n1
+    speaks n1 "$version" || fail "n1 does not use protocol version $version"
+done
+[ "$(grep -c 'action-started.*d_st\(art\|op\)_0' "$scratch/n1/daemon.log")" = 1 ] || fail "the resource was restarted"
+
+# Back to the current build on n1, which the incompatible build cannot talk to.
+on n1 --wait maintenance on >/dev/null 2>&1
+stop_node n1
+start_node n1
+wait_for 30 "n1 to rejoin with protocol version $current" speaks n1 "$current"
+on n1 --wait maintenance off >/dev/null 2>&1
+stop_node n2
+bin=$scratch/incompatible start_node n2
+refusal="n2 cannot join the cluster: .* supports protocol version $next, but the other nodes need version $current"
+wait_for 30 "n1 to turn n2 away" status_says n1 "$refusal"
+wait_for 30 "n2's daemon to exit" is_stopped n2
+grep -q "$refusal" "$scratch/n2/daemon.log" || fail "n2's log gives no reason"
+rm "$scratch/state-on-n1"
+wait_for 30 "n1 to recover the resource" test -e "$scratch/state-on-n1"
+[ ! -s "$scratch/fenced" ] || fail "a node was fenced: $(cat "$scratch/fenced")"
+echo "upgraded from protocol version $current to $next without a restart; an incompatible build was turned away"
