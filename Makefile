@@ -2,10 +2,10 @@
 SWIFT ?= swift
 PREFIX ?= /usr/local
 DESTDIR ?=
-SEEDS ?= 1000
-DEVICE_SEEDS ?= 300
-MESSAGING_SEEDS ?= 1000
-DECODER_SEEDS ?= 1500
+SEEDS ?= 300
+DEVICE_SEEDS ?= 100
+MESSAGING_SEEDS ?= 300
+DECODER_SEEDS ?= 500
 MINUTES ?= 5
 JOBS ?= $(shell nproc)
 
@@ -22,10 +22,10 @@ PAPER = --failures $(FAILURES)-paper --part paper
 NAMES = names
 INSTALLED = node $(NAMES)
 
-.PHONY: help demo test beside compiler programs build bench chaos lab install uninstall package clean lint unit simulate agents integration live paper
+.PHONY: help demo test test-long beside compiler programs build bench chaos lab install uninstall package clean lint unit simulate agents integration live paper
 
 help: ## list the targets
-	@awk -F ':.*## ' '/^[a-z]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 # Not optimised: that takes a third of the time, one service does not show the difference, and the unit tests go on from this build.
 demo: compiler ## start a pair on loopback, kill the active node, watch the service come back
@@ -53,6 +53,14 @@ test: ## check everything: unit tests, simulator seeds, agents, real pairs
 	@$(MAKE) --no-print-directory --jobs 3 --output-sync=target live paper beside || { cat $(FAILURES)-* 2>/dev/null; exit 1; }
 	@echo "make test: everything passed"
 
+test-long: ## run the long campaigns (about two hours): 5,000 seeds, 5,000 resources, an upgrade between builds, chaos
+	@tools/packages test
+	@$(MAKE) --no-print-directory build
+	@$(MAKE) --no-print-directory simulate SEEDS=5000 DEVICE_SEEDS=1000 MESSAGING_SEEDS=2000 DECODER_SEEDS=3000
+	@Tests/integration/run --part long
+	@$(MAKE) --no-print-directory chaos MINUTES=15
+	@echo "make test-long: everything passed"
+
 # Real nodes mostly wait: the compiler gets the time that they leave.
 beside:
 	@$$(chrt --idle 0 echo chrt --idle 0 2>/dev/null) $(SWIFT) build --build-tests # some containers forbid it
@@ -68,7 +76,7 @@ unit: ## run the unit tests
 agents: ## check our resource agents
 	@Tests/agents/run
 
-simulate: ## run SEEDS simulated clusters (1000), and those that once found something
+simulate: ## run SEEDS simulated clusters (300), and those that once found something
 	@nice $(BIN)/lockstep-simulator --merges
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seed-file Tests/simulator-seeds.txt
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1..$(SEEDS) --hard

@@ -392,6 +392,15 @@ components:
         waits_for_all: { type: boolean, description: Whether it has no quorum because it has yet to see all nodes at once }
         lacks_device_votes: { type: boolean, description: Whether there is a quorum device whose votes this partition has not }
         unreadable: { type: array, items: { type: string }, description: Nodes that send with another key }
+        pacemaker_nodes:
+          type: array
+          items: { type: string }
+          description: Nodes that are running Pacemaker. While there are any, no node is fenced and no resource is started
+        excluded:
+          type: object
+          additionalProperties: { type: string }
+          description: By node, why a reachable node was excluded from the cluster and what to do about it
+        protocol: { type: integer, description: The protocol version that the members use; absent while they negotiate }
         clocks:
           type: object
           additionalProperties: { type: integer }

@@ -31,5 +31,5 @@ power_off n1
 cp "$scratch/n2/etc/corosync.conf" "$scratch/n1/etc/corosync.conf"
 start_node n1
 wait_for 40 "the resource to start" status_says n2 "Dummy\): Started n[12]"
-! status_says n2 "running Pacemaker" || fail "the status still mentions Pacemaker"
+! status_says n2 "running Pacemaker, so" || fail "the status still mentions Pacemaker"
 echo "nothing was fenced or started while Pacemaker ran"

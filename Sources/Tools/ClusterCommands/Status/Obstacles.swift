@@ -86,8 +86,8 @@ extension Session {
         let names = list(nodes, last: "and")
         return
             "\(names) \(nodes.count == 1 ? "is" : "are") running Pacemaker, so Lockstep does not fence nodes or start "
-            + "resources. To finish the migration, run \(programName) maintenance on here and in Pacemaker's cluster, then run "
-            + "on \(names): systemctl disable --now pacemaker corosync; lockstep cluster start"
+            + "resources. To finish the migration, set maintenance-mode=true in both Pacemaker and Lockstep, then run on "
+            + "\(names): systemctl disable --now pacemaker corosync; lockstep cluster start"
     }
 
     /// That the members do not agree on the time; `nil` when they do.
