@@ -59,6 +59,7 @@ test-long: ## run the long campaigns (about two hours): 5,000 seeds, 5,000 resou
 	@$(MAKE) --no-print-directory simulate SEEDS=5000 DEVICE_SEEDS=1000 MESSAGING_SEEDS=2000 DECODER_SEEDS=3000
 	@Tests/integration/run --part long
 	@$(MAKE) --no-print-directory chaos MINUTES=15
+	@Tests/chaos/run --minutes 5 --nodes 2 --resources 2000 --only power-cut,stop-node,kill-daemon
 	@echo "make test-long: everything passed"
 
 # Real nodes mostly wait: the compiler gets the time that they leave.

@@ -9,13 +9,20 @@ SINGLE = [member for members in GROUPS.values() for member in members] + ALONE
 MOVABLE = ["ga", "gb", "s6", "s7", "s8"]
 
 
+def add_resources(count):
+    """Makes every later cluster run so many more independent resources."""
+    SINGLE.extend(f"extra{number}" for number in range(count))
+
+
 def configuration(names, outside, group, dice):
     """A crm script: groups, single services, a clone, a promotable clone, constraints, and a fence device for each node."""
     def service(name, duration, copies="one"):
         return (f"primitive {name} ocf:chaos:Thing params duration={duration} copies={copies} "
                 f"op monitor interval={dice.choice([2, 3, 5])}s op start timeout=15s interval=0 op stop timeout=15s interval=0")
 
-    lines = [service(name, dice.choice(DURATIONS)) for name in SINGLE]
+    # Thousands of frequent monitors would measure the machine rather than the cluster.
+    lines = [f"primitive {name} ocf:chaos:Thing params duration=0 copies=one op monitor interval=10min timeout=60s"
+             if name.startswith("extra") else service(name, dice.choice(DURATIONS)) for name in SINGLE]
     lines += [f"group {name} {' '.join(members)}" for name, members in GROUPS.items()]
     lines += [
         service("c", 50, "many"), "clone everywhere c",
