@@ -82,6 +82,9 @@ wait $one || fail "gamma: $(cat "$scratch/gamma.said")"
 wait $other || fail "delta: $(cat "$scratch/delta.said")"
 wait_for 20 "four nodes" online alpha "alpha beta delta gamma"
 same_lists alpha beta gamma delta
+for line in 'refused: no valid token' 'sending the cluster key to gamma' 'succeeded'; do
+    grep -q "join from .*$line" "$scratch/alpha/var/log/lockstep.log" || fail "the log of alpha lacks: $line"
+done
 [ "$(votes alpha)" = 0 ] || fail "four nodes have two_node"
 untouched "when nodes joined"
 

@@ -83,7 +83,9 @@ expect 200 /
 expect 401 /api/who
 expect 401 /api/do "${json[@]}" -d '{"action":"stop","object":"shop"}'
 expect 403 /api/login "${json[@]}" -d "$(log_in stranger $password)"
+cp "$scratch/answer" "$scratch/refusal"
 expect 403 /api/login "${json[@]}" -d "$(log_in reader wrong)"
+cmp -s "$scratch/answer" "$scratch/refusal" || fail "a refusal reveals whether the password was right"
 expect 403 /api/login -H 'Content-Type: text/plain' -d "$(log_in reader $password)"
 expect 403 /api/login "${json[@]}" -H 'Origin: https://elsewhere' -d "$(log_in reader $password)"
 expect 200 /api/login "${json[@]}" -d "$(log_in reader $password)" -c "$scratch/jar"
@@ -93,6 +95,19 @@ expect 403 /api/do "${json[@]}" -b "$scratch/jar" -d '{"action":"stop","object":
 expect 422 /api/do "${json[@]}" -b "$scratch/jar" -d '{"action":"stop","object":"--force"}'
 expect 200 /api/logout "${json[@]}" -b "$scratch/jar" -d '{}'
 expect 401 /api/who -b "$scratch/jar"
+
+# A session ends when its account is locked, or expires. The file is bound to /etc/shadow, so it is changed in place.
+is_logged_out() { [ "$(ask /api/who -b "$scratch/jar")" = 401 ]; }
+cp "$scratch/shadow" "$scratch/shadow.before"
+for edit in 's/^reader:/&!/' '/^reader:/ s/::$/:1:/'; do
+    expect 200 /api/login "${json[@]}" -d "$(log_in reader $password)" -c "$scratch/jar"
+    sed "$edit" "$scratch/shadow.before" >"$scratch/shadow"
+    wait_for 20 "the end of the session after $edit" is_logged_out
+    cat "$scratch/shadow.before" >"$scratch/shadow"
+done
+for line in 'login of reader from .* succeeded' 'login of stranger from .* failed' 'session of reader from .* ended'; do
+    grep -q "web $line" "$scratch/n2/var/log/lockstep.log" || fail "the log lacks: $line"
+done
 
 # Nobody looks: nothing asks the daemon, or waits for it to tell something.
 asked=$(in_node n2 grep -c 'lockstep.sock$' /proc/net/unix)

@@ -14,6 +14,27 @@ package struct PasswordCheck {
     /// - Returns: the user's name as the machine has it.
     /// - Throws: why the user is not let in, in PAM's words.
     package func user(named name: String, password: String, from origin: String) throws(PasswordFailure) -> String {
+        try ask(name, password: password, from: origin)
+    }
+
+    /// Checks that an account could log in now, without asking for its password: that it has not expired, for example.
+    ///
+    /// - Throws: why it could not, in PAM's words.
+    package func checkAccount(named name: String, from origin: String) throws(PasswordFailure) {
+        _ = try ask(name, password: nil, from: origin)
+    }
+
+    /// The password hash of a user in shadow(5); `nil` when there is none, or this process may not read it. Not thread-safe.
+    package static func storedHash(of name: String) -> String? {
+        // Swift's Glibc leaves shadow.h out. `struct spwd` begins with two strings: the name and the hash.
+        typealias LookUp = @convention(c) (UnsafePointer<CChar>) -> UnsafePointer<UnsafePointer<CChar>?>?
+        guard let library = try? SharedLibrary("libc.so.6", need: "logins need the C library"),
+            let lookUp: LookUp = try? library.function("getspnam")
+        else { return nil }
+        return lookUp(name)?[1].map { String(cString: $0) }
+    }
+
+    private func ask(_ name: String, password: String?, from origin: String) throws(PasswordFailure) -> String {
         let functions: PAMFunctions
         do { functions = try PAMFunctions() } catch { throw PasswordFailure(description: error.description) }
         var conversation = Conversation(answer: { number, messages, answers, password in
@@ -21,7 +42,7 @@ package struct PasswordCheck {
                 number, messages?.assumingMemoryBound(to: UnsafePointer<PAMMessage>?.self),
                 answers?.assumingMemoryBound(to: UnsafeMutablePointer<PAMAnswer>?.self), password)
         })
-        let secret = strdup(password)
+        let secret = password.flatMap { strdup($0) }
         defer {
             if let secret { explicit_bzero(secret, strlen(secret)) }
             free(secret)
@@ -40,7 +61,7 @@ package struct PasswordCheck {
         }
         // Of security/_pam_types.h: PAM_RHOST; PAM_SILENT and PAM_DISALLOW_NULL_AUTHTOK; PAM_USER.
         _ = functions.setItem(handle, 4, origin)
-        try check(functions.authenticate(handle, 0x8001))
+        if password != nil { try check(functions.authenticate(handle, 0x8001)) }
         try check(functions.checkAccount(handle, 0x8001))
         var found: UnsafeRawPointer?
         try check(functions.item(handle, 2, &found))

@@ -69,9 +69,9 @@ import XMLTree
         #expect(refused.status == ExitCode.configuration.rawValue && cluster.calls.isEmpty)
         let advised = "crm resource secret web stash password"
         #expect(refused.errors.contains(advised), "\(refused.errors)")
-        for line in [String(advised.dropFirst(4)), "resource secret web set password new"] {
-            #expect(try run(line, on: cluster).status == 0)
-        }
+        let stashed = try run(String(advised.dropFirst(4)), on: cluster)
+        #expect(stashed.status == 0 && stashed.errors.contains("remains in earlier copies"))
+        #expect(try run("resource secret web set password new", on: cluster).status == 0)
         #expect(cluster.calls == ["secret password of web: old", "secret password of web: new"])
         #expect(value("password", cluster) == "lrm://")
     }

@@ -1,5 +1,6 @@
 import HTTPMessages
 import JSONText
+import Synchronization
 import Testing
 
 @testable import WebServer
@@ -7,25 +8,25 @@ import Testing
 @Suite struct LoginTests {
     @Test func aLoginEndsWithoutUseAndAfterADay() {
         var sessions = LoginSessions()
-        sessions.open("a", user: "alice", at: 0)
-        #expect(sessions.user("a", at: LoginSessions.idleLimit) == "alice")
-        #expect(sessions.user("a", at: 2 * LoginSessions.idleLimit) == "alice")
+        sessions.open("a", user: WebLogin(user: "alice"), at: 0)
+        #expect(sessions.user("a", at: LoginSessions.idleLimit)?.user == "alice")
+        #expect(sessions.user("a", at: 2 * LoginSessions.idleLimit)?.user == "alice")
         #expect(sessions.user("a", at: 3 * LoginSessions.idleLimit + 1) == nil)
         #expect(sessions.user("a", at: 0) == nil)
-        sessions.open("b", user: "bob", at: 0)
+        sessions.open("b", user: WebLogin(user: "bob"), at: 0)
         for time in stride(from: 0, through: LoginSessions.limit, by: 1800) {
-            #expect(sessions.user("b", at: time) == "bob")
+            #expect(sessions.user("b", at: time)?.user == "bob")
         }
         #expect(sessions.user("b", at: LoginSessions.limit + 1) == nil)
-        sessions.open("c", user: "carol", at: 0)
+        sessions.open("c", user: WebLogin(user: "carol"), at: 0)
         sessions.close("c")
         #expect(sessions.user("c", at: 0) == nil)
     }
 
     @Test func nobodyFillsTheMemoryWithLogins() {
         var sessions = LoginSessions()
-        for number in 0..<3000 { sessions.open("\(number)", user: "alice", at: Int64(number) / 100) }
-        #expect(sessions.user("2999", at: 30) == "alice")
+        for number in 0..<3000 { sessions.open("\(number)", user: WebLogin(user: "alice"), at: Int64(number) / 100) }
+        #expect(sessions.user("2999", at: 30)?.user == "alice")
         #expect(sessions.user("0", at: 30) == nil)
     }
 
@@ -33,45 +34,59 @@ import Testing
         var pace = LoginPace()
         var waits: [Int64] = []
         for _ in 0..<12 {
-            pace.fail(["user a", "from x"], at: 100)
-            waits.append(pace.wait(["user a"], at: 100))
+            pace.fail(user: "a", from: "x", at: 100)
+            waits.append(pace.wait(user: "a", from: "x", at: 100))
         }
         #expect(waits == [0, 0, 0, 2, 4, 8, 16, 32, 60, 60, 60, 60])
-        #expect(pace.wait(["user b", "from x"], at: 130) == 30)
-        #expect(pace.wait(["user b", "from y"], at: 100) == 0)
-        #expect(pace.wait(["user a"], at: 160) == 0)
-        pace.succeed(["user a"])
-        #expect(pace.wait(["user a"], at: 100) == 0)
+        #expect(pace.wait(user: "b", from: "x", at: 130) == 30)
+        #expect(pace.wait(user: "a", from: "x", at: 160) == 0)
+        pace.succeed(user: "b", from: "x")
+        #expect(pace.wait(user: "a", from: "x", at: 100) == 60, "a login as another user resets nothing")
         // After a quarter of an hour a typing error is one again.
-        pace.fail(["from x"], at: 2000)
-        #expect(pace.wait(["from x"], at: 2000) == 0)
+        pace.fail(user: "a", from: "x", at: 2000)
+        #expect(pace.wait(user: "a", from: "x", at: 2000) == 0)
     }
 
-    @Test func nobodyTakesAllConnections() {
-        var count = VisitorCount(limit: 5, limitEach: 3)
-        let entries = ["a", "a", "a", "a", "b", "b", "b"].map { count.enter($0) }
-        #expect(entries == [true, true, true, false, true, true, false])
-        count.leave("a")
-        count.leave("stranger")
-        let later = ["b", "c"].map { count.enter($0) }
-        #expect(later == [true, false])
+    @Test func guessingLocksNobodyOutAtAnotherAddress() {
+        var pace = LoginPace()
+        for _ in 0..<12 { pace.fail(user: "root", from: "x", at: 100) }
+        #expect(pace.wait(user: "root", from: "y", at: 100) == 0)
+        pace.fail(user: "root", from: "y", at: 100)
+        #expect(pace.wait(user: "root", from: "y", at: 100) == 60, "further addresses get no free guesses")
+        pace.fail(user: "root", from: "x", at: 159)
+        #expect(pace.wait(user: "root", from: "y", at: 160) == 0)
+    }
+
+    @Test func idleConnectionsMakeWayAndAuthenticatedOnesStay() {
+        var slots = ConnectionSlots(limit: 5, limitEach: 3)
+        let entries = zip(Int32(1)..., ["b", "a", "a", "a", "a", "b", "c"]).map { slots.enter($0, from: $1) }
+        #expect(entries == [.admitted, .admitted, .admitted, .admitted, .replacing(2), .admitted, .replacing(3)])
+        for id in Int32(1)...7 { slots.authenticate(id) }
+        #expect(slots.enter(8, from: "d") == .refused)
+        slots.leave(1)
+        #expect(slots.enter(8, from: "d") == .admitted)
     }
 }
 
 @Suite struct WebSiteTests {
     /// Knows alice and her password.
-    struct Desk: WebDesk {
-        func logIn(_ user: String, password: String, from origin: String) throws(LoginRefusal) -> String {
+    final class Desk: WebDesk {
+        let isLocked = Mutex(false)
+
+        func logIn(_ user: String, password: String, from origin: String) throws(LoginRefusal) -> WebLogin {
             guard user == "alice", password == "sesame" else { throw LoginRefusal("no") }
-            return user
+            return WebLogin(user: user)
         }
-        func admits(_ user: String) -> Bool { true }
+        func admits(_ login: WebLogin) -> Bool { !isLocked.withLock { $0 } }
         func answer(_ request: WebRequest, for user: String) -> WebAnswer { WebAnswer(.string(user + request.path)) }
         func metrics(for request: WebRequest) -> WebAnswer { .failure(401, "no") }
     }
 
-    private let site = WebSite(Desk())
+    private let desk = Desk()
+    private let site: WebSite
     private static let json = "Content-Type: application/json"
+
+    init() { site = WebSite(desk) }
 
     private func ask(_ line: String, _ fields: [String] = [json], _ body: String = "") throws -> WebAnswer {
         var reader = HTTPReader<RequestLine>()
@@ -96,6 +111,21 @@ import Testing
         let cookie = "Cookie: other=1; " + field.prefix { $0 != ";" }
         #expect(try ask("GET /api/who", [cookie]).body == Array("\"alice/api/who\"".utf8))
         #expect(try ask("POST /api/logout", [cookie, Self.json]).status == 200)
+        #expect(try ask("GET /api/who", [cookie]).status == 401)
+    }
+
+    @Test(arguments: [false, true]) func sessionAndStreamEndAtLogoutOrWithTheAccount(isLocked: Bool) throws {
+        let field = try #require(try logIn("alice", "sesame").fields.first { $0.name == "Set-Cookie" }?.value)
+        let cookie = "Cookie: " + field.prefix { $0 != ";" }
+        let stream = try ask("GET /api/live", [cookie])
+        #expect(stream.isAuthenticated && stream.isStreamAllowed())
+        if isLocked {
+            desk.isLocked.withLock { $0 = true }
+        } else {
+            _ = try ask("POST /api/logout", [cookie, Self.json])
+        }
+        #expect(!stream.isStreamAllowed())
+        desk.isLocked.withLock { $0 = false }
         #expect(try ask("GET /api/who", [cookie]).status == 401)
     }
 

@@ -47,6 +47,7 @@ struct CommandHistory {
     static func tellsPassword(_ command: String) -> Bool {
         let words = command.lowercased().split { $0.isWhitespace || "\"'\\".contains($0) }
         let isAboutPasswords = words.contains { $0.contains("secret") || $0.contains("passw") }
-        return isAboutPasswords && words.contains { $0 == "set" || ($0.contains("passw") && $0.contains("=")) }
+        return isAboutPasswords && words.contains("set")
+            || words.contains { word in word.contains("=") && Redaction.isSensitive(word.prefix { $0 != "=" }) }
     }
 }

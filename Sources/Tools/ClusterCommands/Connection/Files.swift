@@ -20,7 +20,7 @@ func readFile(_ path: String) throws(CommandFailure) -> [UInt8] {
     }
 }
 
-/// Writes a file beside its place, flushes it, and renames it into place; an existing file keeps its mode unless one is given.
+/// Writes a file beside its place, flushes it, and renames it into place; an existing file keeps its mode and owner unless a mode is given.
 ///
 /// What is no file, such as `/dev/stdout` or a pipe, gets the content and stays.
 ///
@@ -35,13 +35,18 @@ func writeFile(_ path: String, _ content: [UInt8], mode: mode_t?) throws(Command
         defer { close(descriptor) }
         return try writeAll(content, to: descriptor, path)
     }
+    let keepsAccess = exists && mode == nil
     let mode = mode ?? (exists ? present.st_mode & 0o7777 : 0o640)
     let temporary = path + ".new.\(getpid())"
-    let descriptor = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode)
+    let descriptor = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
     guard descriptor >= 0 else { throw CommandFailure(.cannotCreate, "\(temporary): cannot be made: \(systemError())") }
     do throws(CommandFailure) {
         defer { close(descriptor) }
         try writeAll(content, to: descriptor, temporary)
+        // Only root may give a file away; other users can still keep a group that they are in.
+        if keepsAccess, fchown(descriptor, present.st_uid, present.st_gid) != 0 {
+            _ = fchown(descriptor, geteuid(), present.st_gid)
+        }
         guard fchmod(descriptor, mode) == 0, fsync(descriptor) == 0 else {
             throw CommandFailure(.ioError, "\(temporary): \(systemError())")
         }

@@ -28,11 +28,11 @@ func schedulerInput(_ session: Session, _ arguments: Arguments) throws -> Schedu
     }
     var document: XMLElement
     if let path = arguments.value("xml-file") {
-        document = try readDocument(path)
+        document = try readXMLFile(path)
     } else if let text = arguments.value("transition") {
-        document = try readDocument(try pathOfTransition(text, session))
+        document = try readXMLFile(try pathOfTransition(text, session))
     } else if let text = arguments.value("at") {
-        document = try readDocument(try pathOfTransition(before: Period.pastMoment(text), session))
+        document = try readXMLFile(try pathOfTransition(before: Period.pastMoment(text), session))
     } else {
         if arguments.has("live") { session.options.place = .cluster }
         document = try session.currentDraft().edited
@@ -61,7 +61,8 @@ func isOfRunningCluster(_ session: Session, _ arguments: Arguments) -> Bool {
     !["xml-file", "transition", "at"].contains { arguments.has($0) } && session.place == .cluster
 }
 
-private func readDocument(_ path: String) throws -> XMLElement {
+/// A CIB in a file, compressed or not.
+func readXMLFile(_ path: String) throws -> XMLElement {
     let bytes = try readFile(path)
     do {
         return try XMLElement(parsing: isBZip2(bytes) ? decompressBZip2(bytes, limit: XMLLimits.documentSize) : bytes)

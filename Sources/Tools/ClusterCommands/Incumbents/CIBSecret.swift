@@ -116,6 +116,10 @@ private struct SecretParameter {
             throw CommandFailure(.exists, "parameter \(name) of \(resource) is a secret already")
         }
         try set(present)
+        session.console.warning(
+            "the plain value of \(name) remains in earlier copies of the CIB, in saved scheduler inputs and in \"crm history "
+                + "changes\" (readable by root only). Change the password, then run: crm resource secret \(resource) set \(name)"
+        )
     }
 
     func unstash() throws(CommandFailure) {

@@ -102,7 +102,7 @@ let newKeyCommand = Command(
         {
             throw CommandFailure(.configuration, error.description)
         }
-        try writeFile(cluster.directory.configuration, Array(text.utf8), mode: 0o644)
+        try writeFile(cluster.directory.configuration, Array(text.utf8), mode: nil)
         session.console.note("no daemon runs here: only this machine's corosync.conf was changed")
         return false
     }

@@ -85,7 +85,9 @@ struct FreshMachine {
     func discard(_ files: NodeFiles) { for (path, _, _) in places(of: files) { unlink(path + Self.draft) } }
 
     private func places(of files: NodeFiles) -> [(path: String, content: [UInt8], mode: mode_t)] {
-        var places = [(path: directory.configuration, content: Array(files.configuration.utf8), mode: mode_t(0o644))]
+        let settings = try? ClusterSettings.parse(files.configuration, file: directory.configuration).settings
+        let mode: mode_t = settings?.totem.crypto.key == nil ? 0o644 : 0o600
+        var places = [(path: directory.configuration, content: Array(files.configuration.utf8), mode: mode)]
         if let key = files.key { places.append((directory.authKey, key, 0o400)) }
         if let key = files.remoteKey { places.append((directory.remoteKeys[0], key, 0o400)) }
         return places

@@ -2,7 +2,7 @@ internal import ClusterConfiguration
 internal import Glibc
 internal import ToolReports
 
-/// Who is invited to this node at one of its addresses: a file for each, with its secret and when it ends.
+/// Who is invited to this node at one of its addresses: a file for each, with when it ends, its secret, and the machine that it is bound to.
 ///
 /// One process waits at that address for all of them, so that a firewall needs one open port. It ends when nobody is invited any more;
 /// whoever removes the folder withdraws every invitation.
@@ -48,14 +48,30 @@ struct InvitationFolder {
     private func secret(in file: String) -> String? {
         guard let bytes = try? readFile(path + "/" + file) else { return nil }
         let words = String(decoding: bytes, as: UTF8.self).split(separator: " ")
-        guard words.count == 2, let end = Int64(words[0]), end > Int64(time(nil)) else { return nil }
+        guard words.count >= 2, let end = Int64(words[0]), end > Int64(time(nil)) else { return nil }
         return String(words[1])
     }
 
     /// Each invitation lets one machine in: false when another one is about to use it.
     func take(_ name: String) -> Bool { rename(path + "/" + name, path + "/" + name + Self.takenMark) == 0 }
 
-    /// An attempt that failed does not use it up.
+    /// Binds an invitation that was taken to the machine that is about to get the cluster key, unless it is bound already.
+    ///
+    /// - Parameter machine: its name and address.
+    /// - Returns: the machine that the invitation is bound to.
+    /// - Throws: when the invitation was withdrawn meanwhile, or cannot be written.
+    func bind(_ name: String, to machine: String) throws -> String {
+        try alone {
+            let file = path + "/" + name + Self.takenMark
+            let content = try readFile(file)
+            let words = content.split(separator: UInt8(ascii: " "), maxSplits: 2)
+            if words.count == 3 { return String(decoding: words[2], as: UTF8.self) }
+            try overwriteFile(file, content + " \(machine)".utf8)
+            return machine
+        }
+    }
+
+    /// An attempt that failed does not use it up, but it stays bound.
     func giveBack(_ name: String) { rename(path + "/" + name + Self.takenMark, path + "/" + name) }
 
     func withdraw(_ name: String) { for mark in ["", Self.takenMark] { unlink(path + "/" + name + mark) } }

@@ -1,3 +1,5 @@
+internal import XMLTree
+
 /// What a machine needs to become a node: where to ask, and the secret that shows that it was invited.
 ///
 /// People copy it, and sometimes type it: no letter looks like another, and a last one tells a slip from an old token.
@@ -25,8 +27,8 @@ struct InvitationToken: Sendable, Equatable {
     /// - Parameter random: as many bytes as the secret has letters.
     static func secret(from random: [UInt8]) -> String { String(random.map { letters[Int($0 % 32)] }) }
 
-    /// What the machine calls itself before it has shown that it knows the rest.
-    static func name(of secret: String) -> String { String(secret.prefix(groupLength)) }
+    /// Identifies the invitation in the TLS handshake, unencrypted, and in logs: a short digest, so that it contains no part of the secret.
+    static func name(of secret: String) -> String { String(md5Digest(of: Array(secret.utf8)).prefix(8)) }
 
     /// As it is typed behind `crm cluster join`.
     var text: String {

@@ -2,6 +2,7 @@ internal import ClusterConfiguration
 internal import ClusterTypes
 internal import Glibc
 internal import JSONText
+internal import NetworkAddresses
 internal import TLSSessions
 internal import ToolReports
 
@@ -162,69 +163,84 @@ private func startInBackground(
         [session.programName] + place + ["cluster", "invite"] + words, input: input, secret: folder.path)
 }
 
-/// Waits at the socket that is standard input until nobody is invited any more. Each visitor gets a process, so that nobody keeps another
-/// waiting.
+/// Waits at the socket that is standard input until nobody is invited any more.
 private func keepDoor(_ folder: InvitationFolder, _ session: Session) {
-    // Nobody waits for them.
-    signal(SIGCHLD, SIG_IGN)
+    signal(SIGCHLD, SIG_DFL)
+    var listener = JoinListener(STDIN_FILENO)
     while !folder.closesDoor() {
-        var entry = pollfd(fd: STDIN_FILENO, events: Int16(POLLIN), revents: 0)
-        guard poll(&entry, 1, 1000) > 0, case let visitor = accept(STDIN_FILENO, nil, nil), visitor >= 0 else {
-            continue
-        }
-        _ = try? startInBackground([visitorWord], folder, visitor, session)
-        close(visitor)
+        listener.runOnce { try? startInBackground([visitorWord], folder, $0, session) }
     }
 }
 
-/// Talks to a machine at the socket that is standard input. Whoever lacks a secret gets no word.
+/// Talks to a machine at the socket that is standard input, and logs the outcome. A peer without a token gets no answer.
 private func serveVisitor(_ folder: InvitationFolder, _ session: Session) {
+    let address = HostAddress.other(of: STDIN_FILENO)?.text ?? "an unknown address"
     var name = ""
     let line = try? SecureLine(STDIN_FILENO) { given in
         name = given
         return folder.secret(named: given)
     }
-    guard let line, folder.take(name) else { return }
-    if (try? receive(line, session)) == true { folder.withdraw(name) } else { folder.giveBack(name) }
+    guard let line, folder.take(name) else {
+        return session.logSecurityEvent("join from \(address) refused: no valid token", isWarning: true)
+    }
+    let subject = "join from \(address) with invitation \(name)"
+    var hasSentKey = false
+    do {
+        try receive(line, session) { node in
+            let machine = "\(node) at \(address)"
+            let owner = try folder.bind(name, to: machine)
+            guard owner == machine else {
+                throw JoinRefusal(
+                    "this token was already used by \(owner). For a new one, run on a cluster node: crm cluster invite")
+            }
+            if !hasSentKey { session.logSecurityEvent("\(subject): sending the cluster key to \(node)") }
+            hasSentKey = true
+        }
+        folder.withdraw(name)
+        session.logSecurityEvent("\(subject) succeeded")
+    } catch {
+        folder.giveBack(name)
+        let advice = ". That machine has the cluster key; if you do not trust it, run: crm cluster key --new"
+        session.logSecurityEvent("\(subject) failed: \(error)\(hasSentKey ? advice : "")", isWarning: true)
+        if !(error is LineBreak) { try? line.send(JoinAnswer.refusal("\(error)").json) }
+    }
 }
 
-/// Takes a machine in, or tells it why not.
+/// Takes a machine in.
 ///
-/// - Returns: whether it has become a node.
-private func receive(_ line: SecureLine, _ session: Session) throws -> Bool {
-    do {
-        let request = try JoinRequest(try line.receive(within: .seconds(30)))
-        // Somebody else may join, or leave, before this one is ready.
-        let patience = Patience(.seconds(45))
-        while !patience.isOver {
-            let present = try PresentCluster(session)
-            let online = try session.connection().activity()?.members ?? []
-            let admission = try Admission(of: request, to: present.settings, online: online)
-            let text = try admission.configuration(after: present)
-            try line.send(
-                JoinAnswer.offer(
-                    try present.files(configuration: text), clock: Int64(time(nil)),
-                    units: try session.currentDraft().competingUnits
-                ).json)
-            guard try line.receive(within: .seconds(60))["ready"]?.bool == true else { return false }
-            do throws(CommandFailure) {
-                if case .new(let change) = admission { try session.connection().changeFiles(change) }
-            } catch {
-                let isOther = try PresentCluster(session).text != present.text
-                guard error.code == .outdated || isOther else { throw error }
-                session.facilities.pause(.milliseconds(500))
-                continue
-            }
-            try line.send(JoinAnswer.welcome.json)
-            return try line.receive(within: .seconds(30))["done"]?.bool == true
+/// - Parameter authorize: called with the machine's node name before the key is sent to it; throws to prevent that.
+/// - Throws: why it has not become a node.
+private func receive(_ line: SecureLine, _ session: Session, authorize: (String) throws -> Void) throws {
+    let request = try JoinRequest(try line.receive(within: .seconds(30)))
+    // Somebody else may join, or leave, before this one is ready.
+    let patience = Patience(.seconds(45))
+    while !patience.isOver {
+        let present = try PresentCluster(session)
+        let online = try session.connection().activity()?.members ?? []
+        let admission = try Admission(of: request, to: present.settings, online: online)
+        let offer = JoinAnswer.offer(
+            try present.files(configuration: try admission.configuration(after: present)), clock: Int64(time(nil)),
+            units: try session.currentDraft().competingUnits)
+        try authorize(request.name)
+        try line.send(offer.json)
+        guard try line.receive(within: .seconds(60))["ready"]?.bool == true else {
+            throw LineBreak("the machine is not ready")
         }
-        throw JoinRefusal("too many machines join at once: try again")
-    } catch let error as LineBreak {
-        throw error
-    } catch {
-        try line.send(JoinAnswer.refusal("\(error)").json)
-        return false
+        do throws(CommandFailure) {
+            if case .new(let change) = admission { try session.connection().changeFiles(change) }
+        } catch {
+            let isOther = try PresentCluster(session).text != present.text
+            guard error.code == .outdated || isOther else { throw error }
+            session.facilities.pause(.milliseconds(500))
+            continue
+        }
+        try line.send(JoinAnswer.welcome.json)
+        guard try line.receive(within: .seconds(30))["done"]?.bool == true else {
+            throw LineBreak("the machine did not install its files")
+        }
+        return
     }
+    throw JoinRefusal("too many machines join at once: try again")
 }
 
 extension Admission {

@@ -7,18 +7,21 @@ internal import ToolReports
 
 /// `cluster join`: this machine becomes a node of a running cluster.
 let joinCommand = Command(
-    "join", "Make this machine a node of a running cluster", usage: ["TOKEN", "-c HOST"],
+    "join", "Make this machine a node of a running cluster", usage: ["TOKEN", "-", "-c HOST"],
     details: """
         TOKEN is what a node of the cluster prints for: crm cluster invite. With -c HOST the invitation is fetched by ssh. The machine
         gets corosync.conf and the key, all members learn of it, and its daemon starts. Services that run are not touched.
+        With - the token is read from standard input, where other users of this machine cannot see it.
         """,
     options: mannerOptions + [
         CommandOption("cluster-node", "c", value: "HOST", "Ask this node of the cluster by ssh")
     ] + addressOptions + foreignOptions.map(\.option)
 ) { session, arguments in
     try arguments.refuse(foreignOptions, of: "join")
+    let typed = arguments.word(0) == "-" ? session.console.readSecret(prompt: "Token: ") ?? "" : arguments.word(0)
+    if let typed { hideFromProcessList(typed) }
     // An attempt that was interrupted had come so far that only the start was missing.
-    if let word = arguments.word(0), let token = try? InvitationToken(reading: word),
+    if let word = typed, let token = try? InvitationToken(reading: word),
         (try? session.connection().activity()) == nil, let present = try? PresentCluster(session).settings,
         present.node(named: session.nodeName(arguments)) != nil,
         present.nodes.contains(where: { $0.addresses.contains { $0.address == token.host } })
@@ -27,7 +30,7 @@ let joinCommand = Command(
     }
     let machine = try FreshMachine(session)
     let token: InvitationToken
-    switch (arguments.word(0), arguments.value("cluster-node")) {
+    switch (typed, arguments.value("cluster-node")) {
     case (let word?, nil): token = try InvitationToken(reading: word)
     case (nil, let host?): token = try invitation(of: host)
     default:
@@ -36,6 +39,14 @@ let joinCommand = Command(
             advice: "On a node of the cluster, this prints the whole command: crm cluster invite")
     }
     try join(token, machine, session, arguments)
+}
+
+/// Overwrites an argument of this process, which every local user can read in /proc.
+private func hideFromProcessList(_ argument: String) {
+    for index in 0..<Int(CommandLine.argc) {
+        guard let text = CommandLine.unsafeArgv[index], strcmp(text, argument) == 0 else { continue }
+        memset(text, Int32(UInt8(ascii: "*")), strlen(text))
+    }
 }
 
 private let foreignOptions = [
@@ -175,19 +186,26 @@ private func invitation(of host: String) throws(CommandFailure) -> InvitationTok
 /// Invites another machine and has it join.
 func addByShell(_ host: String, _ session: Session) throws(CommandFailure) {
     let token = try openInvitation(session, Arguments(words: []), for: .seconds(120))
-    _ = try shellOutput(on: host, "crm cluster join \(token.text)")
+    _ = try shellOutput(on: host, "crm cluster join -", input: token.text)
 }
 
 /// What a command prints on another machine, as root; questions and errors of ssh come to this terminal.
 ///
-/// - Parameter isPatient: whether somebody may be asked for a password. Else a machine that does not let us in at once has not answered.
-func shellOutput(on host: String, _ command: String, isPatient: Bool = true) throws(CommandFailure) -> String {
+/// - Parameters:
+///   - isPatient: whether somebody may be asked for a password. Else a machine that does not let us in at once has not answered.
+///   - input: a line for its standard input. It appears in no process's arguments.
+func shellOutput(
+    on host: String, _ command: String, isPatient: Bool = true, input: String? = nil
+) throws(CommandFailure) -> String {
     guard !host.hasPrefix("-"), !host.contains(where: { $0.isWhitespace || $0 == "'" }) else {
         throw .usage("\"\(host)\" is no name of a host")
     }
     let target = host.contains("@") ? host : "root@\(host)"
     let manner = isPatient ? "" : "-T -o BatchMode=yes -o ConnectTimeout=3 "
-    let words = "exec ssh \(manner)'\(target)' '\(command)'" + (isPatient ? "" : " 2>/dev/null </dev/null")
+    if let input { setenv("LOCKSTEP_INPUT", input, 1) }
+    defer { unsetenv("LOCKSTEP_INPUT") }
+    let feed = input == nil ? "" : "printf '%s\\n' \"$LOCKSTEP_INPUT\" | "
+    let words = feed + "exec ssh \(manner)'\(target)' '\(command)'" + (isPatient ? "" : " 2>/dev/null </dev/null")
     guard let pipe = popen(words, "r") else {
         throw CommandFailure(.osError, "ssh cannot be started: \(systemError())")
     }

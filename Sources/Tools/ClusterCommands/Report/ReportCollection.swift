@@ -1,4 +1,3 @@
-internal import Agents
 internal import CIB
 internal import ClusterConfiguration
 internal import ClusterStore
@@ -16,10 +15,8 @@ final class ReportCollection {
     private let order: ReportOrder
     private let folder: String
     private let directory: NodeDirectory
-    private let hidden: PatternExpression?
     private let sought: PatternExpression?
-    /// Older documents may have their names with plain values, and agents may have written them anywhere.
-    private let secrets: [Secret]
+    private let redaction: Redaction
     private var missing: [String] = []
 
     init(_ session: Session, _ order: ReportOrder, folder: String) {
@@ -27,8 +24,9 @@ final class ReportCollection {
         self.order = order
         self.folder = folder
         directory = NodeDirectory(root: session.root)
-        secrets = SecretFolder(path: directory.secrets).all()
-        hidden = PatternExpression(order.hidden)
+        redaction = Redaction(
+            extraNames: order.hidden,
+            secrets: SecretFolder(path: directory.secrets).all())
         if let text = order.sought { sought = PatternExpression(text) } else { sought = nil }
     }
 
@@ -52,30 +50,31 @@ final class ReportCollection {
 
     // MARK: Configuration
 
-    private func isHidden(_ name: String) -> Bool {
-        hidden?.captures(in: name) != nil || secrets.contains { $0.parameter == name }
-    }
-
+    /// Comes first: it finds the values that are hidden in everything else.
     private func takeConfiguration() {
         let store = DocumentStore(directory: directory.cib)
         // Of a node whose daemon is down, the last copy on its disk.
         let live = try? session.connection().root()
+        for number in store.copies { if let copy = store.copy(number) { redaction.learn(from: copy.root) } }
+        if let key = (try? PresentCluster(session))?.settings.totem.crypto.key { redaction.learn(value: key) }
         if var root = live ?? store.copies.last.flatMap({ store.copy($0) })?.root {
-            root.obscure(isHidden)
+            redaction.learn(from: root)
+            redaction.hide(in: &root)
             write(live == nil ? "cib.on-disk.xml" : "cib.xml", root.formatted())
         } else {
             missing.append("cib.xml: neither the cluster nor the disk has one that can be read")
         }
-        copy(directory.configuration, as: "corosync.conf")
+        copy(directory.configuration, as: "corosync.conf", hiding: redaction.configuration)
     }
 
     private func takeTransitions() {
         let inputs = savedInputs(in: directory.schedulerInputs).filter { order.period.contains(Double($0.time)) }
         guard !inputs.isEmpty, (try? makeFolder("\(folder)/pengine")) != nil else { return }
         for input in inputs.suffix(200) {
-            guard let bytes = try? readFile(input.path), var root = try? XMLElement(parsing: bytes) else { continue }
-            root.obscure(isHidden)
-            write("pengine/\(input.path.split(separator: "/").last ?? "input")", root.formatted())
+            guard var root = try? readXMLFile(input.path) else { continue }
+            redaction.hide(in: &root)
+            let name = input.path.split(separator: "/").last?.prefix { $0 != "." } ?? "input"
+            write("pengine/\(name).xml", root.formatted())
         }
     }
 
@@ -106,13 +105,13 @@ final class ReportCollection {
         guard let output else {
             return missing.append("\(file): \(words.joined(separator: " ")) did not end in time, or said too much")
         }
-        write(file, hideValues(in: output.text))
+        write(file, redaction.text(String(decoding: output.text, as: UTF8.self)))
     }
 
     // MARK: Logs
 
     private func takeLogs() {
-        copy(directory.timeline, as: "timeline")
+        copy(directory.timeline, as: "timeline", hiding: redaction.conceal)
         var logs = order.furtherLogs
         if order.takesOwnLog { logs.insert(session.logFile, at: 0) }
         var analysis = ""
@@ -121,9 +120,9 @@ final class ReportCollection {
                 missing.append("\(path): \(systemError())")
                 continue
             }
-            let end = hideValues(in: bytes.suffix(Self.logLimit))
+            let end = redaction.text(String(decoding: bytes.suffix(Self.logLimit), as: UTF8.self))
             write(String(path.split(separator: "/").last ?? "log"), end)
-            for line in String(decoding: end, as: UTF8.self).split(separator: "\n") where isRemarkable(line) {
+            for line in end.split(separator: "\n") where isRemarkable(line) {
                 analysis += line + "\n"
             }
         }
@@ -135,31 +134,8 @@ final class ReportCollection {
         return sought?.captures(in: String(line)) != nil
     }
 
-    private func copy(_ path: String, as name: String) {
+    private func copy(_ path: String, as name: String, hiding: (String) -> String) {
         guard let bytes = try? readFile(path) else { return missing.append("\(path): \(systemError())") }
-        write(name, bytes)
-    }
-
-    /// Takes secrets out, and cuts lines behind a `NAME=` that nobody is to see the value of.
-    private func hideValues(in text: some Sequence<UInt8>) -> [UInt8] {
-        let equals = UInt8(ascii: "=")
-        var result: [UInt8] = []
-        let concealed = Secret.conceal(secrets.compactMap(\.value), in: String(decoding: Array(text), as: UTF8.self))
-        for line in Array(concealed.utf8).split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false) {
-            let end = line.indices.first { index in
-                line[index] == equals && isHidden(Self.name(before: index, in: line))
-            }
-            result += end.map { line[...$0] + Array("******".utf8) } ?? line
-            result.append(UInt8(ascii: "\n"))
-        }
-        return result.dropLast()
-    }
-
-    private static func name(before end: Int, in line: ArraySlice<UInt8>) -> String {
-        let name = line[..<end].reversed().prefix { byte in
-            UInt8(ascii: "0")...UInt8(ascii: "9") ~= byte || UInt8(ascii: "a")...UInt8(ascii: "z") ~= byte | 0x20
-                || byte == UInt8(ascii: "_") || byte == UInt8(ascii: "-")
-        }
-        return String(decoding: name.reversed(), as: UTF8.self)
+        write(name, hiding(String(decoding: bytes, as: UTF8.self)))
     }
 }

@@ -10,6 +10,7 @@ let reportCommand = Command(
           report --from 2h
           report -f "2026-12-23 20:00" -t "2026-12-23 21:00" web-was-down
         Other nodes are asked by ssh; of those that do not answer it says so. DEST is a file or folder without ending.
+        Hidden are the cluster key, secrets, and values whose names contain pass, pwd, secret, key, token, community, credential or psk.
         """, options: reportOptions, words: [.file], run: makeReport)
 
 /// `crm_report`: the same in the incumbents' words.
@@ -34,7 +35,7 @@ private let reportOptions = [
     CommandOption("single-node", "S", "Only this node"),
     CommandOption("logfile", "l", value: "FILE", "Another log to take along"),
     CommandOption("no-logs", "M", "Without the daemon's own log"),
-    CommandOption("hide", "p", value: "PATTERN", "Hide values with such names, besides passw.*"),
+    CommandOption("hide", "p", value: "PATTERN", "Also hide values with such names"),
     CommandOption("find", "L", value: "PATTERN", "Also name log lines in which this is found"),
     CommandOption("user", "u", value: "USER", "Who asks the other nodes (root)"),
     CommandOption("rsh", "e", value: "COMMAND", "What asks them (ssh -T)"),

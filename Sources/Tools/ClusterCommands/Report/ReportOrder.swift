@@ -13,8 +13,8 @@ struct ReportOrder {
     var destination: String
     var localNode: String
     var otherNodes: [String]
-    /// What values of parameters are called that nobody is to see: a regular expression.
-    var hidden: String
+    /// Matches further names of parameters whose values are hidden; `nil` for none.
+    var hidden: String?
     /// What makes a line of a log remarkable: a regular expression; `nil` for nothing more than usual.
     var sought: String?
     var furtherLogs: [String]
@@ -40,7 +40,7 @@ struct ReportOrder {
         isFolder = arguments.has("as-directory")
         shell = arguments.value("rsh") ?? "ssh -T -o ConnectTimeout=5"
         user = arguments.value("user") ?? "root"
-        hidden = "^(\(try Self.expression(["passw.*"] + arguments.all("hide"))))$"
+        hidden = arguments.has("hide") ? "^(\(try Self.expression(arguments.all("hide"))))$" : nil
         sought = arguments.has("find") ? try Self.expression(arguments.all("find")) : nil
         furtherLogs = arguments.all("logfile")
         takesOwnLog = !arguments.has("no-logs")

@@ -1,4 +1,3 @@
-internal import Accounts
 internal import CIB
 internal import ClusterClient
 internal import ClusterConfiguration
@@ -20,8 +19,8 @@ final class ClusterDesk: WebDesk {
     let timeline: FollowedTimeline
 
     private struct Memory {
-        /// Until when a user is known to be a member of `haclient`.
-        var members: [String: Int] = [:]
+        /// Until when a login need not be checked against its account again.
+        var admitted: [WebLogin: ContinuousClock.Instant] = [:]
         var messaging: (answer: JSON, isValidUntil: ContinuousClock.Instant)?
     }
     private let memory = Mutex(Memory())
@@ -36,25 +35,26 @@ final class ClusterDesk: WebDesk {
 
     // MARK: Who may come in
 
-    func logIn(_ user: String, password: String, from origin: String) throws(LoginRefusal) -> String {
+    func logIn(_ user: String, password: String, from origin: String) throws(LoginRefusal) -> WebLogin {
         let answer: JSON
         do {
             answer = try Errand.password(user: user, password: password, origin: origin).run(at: errands)
         } catch { throw LoginRefusal("Passwords cannot be checked right now") }
-        guard let name = answer["user"]?.string else {
-            throw LoginRefusal("Wrong user or password, or the account is not open")
+        guard let name = answer["user"]?.string, let stamp = answer["stamp"]?.string else {
+            throw LoginRefusal("Wrong user or password. Only root and members of the group haclient may log in")
         }
-        guard admits(name) else { throw LoginRefusal("Only root and members of the group haclient may log in") }
-        return name
+        return WebLogin(user: name, origin: origin, passwordStamp: stamp)
     }
 
-    func admits(_ user: String) -> Bool {
-        if user == "root" { return true }
-        let now = time(nil)
-        if let end = memory.withLock({ $0.members[user] }), end > now { return true }
-        guard let group = Account.groupNumber(named: "haclient"), Account(name: user)?.groups.contains(group) == true
-        else { return false }
-        memory.withLock { $0.members[user] = now + 60 }
+    /// Asks root's process at most every five seconds for each login.
+    func admits(_ login: WebLogin) -> Bool {
+        let now = ContinuousClock.now
+        if let end = memory.withLock({ $0.admitted[login] }), end > now { return true }
+        guard (try? Errand.account(login).run(at: errands))?["user"] != nil else { return false }
+        memory.withLock { memory in
+            memory.admitted = memory.admitted.filter { $0.value > now }
+            memory.admitted[login] = now + .seconds(5)
+        }
         return true
     }
 

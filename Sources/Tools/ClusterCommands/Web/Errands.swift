@@ -5,10 +5,10 @@ internal import EventLoop
 internal import Glibc
 internal import JSONText
 internal import LocalIPC
-internal import PasswordChecking
 internal import ToolReports
+internal import WebServer
 
-/// What the process that talks to browsers has root's process do, since it has no such rights itself: check a password, look at the
+/// What the process that talks to browsers has root's process do, since it has no such rights itself: check a password or an account, look at the
 /// messaging. Each errand is a process of its own, so that a slow or broken module of PAM holds up nobody else.
 enum Errand {
     /// What a process in the background is told to be.
@@ -16,12 +16,18 @@ enum Errand {
     private static let runnerMark = "errand"
 
     case password(user: String, password: String, origin: String)
+    /// Whether the account of a login may still use the site.
+    case account(WebLogin)
     case messaging
 
     private var json: JSON {
         switch self {
         case .password(let user, let password, let origin):
             .object(["user": .string(user), "password": .string(password), "origin": .string(origin)])
+        case .account(let login):
+            .object([
+                "user": .string(login.user), "stamp": .string(login.passwordStamp), "origin": .string(login.origin),
+            ])
         case .messaging: .object([])
         }
     }
@@ -119,12 +125,15 @@ enum Errand {
     }
 
     private static func outcome(of order: JSON, _ session: Session) -> JSON {
-        if let user = order["user"]?.string, let password = order["password"]?.string {
-            do throws(PasswordFailure) {
-                let name = try PasswordCheck(service: "lockstep").user(
-                    named: user, password: password, from: order["origin"]?.string ?? "")
-                return .object(["user": .string(name)])
-            } catch { return .object(["error": .string(error.description)]) }
+        if let user = order["user"]?.string {
+            let (accounts, origin) = (WebAccounts(session: session), order["origin"]?.string ?? "")
+            let claimed = WebLogin(user: user, origin: origin, passwordStamp: order["stamp"]?.string ?? "")
+            let login =
+                if let password = order["password"]?.string {
+                    accounts.logIn(user, password: password, from: origin)
+                } else { accounts.admits(claimed) ? claimed : nil }
+            guard let login else { return .object(["error": .string("refused")]) }
+            return .object(["user": .string(login.user), "stamp": .string(login.passwordStamp)])
         }
         do throws(CommandFailure) {
             var snapshot = try session.facilities.observeMessaging(session.root)

@@ -50,9 +50,9 @@ struct LiveReport {
                     } while news.isEmpty && !news.isEnd && !later.isEmpty
                 }
             } catch  where error.code == .forbidden {
-                // Who may not hear of events sees what he may see, a little later, and nothing of the past.
+                // Who may not hear of events sees what he may see, a little later, and nothing of the past. Ring and links
+                // name every node, and come from root's process, which applies no ACLs.
                 _ = tellStatus()
-                tell(.links)
                 pause(.seconds(2))
             } catch {
                 tell("trouble", JSON.string(error.message).text)

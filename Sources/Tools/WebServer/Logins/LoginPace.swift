@@ -1,6 +1,15 @@
-/// Slows down who guesses passwords: after each failure the next attempt from the same machine, or at the same user, has to wait twice as
-/// long. Times are in seconds of a clock that never goes back.
+/// Slows down password guessing: after each failure the next attempt from the same address has to wait twice as long.
+///
+/// Failures for a user at other addresses lengthen that wait, but never start one: nobody can lock a user out from elsewhere. Times
+/// are in seconds of a monotonic clock.
 package struct LoginPace: Sendable {
+    private enum Key: Hashable {
+        case address(String)
+        case user(String)
+        /// Not cleared when the address logs in as another user.
+        case userAtAddress(String, String)
+    }
+
     private struct Failures: Sendable {
         var count: Int
         var last: Int64
@@ -12,26 +21,35 @@ package struct LoginPace: Sendable {
     private static let memory: Int64 = 900
     private static let countLimit = 10_000
 
-    private var failures: [String: Failures] = [:]
+    private var failures: [Key: Failures] = [:]
 
     package init() {}
 
-    /// How many seconds an attempt has to wait; 0 when it may be made. `keys`: what it is known by.
-    package func wait(_ keys: [String], at now: Int64) -> Int64 {
-        keys.compactMap { failures[$0] }.map { max(0, $0.last + Self.pause($0.count) - now) }.max() ?? 0
+    /// How many seconds an attempt has to wait; 0 when it may be made.
+    package func wait(user: String, from address: String, at now: Int64) -> Int64 {
+        var end = failures[.address(address)].map { $0.last + Self.pause($0.count) } ?? now
+        if let own = failures[.userAtAddress(user, address)] {
+            end = max(end, own.last + Self.pause(max(own.count, failures[.user(user)]?.count ?? 0)))
+        }
+        return max(0, end - now)
     }
 
-    package mutating func fail(_ keys: [String], at now: Int64) {
+    package mutating func fail(user: String, from address: String, at now: Int64) {
         if failures.count >= Self.countLimit { failures = failures.filter { now - $0.value.last < Self.longest } }
-        // Who has so many addresses is told to wait by the user's name.
         if failures.count >= Self.countLimit { failures = [:] }
-        for key in keys {
+        for key in Self.keys(user, address) {
             let known = failures[key].flatMap { now - $0.last < Self.memory ? $0.count : nil } ?? 0
             failures[key] = Failures(count: known + 1, last: now)
         }
     }
 
-    package mutating func succeed(_ keys: [String]) { for key in keys { failures[key] = nil } }
+    package mutating func succeed(user: String, from address: String) {
+        for key in Self.keys(user, address) { failures[key] = nil }
+    }
+
+    private static func keys(_ user: String, _ address: String) -> [Key] {
+        [.address(address), .user(user), .userAtAddress(user, address)]
+    }
 
     private static func pause(_ count: Int) -> Int64 {
         count <= free ? 0 : min(longest, 1 << min(10, Int64(count - free)))

@@ -9,6 +9,10 @@ package struct WebAnswer: Sendable {
     var fields: [(name: String, value: String)] = []
     /// Sends events until it returns; the body is not used then.
     var stream: (@Sendable (WebStream) -> Void)?
+    /// Asked before each event of the stream, which ends when it says no.
+    var isStreamAllowed: @Sendable () -> Bool = { true }
+    /// Whether the request had a valid login or token.
+    var isAuthenticated = false
 
     package init(status: Int = 200, type: String, body: [UInt8]) {
         self.status = status

@@ -12,7 +12,8 @@ package final class WebServer: Sendable {
 
     private let certificate: ServerCertificate
     private let answer: @Sendable (WebRequest) -> WebAnswer
-    private let visitors = Mutex(VisitorCount())
+    /// A connection's id is a duplicate of its socket, closed only after it has left: so it can be shut down from another thread.
+    private let slots = Mutex(ConnectionSlots())
 
     package init(certificate: ServerCertificate, answer: @escaping @Sendable (WebRequest) -> WebAnswer) {
         self.certificate = certificate
@@ -21,6 +22,8 @@ package final class WebServer: Sendable {
 
     /// Serves whoever connects to a listening socket, for ever.
     package func run(listener: Int32) {
+        // A write to a connection that lost its slot must fail, and not end the process.
+        signal(SIGPIPE, SIG_IGN)
         while true {
             var entry = pollfd(fd: listener, events: Int16(POLLIN), revents: 0)
             guard poll(&entry, 1, -1) > 0 else { continue }
@@ -31,22 +34,43 @@ package final class WebServer: Sendable {
                 continue
             }
             let address = HostAddress.other(of: visitor)?.text ?? ""
-            guard visitors.withLock({ $0.enter(address) }) else {
+            guard let slot = enter(visitor, from: address) else {
                 close(visitor)
                 continue
             }
             let hasStarted = startThread("web visitor") { [self] in
-                serve(visitor, address)
-                visitors.withLock { $0.leave(address) }
+                serve(visitor, address, slot: slot)
+                leave(slot)
             }
             if !hasStarted {
                 close(visitor)
-                visitors.withLock { $0.leave(address) }
+                leave(slot)
             }
         }
     }
 
-    private func serve(_ descriptor: Int32, _ address: String) {
+    /// - Returns: the id of the connection's slot; `nil` when there is none for it.
+    private func enter(_ descriptor: Int32, from address: String) -> Int32? {
+        let id = fcntl(descriptor, F_DUPFD_CLOEXEC, 3)
+        guard id >= 0 else { return nil }
+        return slots.withLock { slots in
+            switch slots.enter(id, from: address) {
+            case .admitted: break
+            case .replacing(let other): shutdown(other, Int32(SHUT_RDWR))
+            case .refused:
+                close(id)
+                return nil
+            }
+            return id
+        }
+    }
+
+    private func leave(_ id: Int32) {
+        slots.withLock { $0.leave(id) }
+        close(id)
+    }
+
+    private func serve(_ descriptor: Int32, _ address: String, slot: Int32) {
         guard speaksTLS(descriptor) else {
             showTheWay(descriptor)
             close(descriptor)
@@ -62,7 +86,9 @@ package final class WebServer: Sendable {
         // What a browser keeps open without a word is closed after a while; it opens another when it needs one.
         while let request = next(&reader, session, address) {
             let keepsAlive = !request.head.start.isOldVersion && !request.head.lists("close", in: "connection")
-            guard send(answer(request), to: request, keepsAlive: keepsAlive, session) else { return }
+            let answer = answer(request)
+            if answer.isAuthenticated { slots.withLock { $0.authenticate(slot) } }
+            guard send(answer, to: request, keepsAlive: keepsAlive, session) else { return }
         }
     }
 
@@ -119,7 +145,7 @@ package final class WebServer: Sendable {
         }
         guard (try? session.send(head + answer.body, within: .seconds(30))) != nil else { return false }
         guard let stream = answer.stream else { return keepsAlive }
-        stream(WebStream(session))
+        stream(WebStream(session, isAllowed: answer.isStreamAllowed))
         return false
     }
 }

@@ -3,10 +3,12 @@ internal import TLSSessions
 /// The way to a page that follows what happens. Confined to one thread.
 package final class WebStream {
     private let session: PatientSession
-    /// Whether somebody still listens.
+    private let isAllowed: () -> Bool
+    /// Whether somebody still listens, and still may.
     package private(set) var isOpen = true
 
-    init(_ session: PatientSession) {
+    init(_ session: PatientSession, isAllowed: @escaping () -> Bool) {
+        self.isAllowed = isAllowed
         self.session = session
         // A page that loses the connection comes again after so many milliseconds.
         write("retry: 300\n\n")
@@ -21,6 +23,7 @@ package final class WebStream {
     package func touch() { write(":\n\n") }
 
     private func write(_ text: String) {
+        isOpen = isOpen && isAllowed()
         guard isOpen else { return }
         do { try session.send(Array(text.utf8), within: .seconds(10)) } catch { isOpen = false }
     }

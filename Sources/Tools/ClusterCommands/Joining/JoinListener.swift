@@ -1,0 +1,58 @@
+internal import CLinux
+internal import Glibc
+internal import NetworkAddresses
+
+/// Accepts connections of machines that want to join, and bounds what peers without a token can use up.
+///
+/// A connection gets a process only once it has sent something, and only a few are served at a time.
+struct JoinListener {
+    /// Connections that wait for a process; beyond this, the oldest one of the address with the most is closed.
+    static let waitingLimit = 64
+    /// Processes at a time, in all and for one address.
+    static let (processLimit, processLimitPerAddress) = (6, 2)
+    /// After each new process, in milliseconds: each of them writes to the log.
+    private static let pause: Int32 = 100
+
+    private let listener: Int32
+    /// Oldest first.
+    private var waiting: [(descriptor: Int32, address: String)] = []
+    private var processes: [pid_t: String] = [:]
+
+    init(_ listener: Int32) { self.listener = listener }
+
+    /// Waits for up to a second, and deals with what has happened.
+    ///
+    /// - Parameter serve: starts a child process for a connection, whose descriptor is closed afterwards.
+    mutating func runOnce(serve: (Int32) -> pid_t?) {
+        processes = processes.filter { process, _ in waitpid(process, nil, WNOHANG) == 0 }
+        let eligible = waiting.filter { mayServe($0.address) }.map(\.descriptor)
+        var entries = (eligible + [listener]).map { pollfd(fd: $0, events: Int16(POLLIN), revents: 0) }
+        guard poll(&entries, nfds_t(entries.count), processes.isEmpty ? 1000 : 100) > 0 else { return }
+        if let ready = entries.dropLast().first(where: { $0.revents != 0 }),
+            let index = waiting.firstIndex(where: { $0.descriptor == ready.fd })
+        {
+            let connection = waiting.remove(at: index)
+            var byte: UInt8 = 0
+            if recv(ready.fd, &byte, 1, Int32(MSG_PEEK)) == 1, let process = serve(ready.fd) {
+                processes[process] = connection.address
+                _ = poll(nil, 0, Self.pause)
+            }
+            close(ready.fd)
+        }
+        if entries.last?.revents != 0 { accept() }
+    }
+
+    private func mayServe(_ address: String) -> Bool {
+        processes.count < Self.processLimit && processes.values.count { $0 == address } < Self.processLimitPerAddress
+    }
+
+    private mutating func accept() {
+        let descriptor = lockstep_accept(listener)
+        guard descriptor >= 0 else { return }
+        waiting.append((descriptor, HostAddress.other(of: descriptor)?.text ?? ""))
+        guard waiting.count > Self.waitingLimit else { return }
+        let counts = Dictionary(waiting.map { ($0.address, 1) }, uniquingKeysWith: +)
+        let most = counts.values.max()
+        close(waiting.remove(at: waiting.firstIndex { counts[$0.address] == most } ?? 0).descriptor)
+    }
+}

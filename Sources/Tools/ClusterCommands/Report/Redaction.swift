@@ -1,0 +1,128 @@
+internal import Agents
+internal import ClusterTypes
+internal import Glibc
+internal import RegularExpressions
+internal import XMLTree
+
+/// Removes passwords and keys from what goes into a report: by the name that they have, and by value wherever else they appear.
+final class Redaction {
+    private static let mask = "******"
+    private static let sensitiveWords = ["pass", "pwd", "secret", "key", "token", "community", "credential", "psk"]
+
+    private let extraNames: PatternExpression?
+    private let secretNames: Set<String>
+    private var values: Set<String>
+
+    /// - Parameters:
+    ///   - extraNames: a regular expression for further names whose values are hidden.
+    ///   - secrets: older documents may have their names with plain values, and agents may have printed them anywhere.
+    init(extraNames: String? = nil, secrets: [Secret] = []) {
+        if let extraNames { self.extraNames = PatternExpression(extraNames) } else { self.extraNames = nil }
+        secretNames = Set(secrets.map(\.parameter))
+        values = Set(secrets.compactMap(\.value))
+    }
+
+    /// Whether a parameter is called like a password or key, in any case and anywhere in its name.
+    static func isSensitive(_ name: some StringProtocol) -> Bool {
+        name.lowercased().withCString { name in sensitiveWords.contains { strstr(name, $0) != nil } }
+    }
+
+    private func isHidden(_ name: String) -> Bool {
+        Self.isSensitive(name) || secretNames.contains(name) || extraNames?.captures(in: name) != nil
+    }
+
+    // MARK: Values to look for
+
+    /// Remembers a value, to hide it where it appears without its name. Flags and short numbers would match all over a log.
+    func learn(value: String) {
+        guard value.count > 3, value != Secret.placeholder, Bool(flagText: value) == nil,
+            value.count > 5 || Int(value) == nil
+        else { return }
+        values.insert(value)
+    }
+
+    /// Remembers the hidden values of a CIB.
+    func learn(from element: XMLElement) {
+        if element.name == "nvpair", let name = element["name"], let value = element["value"], isHidden(name) {
+            learn(value: value)
+        }
+        for child in element.children { learn(from: child) }
+    }
+
+    // MARK: Hiding
+
+    /// Hides the values of a CIB, also where they are part of another value or of an agent's message.
+    func hide(in element: inout XMLElement) {
+        for attribute in ["value", "exit-reason", "description"] {
+            guard let value = element[attribute] else { continue }
+            let isWhole = attribute == "value" && element["name"].map(isHidden) == true
+            let hidden = isWhole ? Self.mask : text(value)
+            if hidden != value { element[attribute] = hidden }
+        }
+        for index in element.children.indices { hide(in: &element.children[index]) }
+    }
+
+    /// A corosync.conf without its keys, commented-out ones included. Its `token` settings are timeouts, and stay.
+    func configuration(_ text: String) -> String {
+        text.split(separator: "\n", omittingEmptySubsequences: false).map { line in
+            guard let colon = line.firstIndex(of: ":") else { return String(line) }
+            let name = line[..<colon].filter { !$0.isWhitespace && $0 != "#" }.lowercased()
+            let isHarmless = name.hasPrefix("token") || name.hasSuffix("_token") || name == "keyfile"
+            return isHidden(name) && !isHarmless ? line[...colon] + " " + Self.mask : conceal(String(line))
+        }.joined(separator: "\n")
+    }
+
+    /// A log or a command's output. Where a hidden value begins, the rest of the line goes: its end cannot be known.
+    func text(_ text: String) -> String {
+        let lines = Array(conceal(text).utf8).split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+        let cut = lines.map { line in
+            line.indices.first { startsSecret(after: $0, in: line) }.map { line[...$0] + Self.mask.utf8 } ?? line
+        }
+        return String(decoding: Array(cut.joined(separator: [UInt8(ascii: "\n")])), as: UTF8.self)
+    }
+
+    /// Only the known values are replaced, so that a line of JSON stays one.
+    func conceal(_ text: String) -> String {
+        let present = text.withCString { text in values.filter { strstr(text, $0) != nil } }
+        return Secret.conceal(Array(present), in: text)
+    }
+
+    /// Recognises `NAME=`, `"NAME":`, `name="NAME"`, `--NAME `, `cluster join ` and `scheme://user:`.
+    private func startsSecret(after index: Int, in line: ArraySlice<UInt8>) -> Bool {
+        let before = line[..<index]
+        switch line[index] {
+        case UInt8(ascii: "="):
+            return isHidden(String(decoding: Self.lastName(of: before), as: UTF8.self))
+        case UInt8(ascii: " "):
+            let name = Self.lastName(of: before)
+            if name.starts(with: "--".utf8) { return isHidden(String(decoding: name.dropFirst(2), as: UTF8.self)) }
+            return Self.ends(before, with: "cluster join") || endsWithHiddenName(before, after: "name=\"")
+        case UInt8(ascii: ":"):
+            if endsWithHiddenName(before, after: "\"") { return true }
+            let rest = line[index...].prefix { $0 != UInt8(ascii: "/") && $0 != UInt8(ascii: " ") }
+            return Self.ends(before.dropLast(Self.lastName(of: before).count), with: "://")
+                && rest.contains(UInt8(ascii: "@"))
+        default: return false
+        }
+    }
+
+    /// Whether the bytes end with `opening`, a hidden name and a quotation mark.
+    private func endsWithHiddenName(_ bytes: ArraySlice<UInt8>, after opening: String) -> Bool {
+        guard bytes.last == UInt8(ascii: "\"") else { return false }
+        let name = Self.lastName(of: bytes.dropLast())
+        return Self.ends(bytes.dropLast(name.count + 1), with: opening)
+            && isHidden(String(decoding: name, as: UTF8.self))
+    }
+
+    private static func ends(_ bytes: ArraySlice<UInt8>, with text: String) -> Bool {
+        bytes.suffix(text.utf8.count).elementsEqual(text.utf8)
+    }
+
+    private static func lastName(of bytes: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
+        let end = bytes.lastIndex { byte in
+            !(UInt8(ascii: "0")...UInt8(ascii: "9") ~= byte || UInt8(ascii: "a")...UInt8(ascii: "z") ~= byte | 0x20
+                || "_-.".utf8.contains(byte))
+        }
+        return end.map { bytes[($0 + 1)...] } ?? bytes
+    }
+}

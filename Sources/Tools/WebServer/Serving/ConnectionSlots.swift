@@ -1,0 +1,51 @@
+/// Bounds the connections of a server, so that idle ones cannot keep others out: when there is no room, the oldest connection that
+/// has not authenticated makes way, of the address that has the most of those.
+struct ConnectionSlots: Sendable {
+    enum Admission: Equatable {
+        case admitted
+        /// The connection with this id has lost its slot and must be closed.
+        case replacing(Int32)
+        case refused
+    }
+
+    private struct Slot {
+        var id: Int32
+        var address: String
+        var isAuthenticated = false
+    }
+
+    private let limit: Int
+    private let limitEach: Int
+    /// Oldest first.
+    private var slots: [Slot] = []
+
+    /// - Parameters:
+    ///   - limit: connections at a time.
+    ///   - limitEach: those of one address.
+    init(limit: Int = 160, limitEach: Int = 40) {
+        self.limit = limit
+        self.limitEach = limitEach
+    }
+
+    /// - Parameter id: unique among the connections that have not left.
+    mutating func enter(_ id: Int32, from address: String) -> Admission {
+        var admission = Admission.admitted
+        let isAddressFull = slots.count { $0.address == address } >= limitEach
+        if isAddressFull || slots.count >= limit {
+            let candidates = slots.filter { !$0.isAuthenticated && (!isAddressFull || $0.address == address) }
+            let counts = Dictionary(candidates.map { ($0.address, 1) }, uniquingKeysWith: +)
+            let most = counts.values.max()
+            guard let victim = candidates.first(where: { counts[$0.address] == most }) else { return .refused }
+            leave(victim.id)
+            admission = .replacing(victim.id)
+        }
+        slots.append(Slot(id: id, address: address))
+        return admission
+    }
+
+    mutating func authenticate(_ id: Int32) {
+        if let index = slots.firstIndex(where: { $0.id == id }) { slots[index].isAuthenticated = true }
+    }
+
+    mutating func leave(_ id: Int32) { slots.removeAll { $0.id == id } }
+}

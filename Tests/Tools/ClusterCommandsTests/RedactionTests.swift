@@ -1,0 +1,43 @@
+import Testing
+import XMLTree
+
+@testable import ClusterCommands
+
+@Suite struct RedactionTests {
+    @Test(arguments: ["ipmi_password", "snmp_priv_passwd", "PASSWORD", "secret_key", "api_key", "Token", "community"])
+    func aValueIsHiddenByItsNameAndWhereverElseItAppears(name: String) throws {
+        var root = try XMLElement(
+            parsing: """
+                <cib><nvpair name="\(name)" value="sword fish"/><nvpair name="port" value="623"/>
+                <nvpair name="options" value="user=me,\(name)=other"/><lrm_rsc_op exit-reason="sword fish is wrong"/></cib>
+                """)
+        let redaction = Redaction()
+        redaction.learn(from: root)
+        redaction.hide(in: &root)
+        #expect(root.children.compactMap { $0["value"] } == ["******", "623", "user=me,\(name)=******"])
+        #expect(root.children.last?["exit-reason"] == "****** is wrong")
+        #expect(redaction.text("agent printed: sword fish\nnext") == "agent printed: ******\nnext")
+    }
+
+    @Test(arguments: [
+        "params ip=1 API_KEY=herring", "fence_x --snmp-priv-passwd herring", #"{"password":"herring"}"#,
+        #"<nvpair name="passwd" value="herring"/>"#, "https://me:herring@host/x", "crm cluster join herring@10.0.0.1",
+    ])
+    func aValueThatIsNotKnownIsHiddenInText(line: String) {
+        let hidden = Redaction().text(line)
+        #expect(hidden.hasSuffix("******") && !hidden.contains("herring"))
+    }
+
+    @Test func harmlessTextStays() throws {
+        let redaction = Redaction()
+        redaction.learn(from: try XMLElement(parsing: #"<nvpair name="passive" value="true"/>"#))
+        let line = "the token was lost: quorate=true, see https://host:7630/ or mail me@host"
+        #expect(redaction.text(line) == line)
+    }
+
+    @Test func corosyncConfLosesItsKeysAndKeepsItsTimeouts() {
+        let text = "totem {\n  token: 3000\n  key: herring\n  # key: mackerel\n  keyfile: /k\n}\n"
+        let expected = "totem {\n  token: 3000\n  key: ******\n  # key: ******\n  keyfile: /k\n}\n"
+        #expect(Redaction().configuration(text) == expected)
+    }
+}
