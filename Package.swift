@@ -199,7 +199,8 @@ let package = Package(
                 library(
                     "NodeRuntime",
                     [
-                        "Accounts", "AgentRunner", "Agents", "CIB", "CLinux", "ClusterConfiguration", "ClusterStore",
+                        "Accounts", "AgentRunner", "Agents", "BZip2", "CIB", "CLinux", "ClusterConfiguration",
+                        "ClusterStore",
                         "ClusterTypes", "CorosyncClient", "CorosyncIPC", "CorosyncMessaging", "EventLoop", "Executor",
                         "Fencing",
                         "KronosnetTransport", "LibknetTransport", "LocalAPI", "LocalIPC", "LocalServices", "Messaging",

@@ -100,7 +100,9 @@ paths:
         The answer comes when the change is in effect on every member; a change of the configuration is then also on the
         disk of every member. `quorate` says whether it lasts: whether no node without it can act for the cluster, since the
         members are a quorate majority, or all others are known to be off. When it is false, the change is lost if the
-        cluster goes on from the CIB of nodes that are cut off now (docs/acknowledged.md).
+        cluster goes on from the CIB of nodes that are cut off now (docs/acknowledged.md). A member that cannot write the change,
+        or takes more than 5 s, is listed in `disk_failures`; the request still succeeds, with `quorate` false. Setting a
+        permanent node attribute is answered in this form too when there are such members.
       requestBody:
         required: true
         content:
@@ -117,6 +119,7 @@ paths:
                 properties:
                   version: { $ref: "#/components/schemas/Version" }
                   quorate: { type: boolean }
+                  disk_failures: { $ref: "#/components/schemas/DiskFailures" }
         "409": { $ref: "#/components/responses/Error" }
         "422": { $ref: "#/components/responses/Error" }
         default: { $ref: "#/components/responses/Error" }
@@ -381,6 +384,15 @@ components:
       properties:
         id: { type: integer }
         name: { type: string }
+    DiskFailures:
+      type: array
+      description: Members that cannot write the CIB to disk at present. Absent when there are none.
+      items:
+        type: object
+        required: [node, reason]
+        properties:
+          node: { type: string }
+          reason: { type: string }
     Status:
       type: object
       required: [node, phase, members, quorate, controller, activity, pending, cib]
@@ -391,6 +403,7 @@ components:
         quorate: { type: boolean }
         waits_for_all: { type: boolean, description: Whether it has no quorum because it has yet to see all nodes at once }
         lacks_device_votes: { type: boolean, description: Whether there is a quorum device whose votes this partition has not }
+        disk_failures: { $ref: "#/components/schemas/DiskFailures" }
         unreadable: { type: array, items: { type: string }, description: Nodes that send with another key }
         clocks:
           type: object

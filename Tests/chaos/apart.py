@@ -7,6 +7,8 @@ import subprocess
 import sys
 import traceback
 
+import thawing
+
 LIBC = ctypes.CDLL(None, use_errno=True)
 CLONE_NEWNS, CLONE_NEWPID, CLONE_NEWNET = 0x00020000, 0x20000000, 0x40000000
 PR_SET_PDEATHSIG, PR_CAPBSET_DROP = 1, 24
@@ -41,11 +43,13 @@ def _dying_with_parent(work):
 
 
 def _enter(work):
+    thawing_guard = thawing.start_guard()
     if LIBC.unshare(CLONE_NEWNS | CLONE_NEWPID | CLONE_NEWNET) != 0:
         raise OSError(ctypes.get_errno(), "cannot make namespaces")
     keeper = os.fork()
     if keeper == 0:
         os._exit(_dying_with_parent(lambda: _keep(work)))
+    thawing_guard.close()
     return os.waitstatus_to_exitcode(os.waitpid(keeper, 0)[1]) & 0xFF
 
 

@@ -121,9 +121,9 @@ class Cluster:
         return None
 
     def change(self, node, operations, timeout=15):
-        """Changes the CIB: whether the node acknowledged it, and whether it did so with quorum."""
+        """Changes the CIB: whether the node acknowledged it as on every disk, and whether it did so with quorum."""
         code, text = self.ask(node, "POST", "/v1/cib/changes", {"operations": operations}, timeout)
-        return code == 200, code == 200 and json.loads(text)["quorate"]
+        return code == 200 and "disk_failures" not in json.loads(text), code == 200 and json.loads(text)["quorate"]
 
     # Beginning, and whether all is well.
 

@@ -1,10 +1,13 @@
-"""A node's disk: a file system of its own, in a file. It can lose what was not brought to disk, fill up, fail, and be replaced."""
+"""A node's disk: a file system of its own, in a file. It can lose what was not brought to disk, fill up, freeze, fail, and be replaced."""
 import contextlib
 import fcntl
 import os
 import struct
 import subprocess
+import threading
 import time
+
+import thawing
 
 SIZE = 48 << 20
 EXT4_IOC_SHUTDOWN = 0x8004587D
@@ -18,6 +21,7 @@ class Disk:
         self.image, self.place = image, place
         self.is_attached = False
         self.has_failed = False
+        self._frozen, self._freezing = None, threading.Lock()
         os.makedirs(place)
         self.format()
 
@@ -44,6 +48,7 @@ class Disk:
         """What a power cut does to it: only what was brought to disk is there afterwards. Nobody may use it any more."""
         if not self.is_attached:
             return
+        self.thaw()
         self.fail()
         limit = time.monotonic() + 10
         while subprocess.run(["umount", self.place], stderr=subprocess.DEVNULL, check=False).returncode:
@@ -51,6 +56,28 @@ class Disk:
                 raise TimeoutError(f"{self.place} is still in use 10 s after the end of all processes")
             time.sleep(0.05)  # A killed agent is still going.
         self.is_attached = False
+
+    def freeze(self):
+        """Every write waits until `thaw`, as during a snapshot. Returns whether it worked: not while the disk is not attached."""
+        with self._freezing:
+            if self._frozen is not None or self.has_failed:
+                return False
+            folder = os.open(self.place, os.O_RDONLY)
+            # Without the disk, its place is a directory of this machine, whose file system must never be frozen.
+            system = os.fstatvfs(folder)
+            if os.fstat(folder).st_dev == os.stat(os.path.dirname(self.place)).st_dev or system.f_blocks * system.f_frsize > SIZE:
+                os.close(folder)
+                return False
+            thawing.freeze(self.place, folder)
+            self._frozen = folder
+            return True
+
+    def thaw(self):
+        with self._freezing:
+            if self._frozen is not None:
+                thawing.thaw(self.place, self._frozen)
+                os.close(self._frozen)
+                self._frozen = None
 
     def make_read_only(self, is_read_only=True):
         """As file systems do when they find an error; whether it worked: not while a file is open for writing."""

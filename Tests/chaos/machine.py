@@ -77,6 +77,7 @@ class Machine:
                 return
             self.group.freeze(False)
             self.hang_disk(False)
+            self.disk.thaw()
             if not self._has_power():
                 self.outside.boot(self.name)
             if self.disk.has_failed or not self.disk.is_attached:
@@ -137,6 +138,7 @@ class Machine:
 
     def _lose_power(self):
         self._isolation = self._isolation or self.network.isolate(self.name)
+        self.disk.thaw()  # A process that waits for it cannot be killed.
         self.group.kill()
         for process in (self.process, self.heartbeat):
             if process:

@@ -6,7 +6,7 @@
 . "$(dirname "$0")/library.sh"
 
 kinds=power-cut,kill-daemon,pause,freeze,short-pause,short-freeze,stop-node,standby,move,clock-jump,failing-agents,failing-fencing
-kinds=$kinds,cut,partial-cut,short-cut,loss,link-cut,hanging-disk
+kinds=$kinds,cut,partial-cut,short-cut,loss,link-cut,hanging-disk,frozen-disk
 status=0
 LOCKSTEP_BIN=$bin "$top/Tests/chaos/run" --minutes 1 --nodes 3 --only "$kinds" --seed "${SEED:-$RANDOM}" >"$scratch/output" 2>&1 || status=$?
 cat "$scratch/output"

@@ -73,6 +73,6 @@ wait_for 5 "the end of the deleted secret on n2" gone
 
 cibsecret unstash d other
 on n1 cib query | grep -q 'name="other" value="late"' || fail "unstash does not bring the value back into the CIB"
-! grep -rqsw 'tuna' "$scratch"/n*/daemon.log "$scratch"/n*/var/log "$scratch"/n*/var/lib/lockstep/pengine ||
-    fail "a secret is in the logs"
+! grep -rqsw 'tuna' "$scratch"/n*/daemon.log "$scratch"/n*/var/log || fail "a secret is in the logs"
+! grep -qw 'tuna' <(bzip2 -dc "$scratch"/n*/var/lib/lockstep/pengine/*.bz2) || fail "a secret is in a scheduler input"
 echo "agents got their secrets, and both nodes have the same"

@@ -36,6 +36,9 @@ package struct EventLoopThread: Sendable {
 
     /// Waits until the thread has ended; call it once, from another thread, after stopping the loop.
     package func join() { pthread_join(thread, nil) }
+
+    /// Lets the thread end without anybody waiting for it; call it once, instead of `join`.
+    func detach() { pthread_detach(thread) }
 }
 
 /// What a new thread needs; made on the starting thread and then touched on the new one alone.

@@ -34,6 +34,8 @@ package enum Sabotage: String, Sendable, CaseIterable {
     case fenceNothing = "fence-nothing"
     /// A disk confirms the documents and forgets them at the next crash.
     case forgetDocuments = "forget-documents"
+    /// The scheduler does not answer while its node's disk is frozen.
+    case waitForDisk = "wait-for-disk"
     /// One message is not handed to one resource manager.
     case deafenManager = "deafen-manager"
 }

@@ -11,6 +11,8 @@ internal import Glibc
 final class AgentProcess {
     private enum State {
         case starting
+        /// Given up before the program was started; the answer follows.
+        case cancelled
         case running(pid_t, descriptor: Int32)
         /// SIGTERM or SIGKILL was sent, for this reason.
         case ending(pid_t, descriptor: Int32, as: AgentOutcome.Ending)
@@ -22,7 +24,8 @@ final class AgentProcess {
     /// How long a killed process may take to vanish before the run is answered without it (uninterruptible sleep).
     private static let vanishGrace = Duration.seconds(1)
 
-    private let invocation: AgentInvocation
+    private let job: SpawnJob
+    private var invocation: AgentInvocation { job.invocation }
     private let loop: EventLoop
     private let completion: (AgentOutcome) -> Void
     private let output: OutputCapture
@@ -30,27 +33,39 @@ final class AgentProcess {
     private var state = State.starting
     private var timer: TimerID?
 
-    init(_ invocation: AgentInvocation, loop: EventLoop, completion: @escaping (AgentOutcome) -> Void) {
-        self.invocation = invocation
+    init(_ job: SpawnJob, loop: EventLoop, completion: @escaping (AgentOutcome) -> Void) {
+        self.job = job
         self.loop = loop
         self.completion = completion
-        output = OutputCapture(limit: invocation.outputLimit)
-        errorOutput = OutputCapture(limit: invocation.outputLimit)
+        output = OutputCapture(limit: job.invocation.outputLimit)
+        errorOutput = OutputCapture(limit: job.invocation.outputLimit)
     }
 
     /// The process, until it is reaped.
     var processID: pid_t? {
         switch state {
-        case .starting, .over: nil
+        case .starting, .cancelled, .over: nil
         case .running(let process, _), .ending(let process, _, as: _), .lingering(let process, _): process
         }
     }
 
-    func start() {
-        switch spawn(invocation) {
-        case .failure(let failure):
-            answerSoon(failure.reason)
-        case .success(let child):
+    /// - Parameter spawner: `nil` to start the program on this thread.
+    func start(with spawner: Spawner?) {
+        guard let spawner else { return started(job.perform()) }
+        arm(invocation.timeout) { $0.terminate(as: .timedOut) }
+        spawner.start(job) { self.started($0) }
+    }
+
+    private func started(_ result: Result<SpawnedProcess, SpawnFailure>) {
+        switch (result, state) {
+        case (.failure(let failure), _):
+            answerSoon(AgentOutcome(.notStarted(failure.reason)))
+        case (.success(let child), .cancelled), (.success(let child), .over):
+            kill(-child.process, SIGKILL)
+            close(child.output)
+            close(child.errorOutput)
+            loop.reapLater(child.process)
+        case (.success(let child), _):
             output.open(child.output, on: loop)
             errorOutput.open(child.errorOutput, on: loop)
             watch(child.process)
@@ -59,6 +74,11 @@ final class AgentProcess {
 
     /// Ends the process group, politely first; `ending` is what the outcome will say.
     func terminate(as ending: AgentOutcome.Ending) {
+        if case .starting = state {
+            job.cancel()
+            state = .cancelled
+            return answerSoon(AgentOutcome(ending))
+        }
         guard case .running(let process, let descriptor) = state else { return }
         state = .ending(process, descriptor: descriptor, as: ending)
         kill(-process, SIGTERM)
@@ -68,7 +88,7 @@ final class AgentProcess {
     /// Kills the process group without an answer.
     func abandon() {
         switch state {
-        case .starting, .over: break
+        case .starting, .cancelled, .over: job.cancel()
         case .running(let process, let descriptor), .ending(let process, let descriptor, as: _),
             .lingering(let process, let descriptor):
             kill(-process, SIGKILL)
@@ -97,9 +117,8 @@ final class AgentProcess {
     /// A process that cannot be watched cannot be let run.
     private func giveUpWatching(_ process: pid_t, _ reason: String) {
         kill(-process, SIGKILL)
-        var status: Int32 = 0
-        waitpid(process, &status, 0)
-        answerSoon(.refused(reason))
+        loop.reapLater(process)
+        answerSoon(AgentOutcome(.notStarted(.refused(reason))))
     }
 
     private func killHard() {
@@ -110,7 +129,7 @@ final class AgentProcess {
 
     private func processEnded() {
         switch state {
-        case .starting, .over: break
+        case .starting, .cancelled, .over: break
         case .running(let process, let descriptor):
             answer(reap(process, descriptor), leaving: .over)
         case .ending(let process, let descriptor, as: let ending):
@@ -147,11 +166,11 @@ final class AgentProcess {
         completion(outcome)
     }
 
-    private func answerSoon(_ failure: AgentOutcome.StartFailure) {
+    private func answerSoon(_ outcome: AgentOutcome) {
         loop.schedule(after: .zero) { [self] in
             if case .over = state { return }
             settle(.over)
-            completion(AgentOutcome(.notStarted(failure)))
+            completion(outcome)
         }
     }
 

@@ -9,10 +9,17 @@ internal import Glibc
 package final class AgentRunner<Key: Hashable> {
     private let loop: EventLoop
     private let completion: (Key, AgentOutcome) -> Void
+    private let spawner: Spawner?
     private var processes: [Key: AgentProcess] = [:]
 
-    /// - Parameter completion: called on the loop's thread with the outcome of each run.
-    package init(loop: EventLoop, completion: @escaping (Key, AgentOutcome) -> Void) {
+    /// - Parameters:
+    ///   - startsInBackground: whether programs are started on other threads, so that a hung file system cannot block the loop.
+    ///     `processIDs` then lacks a program until the loop has heard of its start.
+    ///   - completion: called on the loop's thread with the outcome of each run.
+    package init(
+        loop: EventLoop, startsInBackground: Bool = false, completion: @escaping (Key, AgentOutcome) -> Void
+    ) {
+        spawner = startsInBackground ? Spawner(loop: loop) : nil
         self.loop = loop
         self.completion = completion
     }
@@ -24,11 +31,13 @@ package final class AgentRunner<Key: Hashable> {
     package var processIDs: [Int32] { processes.values.compactMap(\.processID) }
 
     /// Starts a run. `key` must not name one that has not answered yet.
-    package func run(_ key: Key, _ invocation: AgentInvocation) {
+    package func run(_ key: Key, _ invocation: AgentInvocation, prepare: AgentPreparation? = nil) {
         precondition(processes[key] == nil, "a run of this key is still under way")
-        let process = AgentProcess(invocation, loop: loop) { [weak self] outcome in self?.finish(key, outcome) }
+        let process = AgentProcess(SpawnJob(invocation, prepare: prepare), loop: loop) { [weak self] outcome in
+            self?.finish(key, outcome)
+        }
         processes[key] = process
-        process.start()
+        process.start(with: spawner)
     }
 
     /// Ends a run before its time: SIGTERM to its process group, SIGKILL after its grace. The outcome still comes.

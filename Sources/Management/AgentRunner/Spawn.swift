@@ -9,11 +9,8 @@ struct SpawnedProcess {
     let errorOutput: Int32
 }
 
-/// Starts the first of the invocation's executables that exists.
-func spawn(_ invocation: AgentInvocation) -> Result<SpawnedProcess, SpawnFailure> {
-    guard let path = invocation.executables.first(where: { access($0, F_OK) == 0 }) else {
-        return .failure(SpawnFailure(.missing(invocation.executables.last ?? "")))
-    }
+/// Starts the program at `path` as the invocation specifies.
+func spawn(_ path: String, _ invocation: AgentInvocation) -> Result<SpawnedProcess, SpawnFailure> {
     let words = [path] + invocation.arguments
     let variables = invocation.environment.map { $0.name + "=" + $0.value }
     // A string with a NUL would reach the program cut short.

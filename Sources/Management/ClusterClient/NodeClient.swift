@@ -70,7 +70,8 @@ extension NodeClient {
         guard let version = answer["version"]?.string else {
             throw RequestFailure(.badAnswer, "the answer to a change of the CIB has no version")
         }
-        return ChangeAnswer(version: version, isLasting: answer["quorate"]?.bool ?? true)
+        return ChangeAnswer(
+            version: version, isLasting: answer["quorate"]?.bool ?? true, failingDisks: FailingDisk.all(in: answer))
     }
 }
 
@@ -80,6 +81,8 @@ package struct ChangeAnswer: Sendable, Equatable {
     package var version: String
     /// When not, the change is lost if the cluster goes on from the CIB of nodes that are cut off now.
     package var isLasting: Bool
+    /// The members that have the change in memory only.
+    package var failingDisks: [FailingDisk] = []
 }
 
 // MARK: - Resources and nodes
@@ -155,15 +158,17 @@ extension NodeClient {
     /// Sets an attribute of a node, or removes it when `value` is `nil`.
     ///
     /// - Parameter untilReboot: kept in the status section until the node leaves, instead of in the configuration.
+    /// - Returns: the members that could not write a permanent attribute to disk.
+    @discardableResult
     package func setAttribute(
         node: String, name: String, value: String?, untilReboot: Bool, manner: AttributeManner = .plain
-    ) throws(RequestFailure) {
+    ) throws(RequestFailure) -> [FailingDisk] {
         let members = [
             JSON.Member("name", .string(name)), JSON.Member("value", value.map(JSON.string) ?? .null),
             JSON.Member("lifetime", .string(untilReboot ? "reboot" : "forever")),
         ]
         let body = JSON.object(members + manner.members)
-        _ = try request("POST", "/v1/nodes/\(HTTPConnection.escape(node))/attributes", body)
+        return FailingDisk.all(in: try json("POST", "/v1/nodes/\(HTTPConnection.escape(node))/attributes", body))
     }
 
     /// The attributes that nodes have until they leave, also those that the CIB does not tell of: `GET /v1/attributes`. XML text, an

@@ -50,6 +50,8 @@ package struct StatusReport: Sendable, Equatable {
     package var isWaitingForAll: Bool
     /// Whether there is a quorum device that does not vote for this partition.
     package var lacksDeviceVotes: Bool
+    /// Members that cannot write the CIB.
+    package var failingDisks: [FailingDisk]
     /// Nodes that send with another key.
     package var unreadableNodes: [String]
     /// By member, how many seconds its clock is ahead of the node's, where they differ.
@@ -84,6 +86,7 @@ package struct StatusReport: Sendable, Equatable {
         isWaitingForAll = json["waits_for_all"]?.bool ?? false
         lacksDeviceVotes = json["lacks_device_votes"]?.bool ?? false
         unreadableNodes = (json["unreadable"]?.array ?? []).compactMap(\.string)
+        failingDisks = FailingDisk.all(in: json)
         clockDifferences = [:]
         if case .object(let members) = json["clocks"] {
             for member in members { clockDifferences[member.name] = member.value.integer }

@@ -4,8 +4,9 @@ internal import XMLTree
 /// The CIB on this node's disk, with a history of earlier versions.
 ///
 /// The files are Pacemaker's: `cib.xml` with its digest in `cib.xml.sig`, and numbered copies `cib-N.raw` with
-/// `cib-N.raw.sig`. A write makes the next numbered copy first and then gives it the name `cib.xml` too, so at every
-/// moment at least one copy with a matching digest is on disk. `cib.lineage` is ours. Blocking: belongs on a thread of its own.
+/// `cib-N.raw.sig`. A write makes the next numbered copy first and then replaces `cib.xml`, so at every moment at least one
+/// copy with a matching digest is on disk. They are separate files, so that damage to one leaves the other.
+/// `cib.lineage` is ours. Blocking: belongs on a thread of its own.
 package struct DocumentStore: Sendable {
     /// What was found on disk.
     package struct Loaded: Sendable, Equatable {
@@ -47,16 +48,20 @@ extension DocumentStore {
         let numbers = copyNumbers()
         let number = nextNumber ?? (numbers.last ?? 0) + 1
         let copy = path("cib-\(number).raw")
-        let temporary = path("cib.new")
+        let (text, digest) = (Array(form.formatted().utf8), Array(storageDigest(of: form).utf8))
+        // The temporary names do not vary, so a failure that repeats has the same words each time.
+        let files = [
+            (temporary: path("cib.raw.sig.new"), name: copy + ".sig", content: digest),
+            (temporary: path("cib.new"), name: copy, content: text),
+            (temporary: path("cib.xml.new"), name: path("cib.xml"), content: text),
+            (temporary: path("cib.xml.sig.new"), name: path("cib.xml.sig"), content: digest),
+        ]
         do throws(StoreFailure) {
-            try DurableFile.writeNew(Array(form.formatted().utf8), to: temporary)
-            try DurableFile.writeNew(Array(storageDigest(of: form).utf8), to: copy + ".sig")
-            try DurableFile.rename(temporary, to: copy)
-            try DurableFile.link(copy, as: path("cib.xml"))
-            try DurableFile.link(copy + ".sig", as: path("cib.xml.sig"))
+            for file in files { try DurableFile.writeNew(file.content, to: file.temporary) }
+            for file in files { try DurableFile.rename(file.temporary, to: file.name) }
             try DurableFile.synchroniseDirectory(of: copy)
         } catch {
-            DurableFile.remove(temporary)
+            for file in files { DurableFile.remove(file.temporary) }
             throw error
         }
         nextNumber = number < .max ? number + 1 : 1

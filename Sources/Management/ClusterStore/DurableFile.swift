@@ -66,16 +66,6 @@ package enum DurableFile {
         guard Glibc.rename(old, new) == 0 else { throw StoreFailure("rename \(old) to", new, errno) }
     }
 
-    /// Gives a file a second name, in place of whatever had that name.
-    static func link(_ existing: String, as name: String) throws(StoreFailure) {
-        let temporary = name + ".new"
-        unlink(temporary)
-        guard Glibc.link(existing, temporary) == 0 else { throw StoreFailure("link \(existing) as", temporary, errno) }
-        try rename(temporary, to: name)
-        // When both names are the same file already, rename does nothing and the other name stays.
-        unlink(temporary)
-    }
-
     static func synchroniseDirectory(of path: String) throws(StoreFailure) {
         var directory = path
         while let last = directory.last, last != "/" { directory.removeLast() }

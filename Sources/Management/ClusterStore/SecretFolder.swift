@@ -39,6 +39,13 @@ package struct SecretFolder: Sendable {
         }
     }
 
+    /// Whether the secret on disk was changed or deleted at the same time as this one, or later.
+    package func supersedes(_ secret: Secret) -> Bool { changeTime(of: secret).map { $0 >= secret.changed } ?? false }
+
+    private func changeTime(of secret: Secret) -> WallTime? {
+        changeTime(file(secret)) ?? changeTime(file(secret) + ".sign")
+    }
+
     /// Keeps a secret.
     ///
     /// - Parameter isCopy: another node has had it before: the one that is here stays if it was changed later. A new one always counts,
@@ -47,7 +54,7 @@ package struct SecretFolder: Sendable {
         let file = file(secret)
         guard secret.isWellFormed else { throw StoreFailure("create", file, EINVAL) }
         var changed = secret.changed
-        if let present = changeTime(file) ?? changeTime(file + ".sign"), present >= changed {
+        if let present = changeTime(of: secret), present >= changed {
             if isCopy { return }
             changed = WallTime(seconds: present.seconds + 1, nanoseconds: present.nanoseconds)
         }

@@ -33,7 +33,7 @@ enum ReplyCode: Int, Error, Sendable {
         case .olderVersion?, .versionConflict?: self = .olderVersion
         case .patchMismatch?: self = .mismatch
         case .unknownSchema?, .badRequest?: self = .invalid
-        case .notFound?, .alreadyExists?, .superseded?, .notStored?, .forbidden?, nil:
+        case .notFound?, .alreadyExists?, .superseded?, .forbidden?, nil:
             switch failure.code {
             case .notFound: self = .notFound
             case .exists: self = .exists

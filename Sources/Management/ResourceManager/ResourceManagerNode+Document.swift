@@ -13,12 +13,18 @@ extension ResourceManagerNode {
         return input
     }
 
+    var diskFailures: [DiskFailure] {
+        replica.diskFailures.map { DiskFailure(node: name(of: $0.node), reason: $0.reason) }
+    }
+
     mutating func perform(_ effects: [CIBReplica.Effect]) {
         for effect in effects {
             switch effect {
             case .multicast(let payload):
                 emit(.messaging(.multicast(.resourceManager, [MessageRoute.replica.rawValue] + payload)))
-            case .store(let id, let document, let lineage): emit(.store(id, document, lineage))
+            case .store(let id, let document, let lineage):
+                emit(.arm(.store, after: CIBReplica.storeTimeout))
+                emit(.store(id, document, lineage))
             case .applied(let summary, _):
                 applied(summary)
                 if phase == .leaving { watchShutdownMark() }
@@ -30,6 +36,9 @@ extension ResourceManagerNode {
             case .synchronised:
                 if groupMembers.count > 1 { acquaintance.make() }
                 settleMembership()
+            case .awaitingDisks(let id, let summary):
+                // Schedules wait for this node's own changes, and recovery must not wait for a disk.
+                if !requests.isOfClient(id) { acknowledged(id, .done(summary, isLasting: false)) }
             case .acknowledge(let id, let outcome): acknowledged(id, outcome)
             case .report(let report): self.report(.warning, report.description)
             }

@@ -246,7 +246,7 @@ extension ResourceManagerNode {
     mutating func correctStandingFacts() {
         let facts = StandingFacts(settings: settings, isQuorate: quorum?.isQuorate ?? false)
         change(facts.rootCorrections(of: document), for: .controller)
-        // A schedule does not wait until these are on every disk; their arrival asks for one.
+        // A schedule need not wait for these; their arrival asks for one.
         change(facts.propertyCorrections(of: document))
     }
 

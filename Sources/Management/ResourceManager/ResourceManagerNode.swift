@@ -153,8 +153,12 @@ package struct ResourceManagerNode: Sendable {
         case .started(let document, let lineage, let incarnation): start(document, lineage, incarnation: incarnation)
         case .messaging(let event): handle(event)
         case .timerFired(let timer): handle(timer)
-        case .documentStored(let id): perform(replica.receive(.stored(id)))
-        case .storeFailed(let id, let reason): perform(replica.receive(.storeFailed(id, reason)))
+        case .documentStored(let id):
+            emit(.cancel(.store))
+            perform(replica.receive(.stored(id)))
+        case .storeFailed(let id, let reason):
+            emit(.arm(.store, after: CIBReplica.storeTimeout))
+            perform(replica.receive(.storeFailed(id, reason)))
         case .agentFinished(.executor(let run), let outcome):
             perform(executor.receive(.agentFinished(run, outcome), at: now, wallTime: wallTime))
         case .agentFinished(.fencer(let run), let outcome):
@@ -210,6 +214,7 @@ package struct ResourceManagerNode: Sendable {
         case .attribute(let name):
             heldAttributes.elapsed(name)
             recordAttributes()
+        case .store: perform(replica.receive(.storeTimedOut))
         case .departure: exit(.shutDown)
         case .shutdownEscalation:
             report(

@@ -8,10 +8,26 @@ internal import ResourceManager
 // A configuration that is read again, or changed through the map, while the node runs.
 extension Node {
     /// Reads the configuration again; what runs stays untouched when it is not usable.
-    func reload(requester: UInt64) {
+    ///
+    /// - Parameter completion: called on the main thread, when the new configuration is in effect or was rejected.
+    func reload(requester: UInt64, completion: @escaping () -> Void = {}) {
+        let reply = loop.makeMailbox { [unowned self] (result: Result<NodeSettings, DaemonFailure>) in
+            finishReload(result, requester: requester)
+            completion()
+        }
+        configurationDisk.submit { [options, settings] in
+            reply.post(
+                Result { () throws(DaemonFailure) in
+                    let changed = try NodeSettings(options, running: settings)
+                    try changed.checkOwnAddresses(beyond: settings)
+                    return changed
+                })
+        }
+    }
+
+    private func finishReload(_ result: Result<NodeSettings, DaemonFailure>, requester: UInt64) {
         do {
-            let changed = try NodeSettings(options, running: settings)
-            try changed.checkOwnAddresses(beyond: settings)
+            let changed = try result.get()
             adopt(changed)
             liveChanges = LiveChanges()
             if let reloaded = Self.reloaded(changed) { messaging?.reloaded(.success(reloaded), requester) }
@@ -41,25 +57,30 @@ extension Node {
 
     /// Changes this node's files as all members do, and reads them again; a rehearsal leaves everything as it is.
     func changeFiles(_ order: ClusterFileOrder) {
-        do {
-            let (path, content, mode) = try changed(by: order.change)
-            if order.isRehearsal {
-                // Whether the disk takes it.
-                try FileAccess.replace(path + ".rehearsal", with: content)
-                unlink(path + ".rehearsal")
-            } else {
-                try FileAccess.replace(path, with: content, mode: mode)
-                reload(requester: 0)
-            }
-            manager?.post(.filesChanged(order, refusal: nil))
-        } catch {
-            log.error("this node's files cannot be changed: \(error)")
-            manager?.post(.filesChanged(order, refusal: "\(error)"))
+        let reply = loop.makeMailbox { [unowned self] (refusal: String?) in
+            if let refusal { log.error("this node's files cannot be changed: \(refusal)") }
+            let answer: () -> Void = { [manager] in manager?.post(.filesChanged(order, refusal: refusal)) }
+            if refusal == nil, !order.isRehearsal { reload(requester: 0, completion: answer) } else { answer() }
+        }
+        configurationDisk.submit { [settings] in
+            do {
+                let (path, content, isKey) = try Self.file(changedBy: order.change, settings)
+                if order.isRehearsal {
+                    // Whether the disk takes it.
+                    try FileAccess.replace(path + ".rehearsal", with: content, isSecret: true)
+                    unlink(path + ".rehearsal")
+                } else {
+                    try FileAccess.replace(path, with: content, mode: 0o400, isSecret: isKey)
+                }
+                reply.post(nil)
+            } catch { reply.post("\(error)") }
         }
     }
 
     /// The file that a change is about, and what it will hold.
-    private func changed(by change: ClusterFileChange) throws -> (path: String, content: [UInt8], mode: UInt32) {
+    private static func file(
+        changedBy change: ClusterFileChange, _ settings: NodeSettings
+    ) throws -> (path: String, content: [UInt8], isKey: Bool) {
         let file = settings.cluster.file
         guard settings.transport != nil else {
             throw ClusterFileFailure(
@@ -76,8 +97,8 @@ extension Node {
         }
         let text = String(decoding: try FileAccess.read(file, limit: NodeSettings.configurationLimit), as: UTF8.self)
         let content = try ClusterSettings.text(text, file: file, after: change)
-        if case .setKey(let key) = change.step { return (try settings.placeForNewKey(), key, 0o400) }
-        return (file, Array(content.utf8), 0o644)
+        if case .setKey(let key) = change.step { return (try settings.placeForNewKey(), key, true) }
+        return (file, Array(content.utf8), false)
     }
 
     private func adopt(_ changed: NodeSettings) {

@@ -24,16 +24,17 @@ internal import TLSSessions
 /// | main      | signals, the decision to end                                             |
 /// | messaging | Totem, process groups, quorum, the links; real-time where permitted      |
 /// | manager   | resource manager, the scheduler's worker process                         |
-/// | agents    | the processes of agents, their output, timeouts and secrets              |
+/// | agents    | the processes of agents, their output and timeouts                       |
 /// | watchdog  | the watchdog device, where the configuration names one                   |
 /// | ring disk | the stored ring sequence                                                 |
 /// | remote    | the lines to remote nodes; a further thread looks their names up          |
 /// | CIB disk  | the stored CIB                                                           |
-/// | log       | the log's outputs                                                        |
+/// | work      | `WorkQueue`s: log outputs, secrets, configuration files, starts of agents |
 /// | API       | the local API's connections                                              |
 /// | programs  | the connections of programs written for Pacemaker                        |
 ///
-/// They share nothing and talk through mailboxes. Messaging never waits for any of the others.
+/// They share nothing and talk through mailboxes. Messaging never waits for any of the others, and main, messaging, manager
+/// and agents never wait for a disk once the node runs.
 final class Node {
     /// What the other threads tell the main one.
     enum Message: Sendable {
@@ -58,6 +59,8 @@ final class Node {
     let options: DaemonOptions
     let log: Log
     let loop: EventLoop
+    /// Reads and writes corosync.conf and the key: the main thread answers systemd's watchdog and resets a fenced node.
+    let configurationDisk: WorkQueue
     var messaging: MessagingHandle?
     var manager: Mailbox<ManagerDriver.Message>?
     private var stopAgents: (@Sendable () -> Void)?
@@ -75,7 +78,10 @@ final class Node {
         self.settings = settings
         self.options = options
         self.log = log
-        do { loop = try EventLoop() } catch { throw DaemonFailure(.system, error.description) }
+        do {
+            loop = try EventLoop()
+            configurationDisk = try WorkQueue(name: "config disk")
+        } catch { throw DaemonFailure(.system, error.description) }
     }
 
     /// Runs the node until it has left the cluster or failed.
@@ -194,14 +200,7 @@ final class Node {
     ) throws -> Mailbox<DocumentToStore> {
         let station = try Station<DocumentToStore>()
         let mailbox = station.mailbox
-        var store = store
-        station.settle { request in
-            do throws(StoreFailure) {
-                if let document = request.document { try store.store(document) }
-                try store.store(request.lineage)
-                manager.post(.stored(request.id))
-            } catch { manager.post(.storeFailed(request.id, error.description)) }
-        }
+        DocumentToStore.serve(station, in: store, answering: manager)
         threads.append(try Station.start(station, name: "CIB disk"))
         return mailbox
     }
@@ -235,7 +234,7 @@ final class Node {
         ringFormed: @escaping @Sendable (String, Duration) -> Void
     ) throws -> MessagingHandle {
         let ringDiskFiles = RingDisk(folder: settings.directory.ring)
-        let stored = try ringDiskFiles.load()
+        let stored = try ringDiskFiles.load { log.warning($0) }
         let station = try Station<MessagingDriver.Message>()
         let messaging = station.mailbox
         let ringDisk = try startRingDisk(ringDiskFiles, messaging)
@@ -312,7 +311,7 @@ final class Node {
         let station = try Station<AgentDriver.Message>()
         let mailbox = station.mailbox
         let secrets = SecretFolder(path: settings.directory.secrets)
-        let driver = AgentDriver(secrets: secrets, loop: station.loop, log: log, outlets: outlets)
+        let driver = try AgentDriver(secrets: secrets, loop: station.loop, log: log, outlets: outlets)
         let stop: @Sendable () -> Void = { [ending = driver.ending] in
             ending.begin()
             mailbox.post(.killAll)

@@ -4,6 +4,7 @@ import CLinux
 import ClusterTypes
 import EventLoop
 import Glibc
+import Synchronization
 import Testing
 
 /// Runs one invocation on a loop of its own until it has answered.
@@ -188,6 +189,27 @@ private func ends(_ process: Int32) -> Bool {
         let deadline = Instant.now() + .seconds(30)
         while answered.count < 40 && Instant.now() < deadline { loop.runOnce(waitingAtMost: .seconds(1)) }
         #expect(answered.count == 40)
+    }
+
+    /// The preparation blocks as a look-up on a hung file system does.
+    @Test func aStartThatHangsTimesOutDelaysNoOtherAgentAndNeverRuns() throws {
+        final class Gate: Sendable { let isOpen = Atomic(false) }
+        let (loop, gate) = (try EventLoop(), Gate())
+        var endings: [Int: AgentOutcome.Ending] = [:]
+        let runner = AgentRunner<Int>(loop: loop, startsInBackground: true) { endings[$0] = $1.ending }
+        let mark = "/tmp/lockstep-late-start-\(getpid())"
+        defer { unlink(mark) }
+        runner.run(1, shell("touch \(mark)", timeout: .milliseconds(20))) { _ in
+            while !gate.isOpen.load(ordering: .acquiring) { usleep(1000) }
+            return nil
+        }
+        runner.run(2, AgentInvocation(executables: ["/bin/true"], timeout: .seconds(600)))
+        while endings.count < 2 { loop.runOnce(waitingAtMost: nil) }
+        #expect(endings == [1: .timedOut, 2: .exited(0)])
+        gate.isOpen.store(true, ordering: .releasing)
+        runner.run(3, shell("test ! -e \(mark)"))
+        while endings.count < 3 { loop.runOnce(waitingAtMost: nil) }
+        #expect(endings[3] == .exited(0))
     }
 
     @Test func endingTheDaemonEndsItsAgents() throws {

@@ -94,12 +94,18 @@ private func document(_ epoch: Int) throws -> CIBDocument {
         var store = DocumentStore(directory: directory.path)
         try store.store(try document(4))
         try store.store(try document(5))
-        // The numbered copy is the same file as cib.xml, so only the name is changed.
         try directory.overwrite("cib.xml", damage)
         let loaded = store.load()
         #expect(loaded.document?.version.epoch == 5)
         #expect(loaded.notes.count == 2 && loaded.notes[0].contains("damaged") && loaded.notes[1].contains("cib-2.raw"))
         #expect(directory.names.contains("cib.xml.damaged"))
+    }
+
+    @Test func damageToTheNewestFileLeavesItsNumberedCopy() throws {
+        var store = DocumentStore(directory: directory.path)
+        for epoch in 1...2 { try store.store(try document(epoch)) }
+        for name in ["cib.xml", "cib.xml.sig"] { #expect(truncate(directory.path + "/" + name, 0) == 0) }
+        #expect(store.load().document?.version.epoch == 2)
     }
 
     @Test func theLastIntactCopyOfTheHistoryIsTaken() throws {
@@ -139,7 +145,7 @@ private func document(_ epoch: Int) throws -> CIBDocument {
         var store = DocumentStore(directory: directory.path + "/gone")
         let document = try document(1)
         #expect { try store.store(document) } throws: { error in
-            (error as? StoreFailure)?.message.contains("/gone/cib.new: No such file") == true
+            (error as? StoreFailure)?.message.contains("/gone/cib.raw.sig.new: No such file") == true
         }
         #expect(store.load().document == nil)
     }

@@ -20,6 +20,20 @@ import Testing
         for folder in ["/lrm/secrets/d", "/lrm/secrets", "/lrm", ""] { rmdir(top + folder) }
     }
 
+    @Test func aStagedSecretIsInEffectBeforeItIsWritten() throws {
+        try withFolder { folder, _ in
+            let cache = SecretCache(folder)
+            try folder.store(secret("stored", at: 100), isCopy: false)
+            cache.stage(secret("older copy", at: 50), isCopy: true)
+            #expect(cache.value(of: "passwd", ofResource: "d") == "stored")
+            cache.stage(secret("newer copy", at: 150), isCopy: true)
+            #expect(cache.value(of: "passwd", ofResource: "d") == "newer copy")
+            #expect(cache.all().map(\.value) == ["newer copy"] && folder.all().map(\.value) == ["stored"])
+            try cache.flush("passwd", ofResource: "d")
+            #expect(folder.all() == [secret("newer copy", at: 150)])
+        }
+    }
+
     @Test func theLaterOfTwoCounts() throws {
         try withFolder { folder, _ in
             #expect(folder.all() == [] && folder.value(of: "passwd", ofResource: "d") == nil)

@@ -85,7 +85,7 @@ func pairWithWeb() throws -> TestCluster {
         let change = CIBOperation.create(try XMLElement(parsing: web), in: .section(.resources))
         let request = cluster.request(2, .changeCIB([change], expectedVersion: nil))
         cluster.run(.milliseconds(50))
-        guard case .changed(_, isLasting: true) = cluster.nodes[1].responses[request] else {
+        guard case .changed(_, isLasting: true, _) = cluster.nodes[1].responses[request] else {
             Issue.record("\(String(describing: cluster.nodes[1].responses[request]))")
             return
         }

@@ -2,6 +2,7 @@ import Agents
 import ClusterStore
 import ClusterTypes
 import EventLoop
+import Glibc
 import ResourceManager
 import Synchronization
 import Testing
@@ -12,9 +13,9 @@ import Testing
 private final class Bench {
     private final class Outcomes: Sendable { let all = Mutex<[AgentOutcome]>([]) }
 
-    private let folder: TemporaryDirectory
+    let folder: TemporaryDirectory
     let driver: AgentDriver
-    private let loop: EventLoop
+    let loop: EventLoop
     private let log: Log
     private let outcomes = Outcomes()
 
@@ -22,7 +23,7 @@ private final class Bench {
         folder = try TemporaryDirectory()
         loop = try EventLoop()
         log = try Log(Log.Settings(node: "alpha"))
-        driver = AgentDriver(
+        driver = try AgentDriver(
             secrets: SecretFolder(path: folder.path + "/secrets"), loop: loop, log: log,
             outlets: .init(
                 finished: { [outcomes] _, outcome in outcomes.all.withLock { $0.append(outcome) } },
@@ -68,6 +69,19 @@ private final class Bench {
         }
     }
 
+    /// Opening a FIFO without a reader blocks as a frozen file system does.
+    @Test func agentsGetASecretWhoseWriteHangs() throws {
+        let bench = try Bench()
+        let fifo = bench.folder.path + "/secrets/db/password.new"
+        try FileAccess.makeDirectory(bench.folder.path + "/secrets/db", mode: 0o700)
+        try #require(mkfifo(fifo, 0o600) == 0)
+        bench.store(password: "new-word")
+        bench.run(1, "test $OCF_RESKEY_password = new-word")
+        #expect(bench.outcome().ending == .exited(0))
+        // Lets the write go on, and reads until it has ended.
+        _ = try FileAccess.read(fifo, limit: 100)
+    }
+
     /// The manager does not wait for the driver, so it may give up a run that has already answered.
     @Test func endingARunThatIsOverChangesNothing() throws {
         let bench = try Bench()
@@ -83,6 +97,7 @@ private final class Bench {
         let bench = try Bench()
         bench.driver.ending.begin()
         bench.run(1, "true")
+        bench.loop.runOnce(waitingAtMost: .milliseconds(50))
         #expect(bench.answered.isEmpty, "without its secret a run that is begun answers at once")
     }
 }

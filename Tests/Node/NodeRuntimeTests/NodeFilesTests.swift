@@ -18,6 +18,36 @@ struct NodeFilesTests {
         #expect(throws: SystemCallFailure.self) { _ = try FileAccess.read(path, limit: 5) }
     }
 
+    @Test("a replaced file keeps its mode and owner, but a secret is never readable by all")
+    func access() throws {
+        let directory = try TemporaryDirectory()
+        let path = directory.path + "/file"
+        try FileAccess.replace(path, with: [1])
+        let group = geteuid() == 0 ? 4711 : getegid()
+        try #require(chown(path, geteuid(), group) == 0)
+        let cases: [(before: mode_t, isSecret: Bool, after: mode_t)] = [
+            (0o600, false, 0o600), (0o664, false, 0o664), (0o644, true, 0o640),
+        ]
+        for (before, isSecret, after) in cases {
+            chmod(path, before)
+            try FileAccess.replace(path, with: [2], mode: 0o644, isSecret: isSecret)
+            var status = stat()
+            #expect(stat(path, &status) == 0 && status.st_mode & 0o777 == after && status.st_gid == group)
+        }
+    }
+
+    @Test("scheduler inputs are compressed and limited by size")
+    func inputSize() throws {
+        let directory = try TemporaryDirectory()
+        var archive = InputArchive(folder: directory.path, sizeLimit: 1)
+        let document = XMLElement("cib", children: Array(repeating: XMLElement("primitive"), count: 1000))
+        for number: UInt64 in 1...3 {
+            archive.keep(document, number: number, series: .ordinary, limit: 500, at: WallTime(seconds: 0))
+        }
+        #expect(FileAccess.regularFiles(in: directory.path) == [directory.path + "/pe-input-3.bz2"])
+        #expect(try FileAccess.read(directory.path + "/pe-input-3.bz2", limit: 1000).starts(with: "BZh".utf8))
+    }
+
     @Test("a folder's regular files are listed by name, without folders")
     func listing() throws {
         let directory = try TemporaryDirectory()
@@ -59,7 +89,7 @@ struct NodeFilesTests {
         try FileAccess.replace(directory.path + "/pe-input-x.xml", with: [])
         #expect(InputArchive(folder: directory.path).lastNumber == 11)
         let names = FileAccess.regularFiles(in: directory.path).map { $0.split(separator: "/").last ?? "" }
-        #expect(names == ["pe-input-11.xml", "pe-input-9.xml", "pe-input-x.xml", "pe-warn-10.xml"])
+        #expect(names == ["pe-input-11.bz2", "pe-input-9.bz2", "pe-input-x.xml", "pe-warn-10.bz2"])
         #expect(InputArchive(folder: directory.path + "/none").lastNumber == nil)
     }
 

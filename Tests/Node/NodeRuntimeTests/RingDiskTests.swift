@@ -39,6 +39,14 @@ struct RingDiskTests {
         #expect(try disk.load().expectedVotes == 7)
     }
 
+    @Test(arguments: ["", "\0\0\0\0", "\(UInt64.max)\n"]) func aDamagedNumberCountsAsMissing(content: String) throws {
+        let directory = try TemporaryDirectory()
+        try FileAccess.replace(directory.path + "/sequence", with: Array(content.utf8))
+        var warnings: [String] = []
+        let stored = try RingDisk(folder: directory.path).load { warnings.append($0) }
+        #expect(RingSettings.newNodeSequences.contains(stored.ringSequence) && warnings.count == 1)
+    }
+
     /// Where nothing can be created, as on a full disk: a folder in the place of the new file stands for it, since tests run as root.
     @Test func aNumberIsWrittenInPlaceOnceItsFileIsThere() throws {
         let directory = try TemporaryDirectory()

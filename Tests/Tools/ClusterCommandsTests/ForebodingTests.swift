@@ -42,7 +42,7 @@ import XMLTree
         try store.store(cluster.stored.withoutStatus)
         try FileManager.default.setAttributes(
             [.modificationDate: Date(timeIntervalSince1970: 1_000_000_000 - hoursAgo * 3600)],
-            ofItemAtPath: folder + "/cib.xml")
+            ofItemAtPath: folder + "/cib-\(store.copies.last ?? 0).raw")
     }
 
     @Test func aServiceWithoutASecondPlaceIsNamed() throws {

@@ -1,4 +1,4 @@
-"""Disks that fill, hang, become read-only, fail, lose what was on them, and are replaced."""
+"""Disks that fill, hang, freeze, become read-only, fail, lose what was on them, and are replaced."""
 import os
 import time
 
@@ -39,6 +39,20 @@ def hanging_disk(fault, cluster):
         fault.wait(seconds)
     finally:
         machine.hang_disk(False)
+
+
+@kind("frozen-disk", is_harmless=True)
+def frozen_disk(fault, cluster):
+    """Sometimes for longer than every timeout of the daemon."""
+    machine, seconds = cluster.machines[fault.node], fault.dice.choice([fault.dice.uniform(3, 20)] * 3 + [120])
+    with machine.lock:
+        if not machine.disk.freeze():
+            return
+    fault.note(cluster, f"on {fault.node} for {seconds:.0f} s")
+    try:
+        fault.wait(seconds)
+    finally:
+        machine.disk.thaw()
 
 
 @kind("failing-disk")

@@ -122,7 +122,7 @@ def shot_node(trial):
         expect(trial, is_there or not is_quorate, "the survivor's change, acknowledged with quorum, is lost")
 
 
-@scenario("damaged-copies", "the last CIB of every node is damaged at once: the one before it is there")
+@scenario("damaged-copies", "the last CIB of every node is damaged at once: its numbered copy is there")
 def damaged_copies(trial):
     cluster = trial.cluster
     for share in (0.5, 0):
@@ -138,4 +138,4 @@ def damaged_copies(trial):
         if not cluster.settle(30, "after all nodes started with a damaged CIB"):
             return
         number = values(cluster.document("n1")).get("number")
-        expect(trial, number in ("1", "2"), f"of three changes in a row the nodes know number {number}, not one of the last two")
+        expect(trial, number == "2", f"of three changes in a row the nodes know number {number}, not the last")

@@ -40,6 +40,8 @@ package struct Violation: Sendable, Equatable, CustomStringConvertible {
         case oneFencing = "one fencing"
         /// Fencing that fails is tried until it succeeds, and then everything comes back.
         case fencingGoesOn = "fencing goes on"
+        /// While a disk is frozen, nodes are fenced, resources are recovered and changes are answered.
+        case recoveryWithoutDisk = "recovery without disk"
         /// A daemon ends when it is asked to, or killed.
         case noEndByItself = "no end by itself"
         /// Which resources failed where is known as long as somebody is there who knew it.

@@ -61,14 +61,15 @@ extension SimulatedCluster {
 
     func answered(_ request: RequestID, _ response: ClientResponse, by node: Int) {
         switch response {
-        case .changed(let version, let isLasting):
+        case .changed(let version, let isLasting, let diskFailures):
+            frozenDisk?.answers[request] = diskFailures.map(\.node)
             trace(node, "acknowledges change-\(request) as \(version)\(isLasting ? "" : ", which may be lost")")
             if isLasting {
                 // Without `wait_for_all` a node of a pair goes on alone whatever the other has done.
                 if nodes.count > 2 || (waitsForAll && !options.isMild) || arbiter != nil {
                     documentChecker.changeAcknowledged("change-\(request)", at: now)
                 }
-            } else if mustLast(by: node) {
+            } else if diskFailures.isEmpty, mustLast(by: node) {
                 violations.append(
                     .init(
                         .honestAnswers, at: now,
@@ -111,6 +112,7 @@ extension SimulatedCluster {
         let start = now
         guard let settled = waitUntilSettled(for: .seconds(2)) else { return }
         outcome.settlingTime = settled - start
+        guard surviveFrozenDisk() else { return }
         if let outage = hardship.outage, !outlast(outage) { return }
         isSending = false
         // A fence device that was slow may strike once more.
@@ -134,7 +136,7 @@ extension SimulatedCluster {
     }
 
     /// Since when everything has been settled, as soon as that has lasted for some time; `nil` after too long a wait.
-    private func waitUntilSettled(for duration: Duration, or promise: Violation.Promise = .convergence) -> Instant? {
+    func waitUntilSettled(for duration: Duration, or promise: Violation.Promise = .convergence) -> Instant? {
         let start = now
         let bound = Duration.seconds(30)
         var settledSince: Instant?

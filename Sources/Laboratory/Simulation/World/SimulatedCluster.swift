@@ -21,6 +21,7 @@ final class SimulatedCluster {
     var seenPackets = SeenPackets()
     /// Of its own, too.
     var diskTrouble: SeededGenerator
+    var frozenDisk: FrozenDisk?
     /// What a node sends now is a probe.
     var isProbing = false
     var orderChecker = OrderChecker()
@@ -217,6 +218,9 @@ final class SimulatedCluster {
             leaveAddress(node)
         case .manager(let node, let life, let happening):
             if case .documentStored = happening, isWaitingForDisk(node, event) { return }
+            if case .scheduleDone = happening, options.sabotage == .waitForDisk, isWaitingForDisk(node, event) {
+                return
+            }
             if case .agentDone = happening, nodes[node].pausedUntil <= now {
                 // Agents go on while only their daemon sleeps.
             } else if isPaused(node, event) {
@@ -260,6 +264,7 @@ final class SimulatedCluster {
 
     /// Keeps the end of a write for later when the disk hangs.
     private func isWaitingForDisk(_ node: Int, _ event: WorldEvent) -> Bool {
+        if holdForThaw(event, of: node) { return true }
         if nodes[node].diskHangsUntil <= now { return false }
         queue.push(event, at: nodes[node].diskHangsUntil)
         return true

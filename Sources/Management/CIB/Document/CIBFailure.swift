@@ -23,8 +23,6 @@ package struct CIBFailure: Error, Sendable, Equatable, CustomStringConvertible {
         case unknownSchema
         /// The change was applied, but the cluster then merged with a partition that has a newer copy without it.
         case superseded
-        /// A member could not write the change to its disk.
-        case notStored
         /// The user's access rules do not permit it.
         case forbidden
     }

@@ -5,7 +5,7 @@ package import ClusterTypes
 /// Every change is a message to the process group, applied by each member at the same place of the agreed order. After a
 /// change of the group the members compare versions and digests; when they differ, the holder of the best copy sends it,
 /// and changes that arrive meanwhile wait until it is complete. A change of the configuration is acknowledged when every
-/// member of the present group has it on disk.
+/// member of the present group has it on disk, or has reported that its disk fails (`diskFailures`).
 ///
 /// 1. A message counts only in the membership it was sent in. After a change of the group every origin sends its open
 ///    requests again, in their order, and the copies still under way are void at every member alike: so a request is
@@ -35,8 +35,10 @@ package struct CIBReplica: Sendable {
         case changeRequested(CIBRequestID, CIBChange, isForPresentGroup: Bool = false)
         /// The document of that `store` effect is on disk and will survive a power cut.
         case stored(CIBStoreID)
-        /// It is not, for a reason in words; the replica asks again at the next change.
+        /// It is not, for a reason in words; the replica asks again at the next change, or at `storeTimedOut`.
         case storeFailed(CIBStoreID, String)
+        /// `storeTimeout` has passed since the last `store` effect or `storeFailed`, without `stored`.
+        case storeTimedOut
     }
 
     package enum Effect: Sendable, Equatable {
@@ -51,6 +53,8 @@ package struct CIBReplica: Sendable {
         case adopted(CIBVersion)
         /// All members have the same document now; requests are served. Follows every change of the group.
         case synchronised
+        /// A request of this node is in effect on every member; its `acknowledge` waits for their disks.
+        case awaitingDisks(CIBRequestID, CIBChangeSummary)
         case acknowledge(CIBRequestID, CIBOutcome)
         case report(CIBReport)
     }
@@ -112,6 +116,13 @@ package struct CIBReplica: Sendable {
         if case .synchronised = state { true } else { false }
     }
 
+    /// How long answers wait for one write, and how long after a failed one it is tried again. Well below the timeouts of
+    /// agents, which change the configuration while they recover a resource.
+    package static let storeTimeout = Duration.seconds(5)
+
+    /// The members that cannot write the CIB at present, with the reason.
+    package var diskFailures: [(node: NodeID, reason: String)] { stability.diskFailures }
+
     /// Applies one event and returns what must be done, in order.
     package mutating func receive(_ event: Event) -> [Effect] {
         var effects: [Effect] = []
@@ -132,12 +143,16 @@ package struct CIBReplica: Sendable {
         case .changeRequested(let request, let change, let isForPresentGroup):
             send(request, change, isForPresentGroup: isForPresentGroup, &effects)
         case .stored(let store):
-            guard stability.storeEnded(store, succeeded: true) != nil else { break }
+            if stability.storeEnded(store, failure: nil) { effects.append(.report(.storedAgain)) }
             reportStability(&effects)
         case .storeFailed(let store, let reason):
-            guard let index = stability.storeEnded(store, succeeded: false) else { break }
-            effects.append(.report(.notStored(reason)))
-            multicast(.notStored(index, reason), &effects)
+            if stability.storeEnded(store, failure: reason) { effects.append(.report(.notStored(reason))) }
+            reportStability(&effects)
+        case .storeTimedOut:
+            let reason = "a write has not finished after \(Self.storeTimeout.components.seconds) s"
+            if stability.markStuck(reason: reason) { effects.append(.report(.notStored(reason))) }
+            stability.retry()
+            reportStability(&effects)
         }
         return effects
     }
@@ -294,9 +309,11 @@ extension CIBReplica {
         advanceLineage()
         reportStability(&effects)
         // In a primary membership the answer waits for the lineage, and so can promise that the change lasts.
-        guard isSynchronised, stability.isAwaited, !isPrimary || isLasting else { return }
+        guard isSynchronised, stability.isAwaited else { return }
+        let disksWork = diskFailures.isEmpty
+        guard !isPrimary || isLasting || !disksWork else { return }
         for (request, summary) in stability.takeStored() {
-            effects.append(.acknowledge(request, .done(summary, isLasting: promises)))
+            effects.append(.acknowledge(request, .done(summary, isLasting: promises && disksWork)))
         }
     }
 }
@@ -338,11 +355,8 @@ extension CIBReplica {
             stability.memberStored(sender, index, lineage)
             advance(&effects)
         case (.synchronised, .notStored(let index, let reason)):
-            let failure = CIBFailure(
-                .notStored, "the change is in effect, but node \(sender.node) could not write it to disk: \(reason)")
-            for request in stability.memberFailed(index) {
-                effects.append(.acknowledge(request, .refused(failure)))
-            }
+            stability.memberFailed(sender, index, reason: reason)
+            advance(&effects)
         case (.outside, _), (.comparing, _), (.receiving, _), (.synchronised, _):
             break  // Nothing sent in this membership by a member in step comes at another time.
         }
@@ -360,9 +374,12 @@ extension CIBReplica {
             guard isOwn else { return }
             if summary.changedConfiguration {
                 stability.await(request, summary)
+                effects.append(.awaitingDisks(request, summary))
             } else {
-                // The status section is on no disk: nobody brings another one from there.
-                effects.append(.acknowledge(request, .done(summary, isLasting: promises)))
+                // The status section is on no disk: nobody brings another one from there. A change without effect may
+                // repeat one that a disk lacks.
+                let isLasting = promises && (summary.changedStatus || diskFailures.isEmpty)
+                effects.append(.acknowledge(request, .done(summary, isLasting: isLasting)))
             }
         } catch {
             if isOwn { effects.append(.acknowledge(request, .refused(error))) }
@@ -376,5 +393,6 @@ extension CIBReplica {
             effects.append(.store(store, needsDocument ? document.withoutStatus : nil, stability.lineage))
         }
         if let (index, lineage) = stability.nextReport() { multicast(.stable(index, lineage), &effects) }
+        if let (index, reason) = stability.nextFailureReport() { multicast(.notStored(index, reason), &effects) }
     }
 }

@@ -17,7 +17,8 @@ package struct CIBStoreID: Hashable, Sendable, RawRepresentable {
 
 /// How a request for a change ended.
 package enum CIBOutcome: Sendable, Equatable {
-    /// Applied everywhere; a change of the configuration is also on the disk of every member. `isLasting`: it was made in the
+    /// Applied everywhere; a change of the configuration is also on the disk of every member that is not among the replica's
+    /// `diskFailures`. `isLasting`: there are none, and it was made in the
     /// primary membership, so that no copy without it can win when nodes meet (docs/acknowledged.md). Otherwise it is lost when
     /// the cluster goes on from the copy of nodes that are cut off now.
     case done(CIBChangeSummary, isLasting: Bool)
@@ -32,6 +33,8 @@ package enum CIBReport: Sendable, Equatable, CustomStringConvertible {
     case adopting(CIBVersion, instead: CIBVersion, from: GroupMember)
     /// A document could not be written.
     case notStored(String)
+    /// A write succeeded after one had failed or was stuck.
+    case storedAgain
 
     package var description: String {
         switch self {
@@ -39,6 +42,7 @@ package enum CIBReport: Sendable, Equatable, CustomStringConvertible {
         case .adopting(let version, let own, let sender):
             "CIB \(version) of member \(sender) replaces the CIB \(own) of this node"
         case .notStored(let reason): "CIB could not be written to disk: \(reason)"
+        case .storedAgain: "CIB can be written to disk again"
         }
     }
 }

@@ -16,6 +16,15 @@ struct Stability: Sendable {
         /// How many changes since the members were synchronised are on its disk; `nil` before it has said so.
         var index: UInt64?
         var lineage = CIBLineage.none
+        /// Why it cannot write, and up to which change nobody should wait for it; `nil` while its disk works.
+        var failure: (index: UInt64, reason: String)?
+    }
+
+    /// Why this node's disk does not have what it should.
+    private struct Failure: Equatable {
+        /// What could not be written; `nil` while a write is stuck, which holds up all later ones too.
+        var generation: UInt64?
+        var reason: String
     }
 
     private var present: Progress
@@ -23,8 +32,10 @@ struct Stability: Sendable {
     private var stored: Progress
     private var underway: (id: CIBStoreID, progress: Progress)?
     private var nextID: UInt64 = 1
-    /// What could not be written: not tried again before another change.
+    /// What could not be written: not tried again before another change, or `retry`.
     private var failed: Progress?
+    private var failure: Failure?
+    private var reportedFailure: Failure?
 
     /// The generation that the members agreed on when they were synchronised last.
     private var base: UInt64 = 0
@@ -73,6 +84,7 @@ extension Stability {
     mutating func membersChanged() {
         members = []
         reported = nil
+        reportedFailure = nil
     }
 
     /// All members hold the present document; what waits, waits for their disks from now on.
@@ -80,6 +92,7 @@ extension Stability {
         base = present.generation
         // A write that failed is tried again: another member may wait for it.
         failed = nil
+        if failure?.generation != nil { failure = nil }
         self.members = members.map { MemberProgress(member: $0) }
         for position in pending.indices { pending[position].index = 0 }
     }
@@ -89,14 +102,15 @@ extension Stability {
         for position in members.indices where members[position].member == member {
             members[position].index = max(members[position].index ?? 0, index)
             members[position].lineage = lineage
+            members[position].failure = nil
         }
     }
 
-    /// Ends the waiting of the requests that are on every disk, and returns them in their order.
+    /// Ends the waiting of the requests that every member has stored or failed to store, and returns them in their order.
     mutating func takeStored() -> [(CIBRequestID, CIBChangeSummary)] {
         var everywhere = UInt64.max
         for member in members {
-            guard let index = member.index else { return [] }
+            guard let index = [member.index, member.failure?.index].compactMap(\.self).max() else { return [] }
             everywhere = min(everywhere, index)
         }
         let done = pending.prefix { $0.index <= everywhere }
@@ -119,11 +133,16 @@ extension Stability {
     /// Whether another member has drawn or taken a number that this one has not.
     var isBehind: Bool { members.contains { $0.lineage > present.lineage } }
 
-    /// A member could not write that many changes. Returns the requests that were to be among them.
-    mutating func memberFailed(_ index: UInt64) -> [CIBRequestID] {
-        let failed = pending.prefix { $0.index <= index }
-        pending.removeFirst(failed.count)
-        return failed.map(\.request)
+    /// A member could not write that many changes.
+    mutating func memberFailed(_ member: GroupMember, _ index: UInt64, reason: String) {
+        for position in members.indices where members[position].member == member {
+            members[position].failure = (index, reason)
+        }
+    }
+
+    /// The members whose last write failed or is stuck.
+    var diskFailures: [(node: NodeID, reason: String)] {
+        members.compactMap { progress in progress.failure.map { (progress.member.node, $0.reason) } }
     }
 }
 
@@ -140,19 +159,46 @@ extension Stability {
         return (id, stored.generation < present.generation)
     }
 
-    /// A write ended. Returns how many changes (since the members were synchronised) it was to bring to disk; `nil` when
-    /// no such write is under way.
-    mutating func storeEnded(_ id: CIBStoreID, succeeded: Bool) -> UInt64? {
-        guard let write = underway, write.id == id else { return nil }
+    /// A write ended; one that is not under way is ignored.
+    ///
+    /// - Parameter reason: why it failed; `nil` when it succeeded.
+    /// - Returns: whether this is news for the log: the first failure for that reason, or the first success after one.
+    mutating func storeEnded(_ id: CIBStoreID, failure reason: String?) -> Bool {
+        guard let write = underway, write.id == id else { return false }
         underway = nil
-        if succeeded { stored = write.progress } else { failed = write.progress }
-        return write.progress.generation >= base ? write.progress.generation - base : 0
+        let isNews = reason != failure?.reason
+        if reason == nil { stored = write.progress } else { failed = write.progress }
+        failure = reason.map { Failure(generation: write.progress.generation, reason: $0) }
+        return isNews
     }
 
-    /// What to report as stored, when there is something new to say.
+    /// Declares the write under way stuck. Returns `false` when there is none, or it was declared so already.
+    mutating func markStuck(reason: String) -> Bool {
+        let stuck = Failure(generation: nil, reason: reason)
+        guard underway != nil, failure != stuck else { return false }
+        failure = stuck
+        return true
+    }
+
+    /// Allows a write that failed to be tried again.
+    mutating func retry() { failed = nil }
+
+    /// What to report as stored, when there is something new to say. The report withdraws one of a failure.
     mutating func nextReport() -> (index: UInt64, lineage: CIBLineage)? {
-        guard stored.generation >= base, stored.lineage == present.lineage, stored != reported else { return nil }
+        if underway == nil, stored == present { failure = nil }
+        let hasRecovered = failure == nil && reportedFailure != nil
+        guard stored.generation >= base, stored.lineage == present.lineage, stored != reported || hasRecovered else {
+            return nil
+        }
         reported = stored
+        reportedFailure = nil
         return (stored.generation - base, stored.lineage)
+    }
+
+    /// Up to which change the members should not wait for this disk and why, when there is something new to say.
+    mutating func nextFailureReport() -> (index: UInt64, reason: String)? {
+        guard let failure, failure != reportedFailure else { return nil }
+        reportedFailure = failure
+        return (failure.generation.map { $0 >= base ? $0 - base : 0 } ?? .max, failure.reason)
     }
 }

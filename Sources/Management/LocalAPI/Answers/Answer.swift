@@ -43,12 +43,23 @@ package struct Answer: Sendable, Equatable {
                 self.init(xml: XMLElement("elements", children: elements))
             }
         case .document(let root, _): self.init(xml: root)
-        case .changed(let version, let isLasting):
-            self.init(200, json: .object(["version": .string(version.description), "quorate": .bool(isLasting)]))
+        case .changed(let version, let isLasting, let failures):
+            self.init(
+                200,
+                json: .object([
+                    "version": .string(version.description), "quorate": .bool(isLasting),
+                    "disk_failures": Self.json(failures),
+                ]))
         case .done: self.init(200, json: .object([:]))
         case .groupsWanted: self.init(RouteFailure(500, "failed", "the user's groups are not known"))
         case .refused(let failure): self.init(RouteFailure(failure))
         }
+    }
+
+    /// `nil` for none, which leaves the member out.
+    private static func json(_ failures: [DiskFailure]) -> JSON? {
+        if failures.isEmpty { return nil }
+        return .array(failures.map { .object(["node": .string($0.node), "reason": .string($0.reason)]) })
     }
 
     private static func json(_ status: NodeStatus) -> JSON {
@@ -73,6 +84,7 @@ package struct Answer: Sendable, Equatable {
             "members": .array(status.members.map(json)), "quorate": .bool(status.isQuorate),
             "waits_for_all": .bool(status.isWaitingForAll), "lacks_device_votes": .bool(status.lacksDeviceVotes),
             "unreadable": .array(status.unreadableNodes.map(JSON.string)),
+            "disk_failures": Self.json(status.diskFailures),
             "clocks": .object(
                 status.clockDifferences.sorted { $0.key < $1.key }.map { JSON.Member($0.key, .integer($0.value)) }),
             "controller": status.controller.map(JSON.string) ?? .null, "activity": activity,

@@ -55,6 +55,10 @@ struct OpenRequests: Sendable {
         return changes.remove(at: index).asker
     }
 
+    func isOfClient(_ id: CIBRequestID) -> Bool {
+        if case .client? = changes.first(where: { $0.id == id })?.asker { true } else { false }
+    }
+
     /// Whether the controller waits for changes of its own.
     var awaitsControllerChanges: Bool { changes.contains { $0.asker == .controller || $0.asker == .verdict } }
 

@@ -76,6 +76,7 @@ extension ResourceManagerNode {
             inFlight.entries.map(\.key).filter { states.hiddenResources.contains($0.resource) }.map(\.description))
         status.pendingActions.removeAll { states[$0.node] == .none || hidden.contains($0.operation) }
         status.fencing.removeAll { states[$0.target] == .none }
+        status.diskFailures.removeAll { states[$0.node] == .none }
         return status
     }
 

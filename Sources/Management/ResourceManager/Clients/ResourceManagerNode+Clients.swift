@@ -224,8 +224,12 @@ extension ResourceManagerNode {
             if !summary.changedConfiguration && summary.changedStatus {
                 send(.reconsider(reason: "a client changed the status"))
             }
+            let failures = summary.changedStatus && !summary.changedConfiguration ? [] : diskFailures
+            let changed = ClientResponse.changed(summary.version, isLasting: isLasting, diskFailures: failures)
             if case .changeCIB = request {
-                emit(.respond(id, .changed(summary.version, isLasting: isLasting)))
+                emit(.respond(id, changed))
+            } else if case .setAttribute(let change) = request, change.lifetime == .forever, !failures.isEmpty {
+                emit(.respond(id, changed))
             } else {
                 emit(.respond(id, .done))
             }
@@ -240,7 +244,7 @@ extension ClientFailure {
             case .versionConflict, .olderVersion: .versionConflict
             case .notFound: .notFound
             case .forbidden: .forbidden
-            case .superseded, .notStored: .failed
+            case .superseded: .failed
             case .alreadyExists: .exists
             case .badRequest, .malformed, .schemaViolation, .patchMismatch, .unknownSchema: .invalid
             }

@@ -19,6 +19,7 @@ extension ResourceManagerNode {
             fencing: fencer.progress(limit: options.fencingMaxAttempts, at: now),
             documentVersion: document.version)
         status.lacksDeviceVotes = quorum.map { $0.expectedDeviceVotes > 0 && $0.deviceVotes == 0 } ?? false
+        status.diskFailures = diskFailures
         for (node, seconds) in clocks.differences(from: wallTime, at: now) {
             status.clockDifferences[name(of: node)] = seconds
         }

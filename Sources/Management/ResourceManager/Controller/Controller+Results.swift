@@ -176,7 +176,7 @@ extension Controller {
         case .retry: want(.urgent, reason: "a failed step is tried again", into: &effects)
         case .pause: endPause()
         case .transitionDelay: patience = .over
-        case .action, .startWait, .departure, .shutdownEscalation, .executor, .remote, .fencer, .attribute:
+        case .action, .startWait, .departure, .shutdownEscalation, .executor, .remote, .fencer, .attribute, .store:
             break  // The node's own.
         }
     }

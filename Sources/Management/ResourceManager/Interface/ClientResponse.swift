@@ -11,9 +11,9 @@ package enum ClientResponse: Sendable, Equatable {
     case elements([XMLElement])
     /// What the client may see of the CIB, and the version of the whole.
     case document(XMLElement, CIBVersion)
-    /// The document after the change; a change of the configuration is on the disk of every member. `isLasting`: no
-    /// copy without it can win when nodes meet.
-    case changed(CIBVersion, isLasting: Bool)
+    /// The document after the change; a change of the configuration is on the disk of every member but those in
+    /// `diskFailures`. `isLasting`: no copy without it can win when nodes meet.
+    case changed(CIBVersion, isLasting: Bool, diskFailures: [DiskFailure] = [])
     /// Done: the attribute is set, the history forgotten, the node is fenced, the shutdown has begun.
     case done
     case refused(ClientFailure)
@@ -36,7 +36,7 @@ package struct ClientFailure: Error, Sendable, Equatable, CustomStringConvertibl
         case forbidden
         /// The node is not in the cluster yet, or leaves it: 503.
         case unavailable
-        /// The attempt failed: fencing did not succeed, a store failed: 500.
+        /// The attempt failed: fencing did not succeed, a secret could not be stored: 500.
         case failed
     }
 

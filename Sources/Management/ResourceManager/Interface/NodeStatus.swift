@@ -45,6 +45,8 @@ package struct NodeStatus: Sendable, Equatable {
     package var lacksDeviceVotes = false
     /// By the names of members, how many seconds their clocks are ahead of this node's, where that is more than some.
     package var clockDifferences: [String: Int64] = [:]
+    /// The members that cannot write the CIB at present.
+    package var diskFailures: [DiskFailure] = []
     /// The names of nodes that send with another key, and so cannot become members.
     package var unreadableNodes: [String]
     /// The name of the designated controller.

@@ -98,6 +98,8 @@ extension ResourceManagerNode {
         case pause
         /// Nobody has changed this node attribute for as long as its delay.
         case attribute(String)
+        /// A write of the CIB takes too long, or one that failed is due to be tried again.
+        case store
     }
 }
 

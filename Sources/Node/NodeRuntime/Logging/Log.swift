@@ -8,7 +8,8 @@ internal import Synchronization
 
 /// Where every part of the daemon reports: standard error, the node's log file, and syslog where the node is the machine's.
 ///
-/// Lines are written by a thread of their own, so that a slow disk or terminal never delays the token.
+/// Files are written by one thread, standard error and syslog by another: a slow disk or terminal delays neither the token nor the
+/// other output.
 package struct Log: Sendable {
     /// Where lines go, and which.
     package struct Settings: Sendable, Equatable {
@@ -38,15 +39,8 @@ package struct Log: Sendable {
         }
     }
 
-    private enum Message: Sendable {
-        case line(LogLine)
-        case happened([ClusterEvent])
-        case reopen
-        case change(Settings)
-    }
-
-    private let mailbox: Mailbox<Message>
-    private let thread: EventLoopThread
+    private let files: LogOutput
+    private let streams: LogOutput
     private let threshold: Threshold
 
     /// What every thread asks before it makes a line.
@@ -55,36 +49,31 @@ package struct Log: Sendable {
         init(_ level: LogLevel) { self.level = Atomic(level.rawValue) }
     }
 
-    /// Starts the log's thread. A file that cannot be opened is reported on standard error and tried again at ``reopen()``.
+    /// Starts the log's threads. A file that cannot be opened is reported on standard error and tried again at ``reopen()``.
     package init(_ settings: Settings) throws(SystemCallFailure) {
-        let writer = LogWriter(settings)
-        let loop = try EventLoop()
-        mailbox = loop.makeMailbox { (message: Message) in
-            switch message {
-            case .line(let line): writer.write(line)
-            case .happened(let events): writer.keep(events)
-            case .reopen: writer.open()
-            case .change(let settings): writer.change(settings)
-            }
-        }
-        thread = try EventLoopThread.start(name: "log", loop: loop)
+        let streams = try LogOutput(settings.withoutFiles, name: "log") { _ in }
+        self.streams = streams
+        files = try LogOutput(settings.withoutStreams, name: "log disk") { streams.write($0) }
         threshold = Threshold(settings.threshold)
     }
 
     /// Follows new settings from the next line on.
     package func change(_ settings: Settings) {
         threshold.level.store(settings.threshold.rawValue, ordering: .relaxed)
-        mailbox.post(.change(settings))
+        streams.change(settings.withoutFiles)
+        files.change(settings.withoutStreams)
     }
 
     /// Never blocks.
     package func write(_ level: LogLevel, _ text: @autoclosure () -> String) {
         if level.rawValue > threshold.level.load(ordering: .relaxed) { return }
-        mailbox.post(.line(LogLine(time: .now(), level: level, text: text())))
+        let line = LogLine(time: .now(), level: level, text: text())
+        streams.write(line)
+        files.write(line)
     }
 
     /// Adds to the timeline on disk. Never blocks.
-    package func keep(_ events: [ClusterEvent]) { mailbox.post(.happened(events)) }
+    package func keep(_ events: [ClusterEvent]) { files.keep(events) }
 
     package func error(_ text: @autoclosure () -> String) { write(.error, text()) }
     package func warning(_ text: @autoclosure () -> String) { write(.warning, text()) }
@@ -93,24 +82,79 @@ package struct Log: Sendable {
     package func debugging(_ text: @autoclosure () -> String) { write(.debugging, text()) }
 
     /// Opens the file anew, after somebody rotated it.
-    package func reopen() { mailbox.post(.reopen) }
+    package func reopen() { files.reopen() }
 
-    /// Writes what was reported and ends; call it once, when the rest of the daemon has ended.
+    /// Waits until what was reported is written, but not for an output that is stuck.
     package func close() {
-        thread.handle.stop()
-        thread.join()
+        files.drain()
+        streams.drain()
     }
 }
 
-/// Confined to the log's thread.
+extension Log.Settings {
+    fileprivate var withoutFiles: Self {
+        var settings = self
+        (settings.file, settings.timeline) = (nil, nil)
+        return settings
+    }
+
+    fileprivate var withoutStreams: Self {
+        var settings = self
+        (settings.usesStandardError, settings.usesSyslog) = (false, false)
+        return settings
+    }
+}
+
+/// A `LogWriter` on a thread of its own. While it is stuck, entries beyond a limit are dropped and counted.
+private final class LogOutput: Sendable {
+    /// Some megabytes of memory, and more than the busiest transition reports at once.
+    private static let backlogLimit = 50_000
+
+    private let queue: WorkQueue
+    /// Used on the queue's thread only.
+    private let writer: Mutex<LogWriter>
+    private let dropped = Atomic(0)
+
+    /// - Parameter complain: told when the log file cannot be opened.
+    init(
+        _ settings: Log.Settings, name: String, complain: @escaping @Sendable (LogLine) -> Void
+    ) throws(SystemCallFailure) {
+        queue = try WorkQueue(name: name, limit: Self.backlogLimit)
+        writer = Mutex(LogWriter(settings, complain: complain))
+    }
+
+    func write(_ line: LogLine) { submit { $0.write(line) } }
+    func keep(_ events: [ClusterEvent]) { submit { $0.keep(events) } }
+    func change(_ settings: Log.Settings) { submit(isEssential: true) { $0.change(settings) } }
+    func reopen() { submit(isEssential: true) { $0.open() } }
+    func drain() { queue.drain(within: .seconds(5)) }
+
+    private func submit(isEssential: Bool = false, _ job: @escaping @Sendable (LogWriter) -> Void) {
+        let isAccepted = queue.submit(isEssential: isEssential) { [self] in
+            let count = queue.backlog == 1 ? dropped.exchange(0, ordering: .relaxed) : 0
+            writer.withLock { writer in
+                job(writer)
+                guard count > 0 else { return }
+                let text =
+                    "\(count) log entries were dropped: more than \(Self.backlogLimit) were waiting to be written"
+                writer.write(LogLine(time: .now(), level: .warning, text: text))
+            }
+        }
+        if !isAccepted { dropped.add(1, ordering: .relaxed) }
+    }
+}
+
+/// Confined to the thread of its `LogOutput`.
 private final class LogWriter {
     private var settings: Log.Settings
+    private let complain: @Sendable (LogLine) -> Void
     private let processID = getpid()
     private var file: Int32 = -1
     private lazy var timeline = settings.timeline.map(TimelineFile.init(path:))
 
-    init(_ settings: Log.Settings) {
+    init(_ settings: Log.Settings, complain: @escaping @Sendable (LogLine) -> Void) {
         self.settings = settings
+        self.complain = complain
         openSyslog()
         open()
     }
@@ -140,7 +184,7 @@ private final class LogWriter {
         if file >= 0, let mode = settings.fileMode { fchmod(file, mode) }
         if file < 0 {
             let reason = String(cString: strerror(errno))
-            write(LogLine(time: .now(), level: .warning, text: "cannot write the log file \(path): \(reason)"))
+            complain(LogLine(time: .now(), level: .warning, text: "cannot write the log file \(path): \(reason)"))
         }
     }
 

@@ -15,7 +15,7 @@ final class ProgramWorkshop {
     private let log: Log
     private let answer: (ProgramWork.Outcome) -> Void
     private var timers: [OperationExecutor.Timer: TimerID] = [:]
-    private lazy var agents = AgentRunner<ProgramWork.Run>(loop: loop) { [unowned self] in
+    private lazy var agents = AgentRunner<ProgramWork.Run>(loop: loop, startsInBackground: true) { [unowned self] in
         answer(.agentFinished($0, $1))
     }
     private lazy var scheduler = SchedulerWorker(.init(inputFolder: nil), loop: loop, log: log) { [unowned self] in

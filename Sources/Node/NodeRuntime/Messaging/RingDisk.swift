@@ -28,14 +28,17 @@ struct RingDisk {
         self.retryInterval = retryInterval
         sequence = StoredNumber(
             path: "\(folder)/sequence", meaning: "the number of the last ring",
-            remedy: "write the highest number that any node of the cluster has in this file")
+            remedy: "the node numbers its rings as a new one does")
         expectedVotes = StoredNumber(
             path: "\(folder)/expected-votes", meaning: "the most votes ever expected",
             remedy: "delete the file, and the node expects the votes of the configuration")
     }
 
-    func load() throws(DaemonFailure) -> Stored {
-        let known = try sequence.load()
+    /// - Parameter warn: told of a damaged ring sequence, which counts as missing: the node learns a higher one from the others.
+    func load(warn: (String) -> Void = { _ in }) throws(DaemonFailure) -> Stored {
+        var known: UInt64 = 0
+        // No cluster forms so many rings, and the others would not accept the number.
+        do { known = try sequence.load(limit: UInt64.max / 2 - 1) } catch { warn(error.description) }
         return Stored(
             ringSequence: known > 0 ? known : .random(in: RingSettings.newNodeSequences),
             expectedVotes: UInt32(clamping: try expectedVotes.load()))

@@ -17,15 +17,15 @@ struct StoredNumber {
 
     /// The stored number; 0 on a new node.
     ///
-    /// - Throws: when the file exists but does not hold a number, which only damage can explain.
-    func load() throws(DaemonFailure) -> UInt64 {
+    /// - Throws: when the file exists but does not hold a number up to `limit`, which only damage can explain.
+    func load(limit: UInt64 = .max) throws(DaemonFailure) -> UInt64 {
         let content: [UInt8]
         do { content = try FileAccess.read(path, limit: 64) } catch {
             if error.code == ENOENT { return 0 }
             throw DaemonFailure(.system, error.description)
         }
         let text = String(decoding: content.prefix { $0 != UInt8(ascii: "\n") }, as: UTF8.self)
-        guard let number = UInt64(text) else {
+        guard let number = UInt64(text), number <= limit else {
             throw DaemonFailure(.system, "\(path): expected \(meaning), found '\(text)'; \(remedy)")
         }
         return number

@@ -1,64 +1,92 @@
+internal import BZip2
 internal import ClusterConfiguration
 internal import ClusterTypes
+internal import EventLoop
 internal import Glibc
+internal import Synchronization
 internal import XMLTree
 
-/// Keeps the newest documents that schedules were computed from, for explaining past transitions.
-///
-/// Lives in the worker process, after the answer was given, and does not wait for the disk: losing one is no harm.
+/// Keeps the newest scheduler inputs, compressed, for explaining past transitions. Blocking: see `InputArchiver`.
 struct InputArchive {
-    private let folder: String
-    /// The numbers that are kept, in ascending order by series.
-    private var kept: [InputSeries: [UInt64]] = [:]
+    private struct Entry {
+        var number: UInt64
+        var path: String
+        var size: Int
+    }
 
-    init(folder: String) {
+    private let folder: String
+    private let sizeLimit: Int
+    /// In ascending order of their numbers.
+    private var kept: [InputSeries: [Entry]] = [:]
+
+    /// - Parameter sizeLimit: bytes on disk for each series; the newest input is kept even if it alone is larger.
+    init(folder: String, sizeLimit: Int = 100 << 20) {
         self.folder = folder
+        self.sizeLimit = sizeLimit
         for name in FileAccess.names(in: folder) {
             guard let (series, number) = SchedulerInputName.parse(name), number < .max else { continue }
-            kept[series, default: []].append(number)
+            var status = stat()
+            let path = "\(folder)/\(name)"
+            let size = stat(path, &status) == 0 ? Int(status.st_size) : 0
+            kept[series, default: []].append(Entry(number: number, path: path, size: size))
         }
-        for series in kept.keys { kept[series]?.sort() }
+        for series in kept.keys { kept[series]?.sort { $0.number < $1.number } }
     }
 
     /// The highest number that is kept; `nil` when there is none.
-    var lastNumber: UInt64? { kept.values.compactMap(\.last).max() }
+    var lastNumber: UInt64? { kept.values.compactMap(\.last?.number).max() }
 
-    /// - Parameter limit: how many of the series are kept, this one included; below 0: all.
+    /// - Parameter limit: how many of the series are kept, this one included; below 0: all, whatever their size.
     mutating func keep(_ document: XMLElement, number: UInt64, series: InputSeries, limit: Int, at now: WallTime) {
-        if limit != 0, write(document, to: SchedulerInputName.path(in: folder, series: series, number: number), at: now)
-        {
-            kept[series, default: []].append(number)
+        var entries = kept[series] ?? []
+        let path = SchedulerInputName.path(in: folder, series: series, number: number)
+        if limit != 0, let size = write(document, to: path, at: now) {
+            entries.append(Entry(number: number, path: path, size: size))
         }
-        guard limit >= 0, let numbers = kept[series], numbers.count > limit else { return }
-        for old in numbers.dropLast(limit) { unlink(SchedulerInputName.path(in: folder, series: series, number: old)) }
-        kept[series] = numbers.suffix(limit)
+        var total = entries.reduce(0) { $0 + $1.size }
+        while limit >= 0, entries.count > limit || (total > sizeLimit && entries.count > 1) {
+            let oldest = entries.removeFirst()
+            unlink(oldest.path)
+            total -= oldest.size
+        }
+        kept[series] = entries
     }
 
-    private func write(_ document: XMLElement, to path: String, at now: WallTime) -> Bool {
+    /// - Returns: the size of the file; `nil` when it could not be written.
+    private func write(_ document: XMLElement, to path: String, at now: WallTime) -> Int? {
         var document = document
         document["execution-date"] = String(now.seconds)
-        var bytes: [UInt8] = []
-        document.write(to: &bytes, indentation: nil)
-        let temporary = "\(folder)/.pe-input.new"
-        let descriptor = open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
-        guard descriptor >= 0 else { return false }
-        let isWritten = writeAll(bytes, to: descriptor)
-        close(descriptor)
-        guard isWritten, rename(temporary, path) == 0 else {
-            unlink(temporary)
-            return false
-        }
-        return true
+        var text: [UInt8] = []
+        document.write(to: &text, indentation: nil)
+        // bzip2's worst case, from its manual.
+        guard let bytes = compressBZip2(text, limit: text.count + text.count / 100 + 600) else { return nil }
+        return (try? FileAccess.replace(path, with: bytes, isDurable: false)).map { bytes.count }
+    }
+}
+
+/// An `InputArchive` on a thread of its own, so that the next schedule never waits for the disk.
+///
+/// Inputs are dropped while the disk is too far behind.
+final class InputArchiver: Sendable {
+    private static let backlogLimit = 16
+
+    private let folder: String
+    private let queue: WorkQueue
+    /// Used on the queue's thread only; `nil` until the directory was read there.
+    private let archive = Mutex<InputArchive?>(nil)
+
+    init(folder: String) throws(SystemCallFailure) {
+        self.folder = folder
+        queue = try WorkQueue(name: "input archive", limit: Self.backlogLimit)
     }
 
-    private func writeAll(_ bytes: [UInt8], to descriptor: Int32) -> Bool {
-        var written = 0
-        while written < bytes.count {
-            let count = bytes[written...].withUnsafeBytes { Glibc.write(descriptor, $0.baseAddress, $0.count) }
-            if count < 0, errno == EINTR { continue }
-            if count <= 0 { return false }
-            written += count
+    /// As `InputArchive.keep`, but returns at once.
+    func keep(_ document: XMLElement, number: UInt64, series: InputSeries, limit: Int, at now: WallTime) {
+        queue.submit { [self] in
+            archive.withLock { archive in
+                if archive == nil { archive = InputArchive(folder: folder) }
+                archive?.keep(document, number: number, series: series, limit: limit, at: now)
+            }
         }
-        return true
     }
 }

@@ -17,7 +17,7 @@ final class SchedulerWorker {
         var arguments: [String]
         /// A computation that takes longer is ended and counts as failed. Default 60 s.
         var timeLimit: Duration = .seconds(60)
-        /// Where the document of a failed computation is kept for developers; `nil`: nowhere.
+        /// Where the document of the last failed computation is kept for developers; `nil`: nowhere.
         var evidenceFolder: String?
     }
 
@@ -36,6 +36,7 @@ final class SchedulerWorker {
     private var current: Job?
     private var next: Job?
     private var limitTimer: TimerID?
+    private lazy var evidenceDisk = try? WorkQueue(name: "evidence disk", limit: 1)
 
     /// - Parameter answer: called on the loop, never from within ``compute(_:document:now:)``.
     init(_ settings: Settings, loop: EventLoop, log: Log, answer: @escaping (ScheduleID, ScheduleOutcome) -> Void) {
@@ -128,11 +129,14 @@ final class SchedulerWorker {
 
     private func keepEvidence(_ job: Job) {
         guard let folder = settings.evidenceFolder else { return }
-        let path = "\(folder)/failed-\(job.id).xml"
-        do {
-            try FileAccess.replace(path, with: Array(job.document.compact().utf8))
-            log.warning("the document that the scheduler failed on is kept in \(path)")
-        } catch { log.warning("the document that the scheduler failed on cannot be kept: \(error)") }
+        // One file: a computation that fails is repeated, and must not fill the disk.
+        let path = "\(folder)/failed.xml"
+        evidenceDisk?.submit { [log, document = job.document] in
+            do {
+                try FileAccess.replace(path, with: Array(document.compact().utf8))
+                log.warning("the document that the scheduler failed on is kept in \(path)")
+            } catch { log.warning("the document that the scheduler failed on cannot be kept: \(error)") }
+        }
     }
 }
 

@@ -127,9 +127,7 @@ final class WorkerProcess {
         }
         if !isReaped {
             kill(processID, SIGKILL)
-            var status: Int32 = 0
-            // It cannot outlive SIGKILL by more than the time to tear it down.
-            while waitpid(processID, &status, 0) < 0, errno == EINTR {}
+            loop.reapLater(processID)
         }
     }
 }

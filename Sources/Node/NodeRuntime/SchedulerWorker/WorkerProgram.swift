@@ -19,7 +19,7 @@ enum WorkerProgram {
         _ = fcntl(STDIN_FILENO, F_SETFL, fcntl(STDIN_FILENO, F_GETFL) & ~O_NONBLOCK)
         var reader = WorkerFrameReader()
         var buffer = [UInt8](repeating: 0, count: 64 << 10)
-        var archive = inputFolder.map { InputArchive(folder: $0) }
+        let archive = inputFolder.flatMap { try? InputArchiver(folder: $0) }
         var copy = WorkerCopy()
         while true {
             do {

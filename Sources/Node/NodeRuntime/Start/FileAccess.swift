@@ -42,25 +42,42 @@ package enum FileAccess {
         }.sorted()
     }
 
-    /// Writes a file so that after a crash it has the old or the new content, and on return survives a power cut.
+    /// Writes a file so that after a crash it has the old or the new content. An existing file keeps its owner and mode.
+    ///
+    /// - Parameters:
+    ///   - mode: for a file that does not exist yet.
+    ///   - isSecret: takes away any access that all users had.
+    ///   - isDurable: whether it survives a power cut on return. If not, it may be empty after one.
     package static func replace(
-        _ path: String, with content: [UInt8], mode: UInt32 = 0o600
+        _ path: String, with content: [UInt8], mode: UInt32 = 0o600, isSecret: Bool = false, isDurable: Bool = true
     ) throws(SystemCallFailure) {
         let temporary = path + ".new"
-        let descriptor = open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, mode)
+        var old = stat()
+        let exists = stat(path, &old) == 0
+        // Somebody may hold a leftover open.
+        unlink(temporary)
+        let descriptor = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
         if descriptor < 0 { throw .latest(temporary) }
-        do {
+        do throws(SystemCallFailure) {
             defer { close(descriptor) }
+            // Only root may give a file away. Without its group, the group's access would go to another one.
+            let keepsOwner = !exists || fchown(descriptor, old.st_uid, old.st_gid) == 0
+            let allowed: mode_t = (isSecret ? 0o770 : 0o777) & (keepsOwner ? 0o777 : 0o707)
+            if fchmod(descriptor, (exists ? old.st_mode : mode) & allowed) != 0 { throw .latest(temporary) }
             var written = 0
             while written < content.count {
                 let count = content[written...].withUnsafeBytes { write(descriptor, $0.baseAddress, $0.count) }
                 if count < 0, errno == EINTR { continue }
-                if count < 0 { throw SystemCallFailure.latest(temporary) }
+                if count < 0 { throw .latest(temporary) }
                 written += count
             }
-            if fsync(descriptor) != 0 { throw SystemCallFailure.latest(temporary) }
+            if isDurable, fsync(descriptor) != 0 { throw .latest(temporary) }
+            if rename(temporary, path) != 0 { throw .latest(path) }
+        } catch {
+            unlink(temporary)
+            throw error
         }
-        if rename(temporary, path) != 0 { throw .latest(path) }
+        guard isDurable else { return }
         // The new name itself must survive as well.
         let folder = path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
         let folderDescriptor = open(folder.isEmpty ? "/" : folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC)

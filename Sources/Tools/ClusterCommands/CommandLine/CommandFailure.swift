@@ -33,7 +33,6 @@ package struct CommandFailure: Error, Sendable, Equatable, CustomStringConvertib
             case .notFound: .noSuchObject
             case .alreadyExists: .exists
             case .superseded: .temporaryFailure
-            case .notStored: .ioError
             case .forbidden: .insufficientPrivileges
             }
         self.init(code, failure.description)

@@ -172,7 +172,10 @@ extension Session {
     ) throws(CommandFailure) {
         for note in draft.notes { once(note, console.note) }
         // Who waits wants to see the end of what is under way, also when it was asked for before.
-        guard draft.isChanged else { return try settle() }
+        guard draft.isChanged else {
+            try connection().warnOfFailingDisks()
+            return try settle()
+        }
         if checks { try check(draft) }
         try announce(draft, consequences)
         let plan = draft.plan

@@ -22,6 +22,8 @@ package struct ClusterActivity: Sendable, Equatable {
     package var isWaitingForAll: Bool
     /// Whether there is a quorum device that does not vote for this partition.
     package var lacksDeviceVotes = false
+    /// Members that cannot write the CIB.
+    package var failingDisks: [FailingDisk] = []
     /// Nodes that cannot become members: they send with another key.
     package var unreadableNodes: [String]
     /// By member, how many seconds its clock is ahead of that of the node that answered, where they differ.

@@ -22,6 +22,9 @@ package protocol ClusterConnection: AnyObject {
     /// - Parameter version: when given, only if the document is at this version; else fails with `.outdated`.
     func change(_ operations: [CIBOperation], expecting version: CIBVersion?) throws(CommandFailure) -> CIBVersion
 
+    /// Gives the warnings that `change` would, for a change that is not sent because it is in effect already.
+    func warnOfFailingDisks()
+
     /// What the cluster does right now; `nil` for a file.
     func activity() throws(CommandFailure) -> ClusterActivity?
 
@@ -138,4 +141,9 @@ package enum HistoryKind: String, Sendable {
 /// How long a node attribute lives.
 package enum AttributeLifetime: String, Sendable {
     case forever, reboot
+}
+
+extension ClusterConnection {
+    /// Only a running cluster has members whose disks can fail.
+    package func warnOfFailingDisks() {}
 }

@@ -52,7 +52,8 @@ package final class LiveConnection: ClusterConnection {
         guard let version = CIBVersion(answer.version) else {
             throw CommandFailure(.protocolError, "the answer to a change has the version \"\(answer.version)\"")
         }
-        if !answer.isLasting {
+        for disk in answer.failingDisks { warn(disk.warning) }
+        if !answer.isLasting, answer.failingDisks.isEmpty {
             warn(
                 "the change is in effect, but not for certain: nodes that are missing are not known to be off, and it is lost if the cluster goes on from their CIB"
             )
@@ -77,8 +78,13 @@ package final class LiveConnection: ClusterConnection {
             controller: report.controller, work: work, pendingActions: report.pendingActions,
             fencing: report.fencing.map(\.text), version: report.version)
         activity.lacksDeviceVotes = report.lacksDeviceVotes
+        activity.failingDisks = report.failingDisks
         activity.clockDifferences = report.clockDifferences
         return activity
+    }
+
+    package func warnOfFailingDisks() {
+        for disk in (try? client.status())?.failingDisks ?? [] { warn(disk.warning) }
     }
 
     package func fencing() throws(CommandFailure) -> [FencingEvent] {
@@ -146,10 +152,11 @@ package final class LiveConnection: ClusterConnection {
     package func setAttribute(
         node: String, name: String, value: String?, lifetime: AttributeLifetime, manner: AttributeManner
     ) throws(CommandFailure) {
-        try asking { () throws(RequestFailure) in
+        let failingDisks = try asking { () throws(RequestFailure) in
             try client.setAttribute(
                 node: node, name: name, value: value, untilReboot: lifetime == .reboot, manner: manner)
         }
+        for disk in failingDisks { warn(disk.warning) }
     }
 
     package func transientAttributes() throws(CommandFailure) -> [XMLElement] {

@@ -323,11 +323,18 @@ private func changeStanding(
     guard let standing = try only(values(session, request)), standing.name == name, let id = standing.id else {
         return false
     }
-    if standing.value == value { return true }
+    if standing.value == value {
+        try session.connection().warnOfFailingDisks()
+        return true
+    }
     do {
         try session.changeOnTrial([.modify(XMLElement("nvpair", ["id": id, "value": value]))], expecting: nil)
         return true
-    } catch { return false }  // Somebody has removed it, or it must not be: what follows says so.
+    } catch {
+        // The attribute was removed meanwhile, or the value is not allowed: the full edit handles both.
+        guard [.noSuchObject, .dataError, .insufficientPrivileges].contains(error.code) else { throw error }
+        return false
+    }
 }
 
 /// `NAME++` or `NAME+=N`, also with the word `value` for the name; `nil` for a plain value.

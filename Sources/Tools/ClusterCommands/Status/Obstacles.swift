@@ -1,4 +1,5 @@
 internal import Agents
+internal import ClusterClient
 internal import ClusterConfiguration
 internal import ClusterStore
 internal import ClusterTypes
@@ -13,6 +14,10 @@ extension Session {
         if lines.isEmpty {
             if let advice = try advice(on: present.fencing(), present.status) { lines.append(advice) }
             if activity.isSettled { lines += survivalWarnings(present) }
+        }
+        lines += activity.failingDisks.map { disk in
+            "\(disk.node) cannot write the CIB to disk (\(disk.reason)). Recovery continues, but configuration changes may be "
+                + "lost if the nodes restart. On \(disk.node), check the disk: df \(NodeDirectory(root: root).cib)"
         }
         if let clocks = clockWarning(activity) { lines.append(clocks) }
         if let trialReminder { lines.append(trialReminder) }

@@ -93,25 +93,6 @@ import XMLTree
         #expect(world.outcomes.count == 101)
     }
 
-    @Test func aFullDiskIsSaidAndNothingIsLost() {
-        var world = ReplicaWorld(2)
-        world.installGroup()
-        world.settle()
-        world.fillDisk(2, true)
-        world.request(CIBRequestID(1), creation("a"), at: NodeID(1))
-        world.settle()
-        guard case .refused(let failure) = world.outcomes[CIBRequestID(1)] else {
-            Issue.record("the disk of node 2 is full")
-            return
-        }
-        #expect(failure.code == .notStored && failure.message.contains("node 2"))
-        #expect(world.document(1)?.resourceIDs == ["a"])
-        world.fillDisk(2, false)
-        world.request(CIBRequestID(2), creation("b"), at: NodeID(1))
-        world.settle()
-        #expect(world.nodes[NodeID(2)]?.disk?.resourceIDs == ["a", "b"])
-    }
-
     @Test func onlyAJoinNeedsDigests() {
         var world = ReplicaWorld(3)
         world.installGroup()

@@ -152,7 +152,7 @@ struct ReplicaWorld {
                 outcomes[request] = outcome
             case .adopted: adoptions += 1
             case .report(let report): reports.append(report)
-            case .applied, .synchronised: break
+            case .applied, .synchronised, .awaitingDisks: break
             }
         }
     }

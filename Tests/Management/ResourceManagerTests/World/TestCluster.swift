@@ -26,6 +26,7 @@ final class TestCluster {
         var manager: ResourceManagerNode?
         var disk: CIBDocument?
         var lineage = CIBLineage.none
+        var isDiskFrozen = false
         var timers: [(timer: ResourceManagerNode.Timer, due: Instant)] = []
         /// What runs on the machine, whether or not the daemon does.
         var active: Set<String> = []
@@ -341,6 +342,7 @@ final class TestCluster {
             nodes[index].timers.removeAll { $0.timer == timer }
             nodes[index].timers.append((timer, now + delay))
         case .cancel(let timer): nodes[index].timers.removeAll { $0.timer == timer }
+        case .store where nodes[index].isDiskFrozen: break
         case .store(let id, let document, let lineage):
             if let document { nodes[index].disk = document }
             nodes[index].lineage = lineage

@@ -51,7 +51,8 @@ enum ReplicaMessage: Equatable {
     /// The sender has the configuration on disk as it was after this many changes of it since the members compared, and
     /// this lineage of it.
     case stable(UInt64, CIBLineage)
-    /// The sender could not write it, for the reason given.
+    /// The sender could not write that many changes, for the reason given; `UInt64.max` while a write is stuck. Its next `stable`
+    /// withdraws this.
     case notStored(UInt64, String)
 
     private var kind: UInt8 {

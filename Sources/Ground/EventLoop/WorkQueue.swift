@@ -1,0 +1,56 @@
+internal import Glibc
+internal import Synchronization
+
+/// Runs jobs that may block, such as file access, in order on a thread of its own.
+///
+/// Submitting never waits. The thread ends after the queue is released and its jobs are done.
+package final class WorkQueue: Sendable {
+    private final class Backlog: Sendable { let count = Atomic(0) }
+
+    private let thread: EventLoopThread
+    private let limit: Int
+    private let unfinished = Backlog()
+
+    /// - Parameters:
+    ///   - name: of the thread; cut to 15 bytes.
+    ///   - limit: the most jobs that may be unfinished. It bounds the memory that a stuck job costs.
+    package init(name: String, limit: Int = .max) throws(SystemCallFailure) {
+        self.limit = limit
+        thread = try EventLoopThread.start(name: name) { _ in nil }
+    }
+
+    deinit {
+        thread.handle.stop()
+        thread.detach()
+    }
+
+    /// How many jobs are waiting or running.
+    package var backlog: Int { unfinished.count.load(ordering: .acquiring) }
+
+    /// - Parameter isEssential: whether the job is accepted even beyond the limit.
+    /// - Returns: `false` when the queue is full and the job was dropped.
+    @discardableResult
+    package func submit(isEssential: Bool = false, _ job: @escaping @Sendable () -> Void) -> Bool {
+        guard isEssential || backlog < limit else { return false }
+        unfinished.count.add(1, ordering: .relaxed)
+        thread.handle.post { [unfinished] _ in
+            job()
+            unfinished.count.subtract(1, ordering: .releasing)
+        }
+        return true
+    }
+
+    /// Blocks until all jobs are done, or `patience` has passed.
+    package func drain(within patience: Duration) {
+        let deadline = ContinuousClock.now + patience
+        while backlog > 0, ContinuousClock.now < deadline { usleep(1000) }
+    }
+}
+
+extension EventLoop {
+    /// Reaps a child that was sent SIGKILL, without waiting for it: a process in uninterruptible sleep outlives the signal.
+    package func reapLater(_ process: Int32, interval: Duration = .milliseconds(1)) {
+        guard waitpid(process, nil, WNOHANG) == 0 else { return }
+        schedule(after: interval) { [weak self] in self?.reapLater(process, interval: min(interval * 2, .seconds(5))) }
+    }
+}

@@ -1,0 +1,73 @@
+package import Agents
+internal import ClusterTypes
+internal import Synchronization
+
+/// A `SecretFolder` together with the changes that have not reached it yet, so that agents get a new value while the disk is
+/// frozen or full, and never see a secret whose two files are half replaced.
+///
+/// `stage` never blocks. The other methods access the disk; `flush` must be called from one thread only.
+package final class SecretCache: Sendable {
+    private struct Staged: Equatable {
+        var secret: Secret
+        /// Counts only if the disk has no later one.
+        var isCopy: Bool
+    }
+
+    private struct State {
+        var staged: [[String]: Staged] = [:]
+        /// Counts the writes that have begun.
+        var writes = 0
+    }
+
+    private let folder: SecretFolder
+    private let state = Mutex(State())
+
+    package init(_ folder: SecretFolder) { self.folder = folder }
+
+    /// Puts a secret into effect. `isCopy`: as for `SecretFolder.store`.
+    package func stage(_ secret: Secret, isCopy: Bool) {
+        let key = [secret.resource, secret.parameter]
+        state.withLock { state in
+            let earlier = state.staged[key]
+            if isCopy, let earlier, earlier.secret.changed >= secret.changed { return }
+            state.staged[key] = Staged(secret: secret, isCopy: isCopy && (earlier?.isCopy ?? true))
+        }
+    }
+
+    /// Writes what is staged for a parameter, if anything is.
+    ///
+    /// - Throws: `StoreFailure`; the secret then stays staged.
+    package func flush(_ parameter: String, ofResource resource: String) throws(StoreFailure) {
+        let key = [resource, parameter]
+        guard var staged = state.withLock({ $0.staged[key] }) else { return }
+        if !staged.isCopy || !folder.supersedes(staged.secret) {
+            // From here on readers must not consult the files.
+            state.withLock { state in
+                state.staged[key]?.isCopy = false
+                state.writes += 1
+            }
+            staged.isCopy = false
+            try folder.store(staged.secret, isCopy: false)
+        }
+        state.withLock { state in if state.staged[key] == staged { state.staged[key] = nil } }
+    }
+
+    /// - Returns: `nil` when there is none, or the stored one does not fit its digest.
+    package func value(of parameter: String, ofResource resource: String) -> String? {
+        while true {
+            let (staged, writes) = state.withLock { ($0.staged[[resource, parameter]], $0.writes) }
+            if let staged, !staged.isCopy { return staged.secret.value }
+            let value =
+                if let staged, !folder.supersedes(staged.secret) { staged.secret.value } else {
+                    folder.value(of: parameter, ofResource: resource)
+                }
+            if state.withLock({ $0.writes }) == writes { return value }
+        }
+    }
+
+    /// All secrets that are in effect, deleted ones too.
+    package func all() -> [Secret] {
+        let staged = state.withLock { $0.staged }.filter { !$1.isCopy || !folder.supersedes($1.secret) }
+        return folder.all().filter { staged[[$0.resource, $0.parameter]] == nil } + staged.values.map(\.secret)
+    }
+}
