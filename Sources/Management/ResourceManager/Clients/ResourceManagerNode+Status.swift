@@ -25,6 +25,7 @@ extension ResourceManagerNode {
             status.excludedNodes[name(of: node)] = explanation(of: exclusion)
         }
         status.lacksDeviceVotes = quorum.map { $0.expectedDeviceVotes > 0 && $0.deviceVotes == 0 } ?? false
+        status.diskFailures = diskFailures
         for (node, seconds) in clocks.differences(from: wallTime, at: now) {
             status.clockDifferences[name(of: node)] = seconds
         }

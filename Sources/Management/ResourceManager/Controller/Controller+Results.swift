@@ -178,7 +178,7 @@ extension Controller {
         case .pause: endPause()
         case .transitionDelay: patience = .over
         case .action, .startWait, .departure, .shutdownEscalation, .executor, .remote, .fencer, .attribute, .heartbeat,
-            .pacemakerGrace:
+            .pacemakerGrace, .store:
             break  // The node's own.
         }
     }
