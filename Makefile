@@ -4,6 +4,7 @@ PREFIX ?= /usr/local
 DESTDIR ?=
 SEEDS ?= 1000
 DEVICE_SEEDS ?= 300
+WATCHDOG_SEEDS ?= 100
 MESSAGING_SEEDS ?= 1000
 DECODER_SEEDS ?= 1500
 MINUTES ?= 5
@@ -73,6 +74,8 @@ simulate: ## run SEEDS simulated clusters (1000), and those that once found some
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seed-file Tests/simulator-seeds.txt
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1..$(SEEDS) --hard
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1..$(DEVICE_SEEDS) --hard --quorum-device
+	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1..$(WATCHDOG_SEEDS) --watchdog
+	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1..$(WATCHDOG_SEEDS) --watchdog --quorum-device
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope messaging --seeds 1..$(MESSAGING_SEEDS)
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope decoders --seeds 1..$(DECODER_SEEDS)
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope transport --seeds 1..$(DECODER_SEEDS)

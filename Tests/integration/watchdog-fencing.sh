@@ -39,6 +39,8 @@ CONF
 done
 all_online() { on n1 status | grep -q "Online: \[ n1 n2 n3 \]"; }
 wait_for 20 "all nodes online" all_online
+if on n1 configure property stonith-watchdog-timeout=3s 2>"$scratch/refusal"; then fail "an unsafe timeout was accepted"; fi
+grep -q "The minimum is 4s" "$scratch/refusal" || fail "the refusal does not name the minimum: $(cat "$scratch/refusal")"
 on n1 configure load update - >/dev/null <<'LINES'
 property stonith-watchdog-timeout=5s
 primitive d ocf:lockstep:Dummy
@@ -56,6 +58,8 @@ grep -q 'quorum is lost: the watchdog is not pinged' "$scratch/n3/daemon.log" ||
 # Who is left has no majority when another one goes: it resets itself as well. One that ends in good order is not reset.
 on n2 stop-node
 wait_for 10 "the last letter of n2" grep -q V "$scratch/n2/watchdog"
+wait_for 10 "the end of n2's marker" test ! -e "$scratch/n2/run/watchdog-armed"
+[ -e "$scratch/n3/run/watchdog-armed" ] || fail "a new daemon on n3 would not know that the watchdog is armed"
 wait_for 10 "the reset of n1" test -e "$scratch/n1/reset"
 sleep 2.5
 [ ! -e "$scratch/n2/reset" ] || fail "n2 ended in good order and was reset"

@@ -89,3 +89,8 @@ private func withRecord<Record, Value>(
     }
     return nil
 }
+
+extension Account {
+    /// The number of `hacluster`, as whom the cluster's unprivileged processes run; `nil` where there is no such user.
+    package static var clusterUser: UInt32? { Account(name: "hacluster")?.number }
+}

@@ -4,36 +4,55 @@ internal import Glibc
 
 // Programs that come: heard, admitted or refused.
 extension ServiceHost {
+    /// Who connects is known at once, so a user takes only its own share of the places, also before it has said anything.
     func accept(on socket: Int32, _ listener: Listener) {
         let descriptor = lockstep_accept(socket)
         guard descriptor >= 0 else {
             if errno == EMFILE || errno == ENFILE { pause(socket, listener) }
             return
         }
-        guard connections.count + newcomers.count < clientLimit + Self.waitingRoom else {
-            answer(descriptor, Handshake.refused(EMFILE))
-            Glibc.close(descriptor)
-            complain(listener.service)
-            return
+        var peer = Peer()
+        guard lockstep_peer_credentials(descriptor, &peer.process, &peer.user, &peer.group) == 0 else {
+            return refuse(descriptor, errno)
         }
-        let timer = loop.schedule(after: Self.patience) { [unowned self] in forget(descriptor, closing: true) }
-        newcomers[descriptor] = Newcomer(listener: listener, timer: timer)
+        let rank = rank(of: peer)
+        if rank == .unauthorized {
+            complain(
+                of: "unauthorized \(peer.user)",
+                "\(listener.service.name): user \(peer.user), group \(peer.group) may not connect (process \(peer.process))"
+            )
+        }
+        guard let place = quota.take(user: peer.user, rank: rank) else {
+            // No answer for a user without rights: it may be connecting in a loop, and each one must cost little.
+            if rank == .unauthorized { return refuse(descriptor, nil) }
+            complainOfLimit(listener.service, peer, rank)
+            return refuse(descriptor, EMFILE)
+        }
+        let timer = loop.schedule(after: Self.patience) { [unowned self] in dismiss(descriptor) }
+        newcomers[descriptor] = Newcomer(listener: listener, peer: peer, place: place, timer: timer)
         do {
             try loop.watch(descriptor, for: .readable) { [unowned self] _ in hear(descriptor) }
-        } catch { forget(descriptor, closing: true) }
+        } catch { dismiss(descriptor) }
     }
 
-    private var clientLimit: Int { min(budget.clientLimit, limits.clients ?? .max) }
+    private func rank(of peer: Peer) -> ConnectionQuota.Rank {
+        let privileged = rank(ofPrivileged: peer.user)
+        guard privileged == .administrator || peer.group == 0 || access(peer.user, peer.group) else {
+            return .unauthorized
+        }
+        return privileged ?? .member
+    }
 
-    /// Says that programs are refused, once for many of them.
-    private func complain(_ service: IPCService) {
-        guard !hasComplained else { return }
-        hasComplained = true
-        handler(
-            .reported(
-                "\(service.name): \(connections.count) programs are connected, further ones are refused: "
-                    + (limits.clients.map { "at most \($0) are served" } ?? budget.bottleneck)))
-        loop.schedule(after: Self.complaintInterval) { [unowned self] in hasComplained = false }
+    private var clientLimit: Int { quota.limit - Self.waitingRoom }
+
+    private func complainOfLimit(_ service: IPCService, _ peer: Peer, _ rank: ConnectionQuota.Rank) {
+        let reason =
+            rank == .administrator
+            ? limits.clients.map { "at most \($0) are served" } ?? budget.bottleneck
+            : "user \(peer.user) has used up its share of the \(clientLimit) connections (process \(peer.process))"
+        complain(
+            of: "limit \(peer.user)",
+            "\(service.name): \(quota.count) programs are connected, further ones are refused: \(reason)")
     }
 
     /// Made for the first program.
@@ -46,7 +65,7 @@ extension ServiceHost {
 
     /// Without a free descriptor nobody can be accepted, or refused.
     private func pause(_ socket: Int32, _ listener: Listener) {
-        handler(.reported("\(listener.service.name): no descriptors are left for further programs"))
+        complain(of: "descriptors", "\(listener.service.name): no descriptors are left for further programs")
         loop.unwatch(socket)
         loop.schedule(after: .seconds(1)) { [unowned self] in
             guard listeners[socket] != nil else { return }
@@ -54,11 +73,18 @@ extension ServiceHost {
         }
     }
 
-    func forget(_ descriptor: Int32, closing: Bool) {
-        guard let newcomer = newcomers.removeValue(forKey: descriptor) else { return }
+    private func forget(_ descriptor: Int32) -> Newcomer? {
+        guard let newcomer = newcomers.removeValue(forKey: descriptor) else { return nil }
         loop.cancel(newcomer.timer)
         loop.unwatch(descriptor)
-        if closing { Glibc.close(descriptor) }
+        return newcomer
+    }
+
+    /// Closes the connection of a program that was not admitted.
+    func dismiss(_ descriptor: Int32) {
+        guard let newcomer = forget(descriptor) else { return }
+        quota.release(newcomer.place)
+        Glibc.close(descriptor)
     }
 
     private func hear(_ descriptor: Int32) {
@@ -66,35 +92,31 @@ extension ServiceHost {
         var buffer = [UInt8](repeating: 0, count: Handshake.requestSize - newcomer.bytes.count)
         let count = recv(descriptor, &buffer, buffer.count, Int32(MSG_DONTWAIT))
         if count < 0, errno == EAGAIN || errno == EINTR { return }
-        guard count > 0 else { return forget(descriptor, closing: true) }
+        guard count > 0 else { return dismiss(descriptor) }
         newcomers[descriptor]?.bytes += buffer.prefix(count)
         guard newcomer.bytes.count + count == Handshake.requestSize else { return }
         let bytes = newcomer.bytes + buffer.prefix(count)
-        forget(descriptor, closing: false)
-        guard let limit = Handshake.messageLimit(of: bytes) else {
-            Glibc.close(descriptor)
-            return
+        guard let limit = Handshake.messageLimit(of: bytes) else { return dismiss(descriptor) }
+        let asked = Int(clamping: limit)
+        if let code = refusal(of: newcomer, asking: asked) {
+            answer(descriptor, Handshake.refused(code))
+            return dismiss(descriptor)
         }
-        welcome(descriptor, newcomer.listener, messageLimit: limit)
+        welcome(descriptor, newcomer, asking: asked)
     }
 
-    private func welcome(_ descriptor: Int32, _ listener: Listener, messageLimit: UInt32) {
-        let service = listener.service
-        let asked = Int(clamping: messageLimit)
-        var (process, user, group) = (pid_t(0), uid_t(0), gid_t(0))
-        var refusal: Int32?
-        if lockstep_peer_credentials(descriptor, &process, &user, &group) != 0 {
-            refusal = errno
-        } else if user != 0, group != 0, user != geteuid(), !access(user, group) {
-            handler(.reported("\(service.name): user \(user), group \(group) may not connect (process \(process))"))
-            refusal = EACCES
-        } else if asked > limits.message {
-            refusal = EMSGSIZE
-        } else if connections.count >= clientLimit {
-            complain(service)
-            refusal = EMFILE
-        }
-        if let refusal { return refuse(descriptor, refusal) }
+    /// The error for a program that wants messages of so many bytes; `nil` when it is served.
+    private func refusal(of newcomer: Newcomer, asking size: Int) -> Int32? {
+        if newcomer.place.rank == .unauthorized { return EACCES }
+        if size > limits.message { return EMSGSIZE }
+        guard connections.count >= clientLimit else { return nil }
+        complainOfLimit(newcomer.listener.service, newcomer.peer, .administrator)
+        return EMFILE
+    }
+
+    private func welcome(_ descriptor: Int32, _ newcomer: Newcomer, asking asked: Int) {
+        let (listener, service) = (newcomer.listener, newcomer.listener.service)
+        let (process, user, group) = (newcomer.peer.process, newcomer.peer.user, newcomer.peer.group)
         let limit = max(asked, min(listener.leastMessage(), limits.message), Handshake.responseSize)
         do {
             let rings = try SharedRings(
@@ -104,14 +126,16 @@ extension ServiceHost {
                 id: lastID, service: service, processID: process, userID: user, groupID: group,
                 processName: processName(process))
             let response = Handshake.accepted(messageLimit: limit, connection: lastID, names: rings.names)
-            guard answer(descriptor, response) else { return refuse(descriptor, nil) }
+            guard answer(descriptor, response) else { return dismiss(descriptor) }
+            places[client.id] = forget(descriptor)?.place
             let connection = Connection(client, descriptor: descriptor, rings: rings, chunkLimit: limit)
             connections[client.id] = connection
             updateWatch(connection)
             handler(.connected(client))
         } catch {
-            handler(.reported("\(service.name): process \(process) cannot be served: \(error)"))
-            refuse(descriptor, error.code)
+            complain(of: "failed \(user)", "\(service.name): process \(process) cannot be served: \(error)")
+            answer(descriptor, Handshake.refused(error.code))
+            dismiss(descriptor)
         }
     }
 

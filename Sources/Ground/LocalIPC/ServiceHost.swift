@@ -24,6 +24,7 @@ package final class ServiceHost {
 
     let loop: EventLoop
     let access: (_ user: UInt32, _ group: UInt32) -> Bool
+    private let clusterUser: UInt32?
     let handler: (Event) -> Void
     let limits: Limits
     var listeners: [Int32: Listener] = [:]
@@ -41,7 +42,12 @@ package final class ServiceHost {
     private var retryTimer: TimerID?
     let budget = ClientBudget.ofThisProcess()
     var folder: RingFolder?
-    var hasComplained = false
+    var quota: ConnectionQuota
+    /// Of each connection.
+    var places: [UInt64: ConnectionQuota.Place] = [:]
+    private var complaints = ComplaintLimiter()
+    /// For sockets whose names unprivileged processes hold.
+    private var openTimers: [String: TimerID] = [:]
 
     /// What programs get at most.
     package struct Limits: Sendable {
@@ -62,8 +68,14 @@ package final class ServiceHost {
         var leastMessage: () -> Int
     }
 
+    struct Peer {
+        var (process, user, group) = (pid_t(0), uid_t(0), gid_t(0))
+    }
+
     struct Newcomer {
         var listener: Listener
+        var peer: Peer
+        var place: ConnectionQuota.Place
         var bytes: [UInt8] = []
         var timer: TimerID
     }
@@ -79,18 +91,22 @@ package final class ServiceHost {
     private static let retryInterval: Duration = .milliseconds(1)
     /// So many more than can be served are heard, so that they get the refusal in answer to their request.
     static let waitingRoom = 64
-    /// How often it is said that there is no room for further programs.
-    static let complaintInterval: Duration = .seconds(10)
+    /// How often a name that an unprivileged process holds is tried again.
+    private static let openInterval: Duration = .seconds(1)
 
     /// - Parameters:
+    ///   - clusterUser: `hacluster`, for whom connections are kept free; see ``ConnectionQuota``.
     ///   - access: whether a user or group may connect; root and the daemon's own user always may.
     ///   - handler: runs on the loop's thread.
     package init(
-        loop: EventLoop, limits: Limits = Limits(), access: @escaping (_ user: UInt32, _ group: UInt32) -> Bool,
+        loop: EventLoop, limits: Limits = Limits(), clusterUser: UInt32? = nil,
+        access: @escaping (_ user: UInt32, _ group: UInt32) -> Bool,
         handler: @escaping (Event) -> Void
     ) {
         self.loop = loop
         self.limits = limits
+        self.clusterUser = clusterUser
+        quota = ConnectionQuota(limit: min(budget.clientLimit, limits.clients ?? .max) + Self.waitingRoom)
         self.access = access
         self.handler = handler
     }
@@ -99,18 +115,55 @@ package final class ServiceHost {
 
     /// Opens the socket of a service.
     ///
+    /// Any user can bind an abstract name. If an unprivileged one holds it, that is reported and the socket is opened when the name
+    /// is free.
+    ///
     /// - Parameter leastMessage: the size of messages that a program gets even when it asks for less, in bytes; asked for each one.
-    /// - Throws: `EADDRINUSE` when another daemon offers the service in this network namespace.
+    /// - Throws: `EADDRINUSE` when another daemon offers the service in this network namespace; `operation` names its process.
     package func open(
         _ service: IPCService, at place: SocketPlace, leastMessage: @escaping () -> Int = { 0 }
     ) throws(SystemCallFailure) {
+        let listener = Listener(service: service, leastMessage: leastMessage)
+        do { try listen(listener, at: place) } catch {
+            guard error.code == EADDRINUSE, let holder = place.holder else { throw error }
+            guard rank(ofPrivileged: holder.user) == nil else {
+                throw SystemCallFailure("\(holder) holds the local socket \(place)", code: EADDRINUSE)
+            }
+            handler(
+                .reported(
+                    "\(holder) holds the local socket \(place) and is not a cluster daemon. Clients of \(service.name) reach that "
+                        + "process instead of this node until it ends"
+                        + (holder.processID == 0 ? "" : ". To end it, run: kill \(holder.processID)")))
+            listenLater(listener, at: place)
+        }
+    }
+
+    private func listenLater(_ listener: Listener, at place: SocketPlace) {
+        openTimers[place.description] = loop.schedule(after: Self.openInterval) { [unowned self] in
+            openTimers[place.description] = nil
+            guard (try? listen(listener, at: place)) != nil else { return listenLater(listener, at: place) }
+            handler(.reported("the local socket \(place) is free again, and this node serves it now"))
+        }
+    }
+
+    /// `nil` for users who are neither root, the daemon's own, nor the cluster's.
+    func rank(ofPrivileged user: UInt32) -> ConnectionQuota.Rank? {
+        user == 0 || user == geteuid() ? .administrator : user == clusterUser ? .cluster : nil
+    }
+
+    /// Reports something that a client can cause as often as it likes: once a minute for each `kind`.
+    func complain(of kind: String, _ text: @autoclosure () -> String) {
+        if complaints.admits(kind, at: .now()) { handler(.reported(text())) }
+    }
+
+    private func listen(_ listener: Listener, at place: SocketPlace) throws(SystemCallFailure) {
         var file: String?
         if case .file(let path) = place { file = path }
         // Of a daemon that was killed: the directory is locked by the one that runs.
         if let file { unlink(file) }
-        let descriptor = try place.listen(backlog: 128)
+        // Long, so that a user who connects in a loop does not fill it between two rounds of the loop.
+        let descriptor = try place.listen(backlog: 1024)
         if let file { socketFiles.append(file) }
-        let listener = Listener(service: service, leastMessage: leastMessage)
         listeners[descriptor] = listener
         try loop.watch(descriptor, for: .readable) { [unowned self] _ in accept(on: descriptor, listener) }
     }
@@ -124,7 +177,9 @@ package final class ServiceHost {
         listeners = [:]
         for file in socketFiles { unlink(file) }
         socketFiles = []
-        for descriptor in newcomers.keys { forget(descriptor, closing: true) }
+        for timer in openTimers.values { loop.cancel(timer) }
+        openTimers = [:]
+        for descriptor in newcomers.keys { dismiss(descriptor) }
         for connection in connections.values { loop.unwatch(connection.descriptor) }
         connections = [:]
         folder = nil
@@ -232,8 +287,15 @@ package final class ServiceHost {
         if connection.isBusy { busy.removeAll { $0 == connection.client.id } }
         loop.unwatch(connection.descriptor)
         let client = connection.client
+        let place = places.removeValue(forKey: client.id)
+        if let place { quota.release(place) }
         if let reason {
-            handler(.reported("\(client.service.name): process \(client.processID) is disconnected: \(reason)"))
+            let text = "\(client.service.name): process \(client.processID) is disconnected: \(reason)"
+            if place?.rank == .administrator {
+                handler(.reported(text))
+            } else {
+                complain(of: "disconnected \(client.userID)", text)
+            }
         }
         handler(.disconnected(client))
     }

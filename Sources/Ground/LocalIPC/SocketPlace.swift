@@ -26,8 +26,7 @@ package enum SocketPlace: Sendable, Equatable, CustomStringConvertible {
     /// Makes the socket, which does not block, and listens. Everybody may connect: rights follow the peer's user, wherever it is.
     package func listen(backlog: Int32) throws(SystemCallFailure) -> Int32 {
         guard var address else { throw SystemCallFailure("the local socket \(self)", code: ENAMETOOLONG) }
-        let type = Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue | SOCK_NONBLOCK.rawValue)
-        let descriptor = socket(AF_UNIX, type, 0)
+        let descriptor = Self.makeSocket()
         if descriptor < 0 { throw .latest("socket for \(self)") }
         let size = socklen_t(MemoryLayout<sockaddr_un>.size)
         let isBound = withUnsafePointer(to: &address) {

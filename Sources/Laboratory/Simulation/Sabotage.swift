@@ -32,6 +32,10 @@ package enum Sabotage: String, Sendable, CaseIterable {
     case suspendNode = "suspend-node"
     /// The fence device reports success and does nothing.
     case fenceNothing = "fence-nothing"
+    /// Watchdogs never reset their machines.
+    case jamWatchdog = "jam-watchdog"
+    /// A lost node counts as fenced after twice the watchdog's timeout, however long a quorum device may keep it waiting.
+    case shortenWatchdogWait = "shorten-watchdog-wait"
     /// A disk confirms the documents and forgets them at the next crash.
     case forgetDocuments = "forget-documents"
     /// One message is not handed to one resource manager.

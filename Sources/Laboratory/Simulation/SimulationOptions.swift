@@ -30,6 +30,8 @@ package struct SimulationOptions: Sendable {
     package var lossPercent = 5
     /// Two or four nodes, of which a quorum device chooses a half.
     package var hasQuorumDevice = false
+    /// Whole nodes have no fence device and rely on their watchdogs. A quorum device then also stalls and loses its server.
+    package var hasWatchdogs = false
     package var sabotage: Sabotage?
     /// A mended fault that every node has again.
     package var relapse: Relapse?

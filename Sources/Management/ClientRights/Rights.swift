@@ -32,6 +32,8 @@ package struct Visitor: Sendable, Equatable {
 package struct Rights {
     private let group: String
     private let ownUser = geteuid()
+    /// `hacluster`, for whom connections are kept free.
+    package let clusterUser = Account.clusterUser
     private var findings: [UInt32: (visitor: Visitor, isValidUntil: Int)] = [:]
     private var memberships: [String: (groups: [String], isValidUntil: Int)] = [:]
     /// Whether access rules are in force, as far as is known here: only they ask for the groups of users.

@@ -11,9 +11,11 @@ package import ClusterTypes
 package struct Fencer: Sendable {
     package enum Event: Sendable, Equatable {
         case configurationChanged(FencingConfiguration)
-        /// The nodes that can run agents now, this one included, the name of the designated controller, whether they may act for
-        /// the cluster, and whether it is certain that no others may: they have more than half of the votes.
-        case membersChanged([FencingMember], controller: String, isQuorate: Bool = true, hasMajority: Bool = false)
+        /// The nodes that can run agents now, this one included, the name of the designated controller, and whether they may act
+        /// for the cluster.
+        case membersChanged([FencingMember], controller: String, isQuorate: Bool = true)
+        /// The ring or its votes have changed.
+        case partitionChanged(FencingPartition)
         /// All that the members have under way, this one included, told when nodes meet; `membersChanged` follows.
         case operationsTold(FencingKnowledge)
         /// The nodes that have a device started, for every device: they are the first to run it.
@@ -67,9 +69,7 @@ package struct Fencer: Sendable {
     private var members: [FencingMember] = []
     private var coordinator: FencingCoordinator
     private var runner: DeviceRunner
-    private var hasMajority = false
-    /// Steps that wait here for the reset of their target by its own watchdog.
-    private var resets: [FencingStep] = []
+    private var resets = WatchdogWaits()
     private var numbers = RunNumbers()
     /// Outcomes that this node knows of, oldest first, at most `FencerSettings.historyLimit`.
     package private(set) var history: [FencingOutcome] = []
@@ -90,10 +90,10 @@ package struct Fencer: Sendable {
         let world = world(now, wallTime)
         switch event {
         case .configurationChanged(let new): return configure(new, now, wallTime)
-        case .membersChanged(let new, let controller, let isQuorate, let hasMajority):
+        case .membersChanged(let new, let controller, let isQuorate):
             coordinator.isQuorate = isQuorate
-            self.hasMajority = hasMajority
             return change(to: new, controller: controller, now, wallTime)
+        case .partitionChanged(let partition): return resets.partitionChanged(partition)
         case .operationsTold(let knowledge):
             coordinator.told(knowledge, at: now)
             return []
@@ -110,8 +110,7 @@ package struct Fencer: Sendable {
                 let purpose = operations.first { $0.request.id == step.id.request }?.request.purpose
                 return runner.fence(step, isPatient: purpose == .order, world, &numbers)
             }
-            resets.append(step)
-            return [.arm(.reset(step.id), after: step.timeout)]
+            return resets.begin(step)
         case .outcomeAnnounced(let outcome): return learn(outcome, world)
         case .deviceOperationRequested(let asker, let operation):
             return runner.operate(asker, operation, world, &numbers)
@@ -119,9 +118,7 @@ package struct Fencer: Sendable {
             return check.executor == settings.nodeName ? runner.check(check, world, &numbers) : []
         case .agentFinished(let run, let outcome): return finish(run, outcome, now, wallTime)
         case .timerFired(.answer(let id)): return [.reportStep(id, .timedOut)]
-        case .timerFired(.reset(let id)):
-            guard let index = resets.firstIndex(where: { $0.id == id }) else { return [] }
-            return [.reportStep(id, result(ofReset: resets.remove(at: index), world))]
+        case .timerFired(.reset(let id)): return resets.timerFired(id, world)
         case .timerFired(.delay(let task)):
             return runner.delayOver(DeviceTask.ID(rawValue: task), world, &numbers)
         case .prospectsImproved:
@@ -151,12 +148,6 @@ package struct Fencer: Sendable {
         for member in joined { pace.forget(member.name) }
         let world = world(now, wallTime)
         return coordinator.membersChanged(controller: controller, world) + runner.membersChanged(world)
-    }
-
-    private func result(ofReset step: FencingStep, _ world: World) -> FencingStep.Result {
-        let present = world.life(of: step.target)
-        if step.life.isSpared(at: present) { return .unable(reason: "\(step.target) is heard again") }
-        return present == nil ? .succeeded : .failed(reason: "\(step.target) runs on: its watchdog has not reset it")
     }
 
     private mutating func learn(_ outcome: FencingOutcome, _ world: World) -> [Effect] {
@@ -205,7 +196,7 @@ package struct Fencer: Sendable {
 
     private func world(_ now: Instant, _ wallTime: WallTime) -> World {
         var configuration = configuration
-        if !hasMajority { configuration.resetWait = nil }
+        if !resets.hasMajority { configuration.resetWait = nil }
         return World(
             configuration: configuration, metadata: metadata, startedDevices: startedDevices,
             hasWatchdogs: self.configuration.resetWait != nil, members: members, now: now, wallTime: wallTime)

@@ -36,11 +36,14 @@ package struct FencingConfiguration: Sendable, Equatable {
     }
 
     /// Whether a lost node can be relied on to be reset by its own watchdog.
+    ///
+    /// `watchdog_fencing` does not cover remote nodes: they count only where the device `watchdog` lists them.
     func hasWatchdog(_ target: String) -> Bool {
         guard resetWait != nil else { return false }
-        guard let device = device(Self.watchdog), device.agent == Self.watchdogAgent else { return true }
+        let isClusterNode = nodes.contains { $0.name == target && $0.number != nil }
+        guard let device = device(Self.watchdog), device.agent == Self.watchdogAgent else { return isClusterNode }
         let hosts = DeviceOptions(device: device, metadata: nil).staticHosts
-        return hosts.isEmpty || hosts.contains(target)
+        return hosts.isEmpty ? isClusterNode : hosts.contains(target)
     }
 
     /// The device of that id.

@@ -82,7 +82,9 @@ struct FencingCoordinator: Sendable {
             let hasSuccessor = !isHere(operation.coordinator)
             if hasSuccessor { operations[index].findSuccessor(controller: controller, world) }
             operations[index].targetIs(world.life(of: operations[index].request.target))
-            if case .calling(_, let executor, _) = operations[index].stage, !isHere(executor) {
+            if operations[index].openStep?.device == FencingConfiguration.watchdog {
+                operations[index].restartWatchdogWait(world)
+            } else if case .calling(_, let executor, _) = operations[index].stage, !isHere(executor) {
                 operations[index].take(.unable(reason: "\(executor) left the cluster"), world)
             }
             operations[index].quorumIs(isQuorate)
@@ -162,6 +164,8 @@ struct FencingCoordinator: Sendable {
         switch operation.stage {
         case .calling(let step, let executor, let isOrdered):
             let request = isOrdered ? [] : [Effect.requestStep(step, executor: executor)]
+            // The coordinator itself waits for a watchdog, and starts again with every new ring.
+            if step.device == FencingConfiguration.watchdog { return request }
             return request + [.arm(.answer(step.id), after: limit(of: step, world))]
         case .ended(let result): return [.announce(operation.outcome(result, at: world.wallTime))]
         }

@@ -126,6 +126,14 @@ package struct FencingOperation: Sendable, Equatable {
         stage = .ended(.failed(reason: "quorum was lost before it was done"))
     }
 
+    /// The members changed during the wait for the target's watchdog, so the target may have pinged it meanwhile. A new step
+    /// replaces the open one, whose result then counts nowhere, even if it is already on its way.
+    mutating func restartWatchdogWait(_ world: World) {
+        executors = isSpared ? [] : candidates(for: FencingConfiguration.watchdog, world)
+        guard executors.isEmpty else { return tryNext(world) }
+        take(.unable(reason: isSpared ? "\(request.target) has rejoined the cluster" : WatchdogWaits.noMajority), world)
+    }
+
     /// The order of a step has come to all members.
     mutating func ordered(_ step: FencingStep, _ executor: String) {
         guard case .calling(let expected, _, _) = stage, step.id.number >= expected.id.number else { return }

@@ -15,8 +15,7 @@ package final class LocalServer: Sendable {
         package var group = "haclient"
         /// The largest body of a request, in bytes. Default: 64 MiB, a CIB of some 100,000 resources.
         package var bodyLimit = 64 << 20
-        /// Connections at a time; further ones are closed at once. Users other than root and the daemon's own have a quarter each, and
-        /// three quarters together. Default: 256.
+        /// Connections at a time; further ones are closed at once. `ConnectionQuota` shares them among users. Default: 256.
         package var connectionLimit = 256
         /// Events kept for a reader of the event stream that does not read; then it is disconnected. Default: 4096.
         package var eventBacklogLimit = 4096

@@ -88,7 +88,7 @@ package final class PacemakerPrograms {
 
     private func open(_ loop: EventLoop) {
         let host = ServiceHost(
-            loop: loop, limits: Self.limits,
+            loop: loop, limits: Self.limits, clusterUser: rights.clusterUser,
             access: { [unowned self] user, group in rights.check(PeerCredentials(user: user, group: group)).isAllowed },
             handler: { [unowned self] event in take(event) })
         do throws(SystemCallFailure) {
@@ -103,7 +103,7 @@ package final class PacemakerPrograms {
             host.close()
             report(
                 error.code == EADDRINUSE
-                    ? "programs of Pacemaker cannot use this node: another daemon, such as Pacemaker, serves them on this machine"
+                    ? "programs of Pacemaker cannot use this node: another daemon, such as Pacemaker, serves them on this machine (\(error.operation))"
                     : "programs of Pacemaker cannot use this node: \(error)")
         }
     }

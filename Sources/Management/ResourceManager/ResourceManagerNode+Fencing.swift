@@ -70,10 +70,7 @@ extension ResourceManagerNode {
         let (known, messages) = unsettledFencing.settle()
         if let known { tellFencer(.operationsTold(known)) }
         let members = roster.members.map { FencingMember(name(of: $0.node), life: $0.incarnation) }
-        tellFencer(
-            .membersChanged(
-                members, controller: name(of: controller), isQuorate: quorum?.isQuorate ?? false,
-                hasMajority: quorum.map { $0.votes * 2 > $0.expectedVotes } ?? false))
+        tellFencer(.membersChanged(members, controller: name(of: controller), isQuorate: quorum?.isQuorate ?? false))
         for message in messages { handleFencing(message) }
     }
 

@@ -74,6 +74,7 @@ extension ResourceManagerNode {
         quorum = view
         if view.isQuorate { hasHadQuorum = true }
         perform(replica.receive(.quorumChanged(view)))
+        tellFencer(.partitionChanged(FencingPartition(view, names: view.members.map { name(of: $0) })))
         guard wasQuorate != view.isQuorate else { return }
         publish(.quorumChanged(isQuorate: view.isQuorate))
         report(view.isQuorate ? .info : .warning, "quorum was \(view.isQuorate ? "acquired" : "lost")")

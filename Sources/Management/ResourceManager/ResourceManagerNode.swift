@@ -169,6 +169,7 @@ package struct ResourceManagerNode: Sendable {
             if outbox.tag != nil { send(.changedFiles(order, refusal: refusal)) }
         case .clientRequested(let id, let request, let client): serve(request, id: id, for: client)
         case .nodesConfigured(let nodes): take(nodes)
+        case .watchdogConfigured(let limits): take(limits)
         case .loadMeasured(let average):
             let level = options.loadThreshold.map {
                 LoadLevel(average: average, processors: settings.processors, threshold: $0)

@@ -21,6 +21,10 @@ extension KronosnetProtocol {
                 let link = peers[peer].links.firstIndex(where: { $0.parameters.carries(from: source, at: place) })
             else { return nil }
             peers[peer].links[link].counters.data.received.add(length)
+            guard peers[peer].replays.admits(lap: header.lap) else {
+                askForLap(LinkIndex(peer: peer, link: link), now: now, into: &effects)
+                return nil
+            }
             heard(LinkIndex(peer: peer, link: link), now: now, into: &effects)
             take(header, UnsafeRawBufferPointer(rebasing: bytes[WireFormat.dataHeaderLength...]), peer, into: &effects)
             return nil
@@ -29,15 +33,20 @@ extension KronosnetProtocol {
             sender = index.peer
             peers[index.peer].links[index.link].counters.ping.received.add(length)
             heard(index, now: now, into: &effects)
-            noteSequence(of: ping, index.peer)
+            if peers[index.peer].replays.lap == nil {
+                noteSequence(of: ping, index.peer)
+            } else if ping.sequence == 0, !peers[index.peer].arrived.isEmpty {
+                // The node has restarted, unless this ping is a replay.
+                askForLap(index, now: now, into: &effects)
+            }
             var pong = ping
             pong.node = settings.node
-            transmit(.pong(pong), .pong, index, into: &effects)
-        case .pong(let ping):
+            transmit(.pong(pong, lap: lap), .pong, index, into: &effects)
+        case .pong(let ping, let lap):
             guard let index = index(ping.node, ping.link, source, place) else { return nil }
             sender = index.peer
             peers[index.peer].links[index.link].counters.pong.received.add(length)
-            take(pong: ping, index, now: now, into: &effects)
+            take(pong: ping, lap: lap, index, now: now, into: &effects)
         case .pathProbe(let node, let link, let size):
             guard let index = index(node, link, source, place) else { return nil }
             sender = index.peer
@@ -52,6 +61,10 @@ extension KronosnetProtocol {
             search(index, now: now, into: &effects)
         }
         return deadline(ofPeer: sender, now: now)
+    }
+
+    private mutating func askForLap(_ index: LinkIndex, now: Instant, into effects: inout [Effect]) {
+        if peers[index.peer].replays.shouldAsk(at: now) { ping(index, isTimed: true, now: now, into: &effects) }
     }
 
     /// A node that was silent for long is within reach again when a link to it has not gone down meanwhile.
@@ -83,6 +96,11 @@ extension KronosnetProtocol {
             return
         }
         peers[place].hasSentData = true
+        if header.fragment <= 1, peers[place].fingerprints.replace(header.sequence, with: content) {
+            peers[place].arrived.remove(header.sequence)
+            peers[place].reassembly.restart(header.sequence)
+            if !peers[place].reassembly.isUnderWay(header.sequence) { peers[place].begun.remove(header.sequence) }
+        }
         guard !peers[place].arrived.contains(header.sequence) else { return }
         if header.fragmentCount <= 1 {
             guard !content.isEmpty, content.count <= WireFormat.contentLimit else { return }
@@ -124,9 +142,12 @@ extension KronosnetProtocol {
     }
 
     private mutating func take(
-        pong: Packet.Ping, _ index: LinkIndex, now: Instant, into effects: inout [Effect]
+        pong: Packet.Ping, lap: UInt16?, _ index: LinkIndex, now: Instant, into effects: inout [Effect]
     ) {
         guard let roundTrip = Self.age(pong, now: now) else { return }
+        if peers[index.peer].replays.answered(pingSentAt: now + (.zero - roundTrip), lap: lap) {
+            peers[index.peer].forgetPackets()
+        }
         peers[index.peer].answered(now: now)
         let parameters = peers[index.peer].links[index.link].parameters
         let change = peers[index.peer].links[index.link].health.answered(after: roundTrip, parameters, now: now)

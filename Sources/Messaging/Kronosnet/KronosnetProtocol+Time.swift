@@ -56,7 +56,8 @@ extension KronosnetProtocol {
         }
     }
 
-    private mutating func ping(_ index: LinkIndex, isTimed: Bool, now: Instant, into effects: inout [Effect]) {
+    mutating func ping(_ index: LinkIndex, isTimed: Bool, now: Instant, into effects: inout [Effect]) {
+        peers[index.peer].replays.pinged(at: now)
         let moment = max(0, now.nanoseconds)
         let ping = Packet.Ping(
             node: settings.node, link: peers[index.peer].links[index.link].parameters.number,

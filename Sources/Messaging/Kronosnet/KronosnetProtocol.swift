@@ -69,12 +69,16 @@ package struct KronosnetProtocol {
     var places: [UInt16: Int]
     /// Numbers data packets, 1 to 65535 and round.
     var sequence: UInt16 = 0
+    /// Grows whenever `sequence` wraps; see ``ReplayFilter``.
+    var lap: UInt16?
     /// The content of a fragment, in bytes; what always passes until a link is known.
     package internal(set) var fragmentLength: Int
     var lossLook: Instant
     var patience = PingPatience()
 
-    package init(_ settings: Settings, now: Instant) {
+    /// - Parameter lap: drawn at random for each run of a daemon; `nil` states none, as libknet.
+    package init(_ settings: Settings, lap: UInt16? = nil, now: Instant) {
+        self.lap = lap
         self.settings = settings
         peers = settings.peers.map { PeerState($0, now: now) }
         places = Self.places(settings.peers)
@@ -122,13 +126,15 @@ package struct KronosnetProtocol {
         guard !links.isEmpty else { return nil }
         let count = (length + fragmentLength - 1) / max(1, fragmentLength)
         guard count <= WireFormat.fragmentLimit else { return nil }
+        if sequence == .max { lap? &+= 1 }
         sequence = sequence == .max ? 1 : sequence + 1
         // Nodes that hear nothing else stay in step with the numbers.
         if sequence % (.max / 8) == 0 { pingAll(isTimed: false, now: now, into: &effects) }
         return Dispatch(
             links: links,
             header: DataHeader(
-                node: settings.node, sequence: sequence, isBroadcast: target == nil, fragmentCount: count, fragment: 0),
+                node: settings.node, sequence: sequence, isBroadcast: target == nil, fragmentCount: count, fragment: 0,
+                lap: lap ?? 0),
             fragmentLength: fragmentLength)
     }
 

@@ -22,6 +22,8 @@ struct PeerState {
     /// Packets of which a fragment has arrived.
     var begun = SequenceWindow()
     var reassembly = Reassembly()
+    var fingerprints = PacketFingerprints()
+    var replays = ReplayFilter()
     /// Something arrived since the last ping that keeps numbers in step.
     var hasSentData = false
     /// Pings come over every link; their numbers are looked at once.

@@ -51,6 +51,9 @@ struct Reassembly {
     /// Whether fragments of this packet wait for others.
     func isUnderWay(_ sequence: UInt16) -> Bool { partials.contains { $0.sequence == sequence } }
 
+    /// Another first fragment has arrived for this number: what was built on the earlier one is dropped.
+    mutating func restart(_ sequence: UInt16) { partials.removeAll { $0.sequence == sequence && $0.next > 1 } }
+
     mutating func forget() { partials.removeAll() }
 
     private mutating func place(of header: DataHeader, expecting length: Int) -> Int {

@@ -30,6 +30,8 @@ struct SequenceWindow: Equatable {
 
     mutating func insert(_ number: UInt16) { seen[Self.word(number)] |= Self.mask(number) }
 
+    mutating func remove(_ number: UInt16) { clear(number) }
+
     /// Nothing has been seen.
     var isEmpty: Bool { newest == nil }
 

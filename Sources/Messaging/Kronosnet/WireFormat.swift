@@ -4,6 +4,7 @@ internal import ClusterTypes
 ///
 /// - Source: onwire.h of kronosnet 1.25, packed structures. Node and sequence numbers are in network byte order; what comes back
 ///   to its sender unread, a ping's time and a probe's size, is in the sender's own.
+/// - Deviation: data packets and pongs carry the sender's lap (see ``ReplayFilter``) in bytes that libknet does not read.
 package enum WireFormat {
     static let version: UInt8 = 1
     /// Version, type, node and two unused bytes, in front of every packet.
@@ -20,6 +21,9 @@ package enum WireFormat {
     static let fragmentLimit = 255
     /// The shortest content of a fragment with which the largest packet can still be sent, in bytes.
     static let shortestFragment = (contentLimit + fragmentLimit - 1) / fragmentLimit
+
+    /// In a pong, in the place of the ping's flag `timed`, which is 0 or 1: the sequence field holds the sender's lap.
+    static let lapMarker: UInt8 = 0x4C
 
     enum Kind: UInt8 {
         case data = 0
@@ -42,6 +46,8 @@ package struct DataHeader: Equatable {
     package var fragment: Int
     /// Corosync uses channel 0 only.
     var channel: UInt8 = 0
+    /// The upper 16 bits of the packet's number, in two bytes of padding. Meaningless in packets of libknet.
+    var lap: UInt16 = 0
 
     /// Writes the header; `bytes` has room for ``WireFormat/dataHeaderLength``.
     package func write(to bytes: UnsafeMutableRawBufferPointer) {
@@ -49,10 +55,11 @@ package struct DataHeader: Equatable {
         bytes[0] = WireFormat.version
         bytes[1] = WireFormat.Kind.data.rawValue
         bytes.storeBytes(of: node.bigEndian, toByteOffset: 2, as: UInt16.self)
-        bytes.storeBytes(of: 0, toByteOffset: 4, as: UInt16.self)
+        bytes[4] = 0
+        bytes[5] = UInt8(lap >> 8)
         bytes.storeBytes(of: sequence.bigEndian, toByteOffset: 6, as: UInt16.self)
         bytes[8] = compression
-        bytes[9] = 0
+        bytes[9] = UInt8(lap & 0xFF)
         bytes[10] = isBroadcast ? 1 : 0
         bytes[11] = UInt8(clamping: fragmentCount)
         bytes[12] = UInt8(clamping: fragment)
@@ -65,7 +72,8 @@ enum Packet: Equatable {
     /// The content follows ``WireFormat/dataHeaderLength`` bytes.
     case data(DataHeader)
     case ping(Ping)
-    case pong(Ping)
+    /// `lap`: that of the node that answers; `nil` from libknet.
+    case pong(Ping, lap: UInt16? = nil)
     /// A packet as large as might pass; whoever receives it says so.
     case pathProbe(node: UInt16, link: UInt8, size: UInt16)
     case pathReply(node: UInt16, link: UInt8, size: UInt16)
@@ -99,7 +107,7 @@ enum Packet: Equatable {
                 DataHeader(
                     node: node, sequence: UInt16(bigEndian: bytes.loadUnaligned(fromByteOffset: 6, as: UInt16.self)),
                     compression: bytes[8], isBroadcast: bytes[10] != 0, fragmentCount: Int(bytes[11]),
-                    fragment: Int(bytes[12]), channel: bytes[13]))
+                    fragment: Int(bytes[12]), channel: bytes[13], lap: UInt16(bytes[5]) << 8 | UInt16(bytes[9])))
         case .ping, .pong:
             guard bytes.count >= WireFormat.pingLength else { throw .tooShort }
             let ping = Ping(
@@ -107,7 +115,8 @@ enum Packet: Equatable {
                 nanoseconds: bytes.loadUnaligned(fromByteOffset: 15, as: UInt64.self),
                 sequence: UInt16(bigEndian: bytes.loadUnaligned(fromByteOffset: 23, as: UInt16.self)),
                 isTimed: bytes[25] != 0)
-            self = kind == .ping ? .ping(ping) : .pong(ping)
+            self =
+                kind == .ping ? .ping(ping) : .pong(ping, lap: bytes[25] == WireFormat.lapMarker ? ping.sequence : nil)
         case .pathProbe, .pathReply:
             guard bytes.count >= WireFormat.probeHeaderLength else { throw .tooShort }
             let size = bytes.loadUnaligned(fromByteOffset: 7, as: UInt16.self)
@@ -128,7 +137,12 @@ enum Packet: Equatable {
             bytes.withUnsafeMutableBytes { header.write(to: $0) }
             return bytes
         case .ping(let ping): return Self.bytes(of: ping, .ping)
-        case .pong(let ping): return Self.bytes(of: ping, .pong)
+        case .pong(let ping, nil): return Self.bytes(of: ping, .pong)
+        case .pong(var ping, let lap?):
+            ping.sequence = lap
+            var bytes = Self.bytes(of: ping, .pong)
+            bytes[25] = WireFormat.lapMarker
+            return bytes
         case .pathProbe(let node, let link, let size):
             return Self.bytes(node, link, size, .pathProbe, length: max(length, WireFormat.probeHeaderLength))
         case .pathReply(let node, let link, let size):

@@ -28,13 +28,19 @@ final class DatagramSocket {
         var destination: SocketAddress
     }
 
-    /// - Throws: when the address is in use or not local.
-    init(_ local: SocketAddress) throws(TransportFailure) {
+    /// - Parameter waitsForAddress: no interface need have the address yet. The socket then works from the moment that one has.
+    /// - Throws: when the address is in use, or not local and not waited for.
+    init(_ local: SocketAddress, waitsForAddress: Bool = false) throws(TransportFailure) {
         self.local = local
         endpoint = local.endpoint
         // Kept only once it is bound: `deinit` runs also when a complete object throws, and would close it a second time.
         let descriptor = lockstep_open_datagrams(local.family, Self.bufferSize)
         if descriptor < 0 { throw .latest("socket for \(local)") }
+        if waitsForAddress, !local.isLocal {
+            var yes: Int32 = 1
+            // ip(7); it applies to IPv6 sockets too. If it fails, so does `bind`, which reports it.
+            _ = setsockopt(descriptor, Int32(IPPROTO_IP), IP_FREEBIND, &yes, socklen_t(MemoryLayout<Int32>.size))
+        }
         let isBound = local.withAddress { bind(descriptor, $0, $1) == 0 }
         guard isBound else {
             let failure = TransportFailure.latest("bind \(local)")

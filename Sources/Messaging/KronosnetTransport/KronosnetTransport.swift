@@ -40,7 +40,7 @@ package final class KronosnetTransport: PacketTransport {
     /// Opens all links and starts to send and receive.
     ///
     /// - Parameter receive: called on `loop`, never from within this initialiser.
-    /// - Throws: when an address is in use or not local, or the settings ask for what only libknet does.
+    /// - Throws: when an address is in use, none is local, or the settings ask for what only libknet does.
     package init(
         _ settings: TransportSettings, loop: EventLoop, receive: @escaping (TransportEvent) -> Void
     ) throws(TransportFailure) {
@@ -52,7 +52,9 @@ package final class KronosnetTransport: PacketTransport {
         receiver = Receiver(receive)
         refusedLinks = RefusedLinks(settings.peers)
         keyring = try Keyring(settings.protection)
-        engine = KronosnetProtocol(try settings.protocolSettings(keyring.envelope), now: .now())
+        engine = KronosnetProtocol(
+            try settings.protocolSettings(keyring.envelope), lap: .random(in: .min ... .max), now: .now())
+        if !settings.peers.isEmpty { try settings.requireAnAddress() }
         for link in settings.peers.flatMap(\.links) { _ = try socket(at: link.local) }
         updateRoutes()
         armWake()
@@ -70,7 +72,7 @@ package final class KronosnetTransport: PacketTransport {
     /// The socket at an address of this node; opened when links first need it.
     func socket(at local: SocketAddress) throws(TransportFailure) -> DatagramSocket {
         if let known = sockets[local.bytes] { return known }
-        let socket = try DatagramSocket(local)
+        let socket = try DatagramSocket(local, waitsForAddress: true)
         do { try watch(socket, for: .readable) } catch { throw TransportFailure(error.description) }
         socket.mark(settings.serviceClass)
         sockets[local.bytes] = socket

@@ -84,6 +84,9 @@ package struct SocketAddress: Sendable, Hashable, CustomStringConvertible {
         try check(anyPort)
     }
 
+    /// Whether an interface of this machine has the address now.
+    package var isLocal: Bool { (try? checkIsLocal()) != nil }
+
     private func check(_ bytes: [UInt8]) throws(TransportFailure) {
         let descriptor = socket(family, Int32(SOCK_DGRAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
         if descriptor < 0 { throw .latest("socket for \(self)") }

@@ -115,6 +115,19 @@ extension TransportSettings {
         }
     }
 
+    /// This node's addresses that no interface has now, by ascending link.
+    package var missingAddresses: [(link: Int, address: SocketAddress)] {
+        ownAddresses.filter { !$0.value.isLocal }.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
+    }
+
+    /// A node starts with some of its links, and uses the others when their addresses appear.
+    ///
+    /// - Throws: when this machine has none of the node's addresses.
+    package func requireAnAddress() throws(TransportFailure) {
+        let missing = missingAddresses
+        if missing.count == ownAddresses.count { try missing.first?.address.checkIsLocal() }
+    }
+
     /// A node's number in packets.
     package static func hostNumber(_ node: NodeID) throws(TransportFailure) -> UInt16 {
         guard let number = UInt16(exactly: node.rawValue), number > 0 else {

@@ -64,7 +64,7 @@ extension LibknetTransport {
                 continue
             }
             if old != nil { handle.removeLink(UInt8(clamping: link.number), to: number) }
-            if !isOpen(link.local) { try link.local.checkIsFree() }
+            if !isOpen(link.local), link.local.isLocal { try link.local.checkIsFree() }
             try handle.addLink(link, to: number)
         }
     }

@@ -25,7 +25,7 @@ package final class LibknetTransport: PacketTransport {
     /// Opens all links and starts to send and receive.
     ///
     /// - Parameter receive: called on `loop`, never from within this initialiser.
-    /// - Throws: when an address is in use or not local, or kronosnet refuses a setting.
+    /// - Throws: when an address is in use, none is local, or kronosnet refuses a setting.
     package init(
         _ settings: TransportSettings, loop: EventLoop, receive: @escaping (TransportEvent) -> Void
     ) throws(TransportFailure) {
@@ -38,7 +38,11 @@ package final class LibknetTransport: PacketTransport {
         log = try KronosnetLog()
         relay = CallbackRelay(events: loop.makeMailbox { receiver.pass($0) })
         let node = try TransportSettings.hostNumber(settings.node)
-        for address in Set(settings.peers.flatMap { $0.links.map(\.local) }) { try address.checkIsFree() }
+        if !settings.peers.isEmpty { try settings.requireAnAddress() }
+        // Libknet binds to an address that is missing, and uses it when it appears.
+        for address in Set(settings.peers.flatMap { $0.links.map(\.local) }) where address.isLocal {
+            try address.checkIsFree()
+        }
         handle = try KronosnetHandle(node: node, log: log)
         try handle.configure(settings)
         try handle.notify(relay)

@@ -10,6 +10,8 @@ package import Totem
 package struct MessagingDaemon: Sendable {
     package enum Event: Sendable {
         case messaging(MessagingNode.Event)
+        /// Requests that a client inside the daemon, such as the resource manager, made together, in order.
+        case residentRequested([MessagingRequest], processID: UInt32)
         case clientConnected(LocalClient)
         /// Requests of a client that came together, in order.
         case clientRequested(ByteStrings, by: LocalClient)
@@ -39,6 +41,8 @@ package struct MessagingDaemon: Sendable {
         package var ring: RingSettings
         package var quorum: QuorumRules
         package var version: UInt64
+        /// `WatchdogTimes.grace`; `nil` without `watchdog_fencing`.
+        package var watchdogGrace: Duration?
 
         package init(
             map: ConfigurationMap, keptKeys: Set<String> = [], ring: RingSettings, quorum: QuorumRules, version: UInt64
@@ -52,7 +56,7 @@ package struct MessagingDaemon: Sendable {
     }
 
     package enum Effect: Sendable, Equatable {
-        /// Only of the kinds that concern the network, the disk, and the process `residentProcessID`.
+        /// Only of the kinds that concern the network, the disk, the membership, and the clients inside the daemon.
         case messaging(MessagingNode.Effect)
         /// Never `.messaging`.
         case service(ServiceEffect)
@@ -64,9 +68,7 @@ package struct MessagingDaemon: Sendable {
     private var voteQuorum: VoteQuorumService
     package private(set) var configurationMap: ConfigurationMapService
     private var configuration: ConfigurationService
-    private var resources = ResourceServices()
-    /// The process whose events are not for a service: this daemon's own, in which the resource manager lives.
-    private let residentProcessID: UInt32
+    private var resources: ResourceServices
     private var figures = ClientFigures()
     /// Kept between events for their capacity.
     private var nodeEffects: [MessagingNode.Effect] = []
@@ -75,12 +77,13 @@ package struct MessagingDaemon: Sendable {
     /// - Parameters:
     ///   - residentProcessID: the process ID under which the daemon itself is in process groups.
     ///   - map: the configuration map at the start.
+    ///   - lease: `nil` without `watchdog_fencing`.
     package init(
         _ node: MessagingNode, localNode: NodeID, residentProcessID: UInt32,
-        map: ConfigurationMap = ConfigurationMap()
+        map: ConfigurationMap = ConfigurationMap(), lease: WatchdogLease? = nil
     ) {
         self.node = node
-        self.residentProcessID = residentProcessID
+        resources = ResourceServices(lease: lease)
         configurationMap = ConfigurationMapService(localNode: localNode, map: map)
         configuration = ConfigurationService(localNode: localNode)
         processGroups = ProcessGroupService(localNode: localNode, residentProcessID: residentProcessID)
@@ -111,16 +114,20 @@ package struct MessagingDaemon: Sendable {
         case .messaging(let event):
             if case .started = event { resources.start(&configurationMap, at: now, into: &asked) }
             process(event, at: now, into: &effects)
+        case .residentRequested(let requests, let processID):
+            asked += GroupRequest.joining(requests, of: processID).map { .messaging(.groupRequested($0)) }
         case .clientConnected(let client): connect(client)
         case .clientRequested(let requests, let client): answer(requests, client)
         case .clientDisconnected(let client): disconnect(client)
         case .timerFired(let timer):
+            // A node that is alone has no token that would renew it.
+            renewLease(at: now)
             if !resources.timerFired(timer, &configurationMap, at: now, into: &asked) {
                 tell(.timerFired(timer), at: now)
             }
         case .systemRead(let resource, let reading):
             resources.read(resource, reading, &configurationMap, at: now, into: &asked)
-        case .watchdog(let outcome): resources.received(outcome, &configurationMap, into: &asked)
+        case .watchdog(let outcome): resources.received(outcome, &configurationMap, at: now, into: &asked)
         case .linkChanged: configurationMap.linkChanged(into: &asked)
         case .transportObserved(let transport): tell(.statisticsGathered(transport, figures), at: now)
         case .reloaded(let reloaded, let requester, let complaint):
@@ -140,6 +147,8 @@ package struct MessagingDaemon: Sendable {
             configurationMap.put("config.reload_in_progress", .uint8(1), into: &asked)
             configurationMap.reload(reloaded.map, keeping: reloaded.keptKeys, into: &asked)
             adopt(reloaded)
+            // Not for `tuned`: the other nodes, whose wait must cover the grace, do not learn of that.
+            if let grace = reloaded.watchdogGrace { resources.changeWatchdogGrace(grace) }
             configurationMap.put("config.reload_status", .int32(Int32(ServiceError.ok.rawValue)), into: &asked)
         }
         configurationMap.put("config.totemconfig_reload_in_progress", .uint8(0), into: &asked)
@@ -194,17 +203,22 @@ package struct MessagingDaemon: Sendable {
         var nodeEffects: [MessagingNode.Effect] = []
         swap(&nodeEffects, &self.nodeEffects)
         work(&node, &nodeEffects)
+        renewLease(at: now)
         for effect in nodeEffects {
             switch effect {
-            case .deliver(let event, let processID) where processID != residentProcessID:
+            case .deliver(let event, let processID) where !node.isClient(processID):
                 tell(.groupEvent(event, processID: processID), at: now)
             case .deliverMessages(let messages, let processIDs):
                 tell(.groupMessages(messages, processIDs: processIDs), at: now)
             case .deliverPiece(let piece, let processID): tell(.groupPiece(piece, processID: processID), at: now)
-            case .synchronised(let membership): tell(.synchronised(membership), at: now)
-            case .votingBegan(let ring, let members): tell(.votingBegan(ring, members: members), at: now)
+            case .synchronised(let membership):
+                tell(.synchronised(membership), at: now)
+                effects.append(.messaging(effect))
+            case .votingBegan(let ring, let members):
+                tell(.votingBegan(ring, members: members), at: now)
+                effects.append(.messaging(effect))
             case .quorumChanged(let view):
-                resources.quorumChanged(view.isQuorate, &configurationMap, into: &asked)
+                resources.quorumChanged(view.isQuorate, &configurationMap, at: now, into: &asked)
                 tell(.quorumChanged(view), at: now)
             case .flowControlChanged(let isBlocked): tell(.flowControlChanged(isBlocked: isBlocked), at: now)
             case .administration(let message, let sender): tell(.administration(message, from: sender), at: now)
@@ -216,6 +230,11 @@ package struct MessagingDaemon: Sendable {
         }
         nodeEffects.removeAll(keepingCapacity: true)
         swap(&nodeEffects, &self.nodeEffects)
+    }
+
+    private mutating func renewLease(at now: Instant) {
+        guard resources.hasLease, let moment = node.quorumLastConfirmed(at: now) else { return }
+        resources.quorumConfirmed(at: moment, &configurationMap, now: now, into: &asked)
     }
 
     /// The order in which corosync's services hear of a change: by their numbers.
@@ -235,6 +254,10 @@ package struct MessagingDaemon: Sendable {
         voteQuorum.received(notice, node: node, at: now, into: &asked)
     }
 
+    /// From now on, what passes between the ring and the services is kept until it is taken.
+    package mutating func observeRing() { node.observeRing() }
+
+    package mutating func takeObservations() -> [RingObservation] { node.takeObservations() }
 }
 
 // One call for each service: they are values of different types.

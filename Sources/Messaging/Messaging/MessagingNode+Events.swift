@@ -16,10 +16,7 @@ extension MessagingNode {
         /// A local client is there; it gets the quorum now (when there is a ring) and whenever it changes.
         case clientConnected(processID: UInt32)
         case clientDisconnected(processID: UInt32)
-        /// A connected client asks for something.
-        case requested(MessagingRequest, processID: UInt32)
-        /// A local program that is no connected client, such as one that speaks corosync's cpg protocol, asks for something.
-        /// Deliveries to its process follow as for any other.
+        /// A local process asks for something: a connected client, or a program that speaks corosync's cpg protocol.
         case groupRequested(GroupRequest)
         /// An administrator wants all nodes to hear of this; it comes back as `administration`, here and elsewhere.
         case administered(AdministrationMessage)

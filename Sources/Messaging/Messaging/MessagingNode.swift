@@ -60,6 +60,17 @@ package struct MessagingNode: Sendable {
     /// The quorum that the clients were told last; `nil` before the first ring.
     package var quorumView: QuorumView? { announcedQuorum }
 
+    /// The latest moment at which this node is known to have been in a quorate ring that all its members were still in.
+    ///
+    /// `nil` without quorum, and while a new ring forms or waits for the quorum device.
+    package func quorumLastConfirmed(at now: Instant) -> Instant? {
+        guard announcedQuorum?.isQuorate == true, let membership else { return nil }
+        return ring.lastConfirmed(membership.ring, at: now)
+    }
+
+    /// Whether a process is a connected client: one inside the daemon, as the resource manager is.
+    package func isClient(_ processID: UInt32) -> Bool { clients.contains(processID) }
+
     /// The configuration that messages are delivered in; `nil` before the first ring.
     package var configuration: RingConfiguration? { ring.configuration }
 
@@ -131,8 +142,6 @@ package struct MessagingNode: Sendable {
             clients.removeAll { $0 == processID }
             held.removeAll { $0.processID == processID }
             perform(groups.disconnect(processID: processID), lane: .application, at: now, into: &effects)
-        case .requested(let request, let processID):
-            perform(answer(request, processID), lane: .application, at: now, into: &effects)
         case .groupRequested(let request):
             perform(groups.answer(request), lane: .application, at: now, into: &effects)
         }
@@ -222,18 +231,6 @@ extension MessagingNode {
         case .transitional: synchronise(.transitional(configuration.members), at: now, into: &effects)
         case .regular:
             synchronise(.regular(configuration.ring, members: configuration.members), at: now, into: &effects)
-        }
-    }
-
-    private mutating func answer(_ request: MessagingRequest, _ processID: UInt32) -> [ProcessGroups.Effect] {
-        guard clients.contains(processID) else {
-            return [.report(.init(.warning, "process \(processID) asked for something without being connected"))]
-        }
-        switch request {
-        case .join(let group): return groups.join(group, processID: processID)
-        case .leave(let group): return groups.leave(group, processID: processID)
-        case .multicast(let group, let payload):
-            return groups.multicast(ByteStrings(payload), to: group, processID: processID)
         }
     }
 }

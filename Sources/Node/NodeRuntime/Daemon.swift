@@ -34,7 +34,12 @@ package enum Daemon {
     private static func check(_ options: DaemonOptions) throws(DaemonFailure) {
         let settings = try NodeSettings(options)
         for warning in settings.warnings { complain(warning) }
-        try settings.checkOwnAddresses()
+        do { try settings.transport?.requireAnAddress() } catch {
+            throw DaemonFailure(.unavailable, "\(settings.cluster.file): \(error)")
+        }
+        for (link, address) in settings.transport?.missingAddresses ?? [] {
+            complain(AddressWatch.warning(link: link, address))
+        }
         let count = settings.cluster.nodes.count
         let protection = settings.transport?.protection.map {
             "\($0.choice.cipher.rawValue)/\($0.choice.hash.rawValue)"

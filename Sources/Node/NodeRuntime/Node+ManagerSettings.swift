@@ -1,10 +1,10 @@
 internal import Agents
 internal import ClusterConfiguration
+internal import ClusterStore
 internal import ClusterTypes
 internal import Executor
 internal import Fencing
 internal import Glibc
-internal import LocalServices
 internal import ResourceManager
 
 extension Node {
@@ -28,14 +28,25 @@ extension Node {
             fencer: FencerSettings(
                 nodeName: name, directories: directories, root: root, extraEnvironment: environment),
             lastSchedule: InputArchive(folder: settings.directory.schedulerInputs).lastNumber ?? 0)
-        if cluster.resources.fencesByWatchdog, settings.transport != nil {
-            managerSettings.watchdogTimeout =
-                Self.map(settings, isInitial: true).watchdogTimeout ?? ResourceSettings.watchdogTimeout
-        }
+        managerSettings.watchdog = settings.watchdogLimits
         managerSettings.processors = max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN)))
         managerSettings.startsInStandby = IncumbentVariables.present.startsInStandby
         managerSettings.remotePort = IncumbentVariables.present.remotePort ?? managerSettings.remotePort
         managerSettings.alertAccount = AlertAccount.present
         return managerSettings
     }
+}
+
+extension NodeSettings {
+    /// `nil` without `watchdog_fencing`, which only the built-in messaging carries out.
+    var watchdogLimits: WatchdogLimits? {
+        guard transport != nil, let times = cluster.watchdogTimes else { return nil }
+        return WatchdogLimits(
+            timeout: times.timeout, shortestSetting: times.shortestSetting, shortestWait: times.shortestWait)
+    }
+
+    /// The file that exists while a watchdog that other nodes count on is armed; `nil` without `watchdog_fencing`.
+    ///
+    /// It lies in the run directory, which a reset empties.
+    var armedWatchdogMarker: String? { cluster.resources.fencesByWatchdog ? directory.run + "/watchdog-armed" : nil }
 }

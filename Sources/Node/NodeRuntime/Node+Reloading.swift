@@ -15,7 +15,7 @@ extension Node {
             adopt(changed)
             liveChanges = LiveChanges()
             if let reloaded = Self.reloaded(changed) { messaging?.reloaded(.success(reloaded), requester) }
-            manager?.post(.configured(Self.nodes(changed)))
+            manager?.post(.configured(Self.nodes(changed), watchdog: changed.watchdogLimits))
             log.notice("\(changed.cluster.file) was read again and holds now")
         } catch {
             log.error("the configuration stays as it was, since the file is not usable:")

@@ -223,7 +223,7 @@ final class Node {
         guard settings.cluster.resources.watchdogDevice != nil else { return nil }
         let station = try Station<WatchdogRequest>()
         let mailbox = station.mailbox
-        let device = WatchdogDevice(log: log) { messaging.post(.watchdog($0)) }
+        let device = WatchdogDevice(marker: settings.armedWatchdogMarker, log: log) { messaging.post(.watchdog($0)) }
         station.settle { device.receive($0) }
         threads.append(try Station.start(station, name: "watchdog"))
         return { mailbox.post($0) }
@@ -235,7 +235,7 @@ final class Node {
         ringFormed: @escaping @Sendable (String, Duration) -> Void
     ) throws -> MessagingHandle {
         let ringDiskFiles = RingDisk(folder: settings.directory.ring)
-        let stored = try ringDiskFiles.load()
+        let stored = try ringDiskFiles.load(watchdogMarker: settings.armedWatchdogMarker) { log.warning($0) }
         let station = try Station<MessagingDriver.Message>()
         let messaging = station.mailbox
         let ringDisk = try startRingDisk(ringDiskFiles, messaging)

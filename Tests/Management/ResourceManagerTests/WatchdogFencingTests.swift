@@ -3,13 +3,15 @@ import ClusterTypes
 import Fencing
 import ResourceManager
 import Testing
+import XMLTree
 
 /// Without a fence device: nodes that have lost the others are reset by their own watchdogs, and the others count on it.
 @Suite struct WatchdogFencingTests {
     /// Watchdogs take 5 s, and the cluster waits for 12. `web` runs on the first node.
     private func cluster(_ count: Int) throws -> TestCluster {
         let cluster = TestCluster(count)
-        cluster.watchdogTimeout = .seconds(5)
+        cluster.watchdog = WatchdogLimits(
+            timeout: .seconds(5), shortestSetting: .seconds(10), shortestWait: .seconds(11))
         for node in 1...count { cluster.start(node) }
         cluster.run(.seconds(1))
         try cluster.configure(
@@ -65,6 +67,63 @@ import Testing
         cluster.run(.seconds(14))
         #expect(runsElsewhere(cluster))
         #expect(cluster.violations.isEmpty)
+    }
+
+    @Test func theWaitStartsAgainWhenTheNodeWasBackMeanwhile() throws {
+        let cluster = try cluster(3)
+        cluster.cut(1)
+        cluster.run(.seconds(4))
+        cluster.mend()
+        cluster.run(.seconds(4))
+        cluster.crash(1)
+        cluster.run(.seconds(11))
+        #expect(!cluster.nodes[1].events.contains { $0.name == "fencing-succeeded" })
+        cluster.run(.seconds(3))
+        #expect(cluster.nodes[1].events.contains { $0.name == "fencing-succeeded" })
+    }
+
+    @Test func aWaitThatLostItsMajorityProvesNothing() throws {
+        let cluster = try cluster(3)
+        cluster.crash(1)
+        cluster.run(.seconds(4))
+        cluster.cut(3)
+        cluster.run(.seconds(30))
+        #expect(!cluster.nodes.flatMap(\.events).contains { $0.name == "fencing-succeeded" })
+    }
+
+    @Test(arguments: [("9s", true), ("9999ms", true), ("10s", false), ("-1", false), ("0", false)])
+    func aTimeoutThatIsTooShortIsRefused(value: String, isRefused: Bool) throws {
+        let cluster = try cluster(3)
+        let pair = XMLElement("nvpair", ["id": "o-1", "value": value])
+        let id = cluster.request(2, .changeCIB([.modify(pair, in: .section(.clusterOptions))], expectedVersion: nil))
+        cluster.run(.seconds(1))
+        switch cluster.response(2, id) {
+        case .refused(let failure): #expect(isRefused && "\(failure)".contains("The minimum is 10s"))
+        case .changed: #expect(!isRefused)
+        default: Issue.record("the change was not answered")
+        }
+    }
+
+    /// As when a quorum device is added to a running cluster, and taken away again.
+    @Test func longerTimeoutsInCorosyncConfLengthenTheWait() throws {
+        let cluster = try cluster(3)
+        for wait in [70, 11] {
+            let limits = WatchdogLimits(
+                timeout: .seconds(5), shortestSetting: .seconds(wait - 1), shortestWait: .seconds(wait))
+            for node in 1...3 { cluster.give(node, .watchdogConfigured(limits)) }
+        }
+        cluster.crash(1)
+        cluster.run(.seconds(69))
+        #expect(!runsElsewhere(cluster))
+        cluster.run(.seconds(3))
+        #expect(runsElsewhere(cluster))
+    }
+
+    @Test func aRemoteNodeHasNoWatchdogUnlessItIsListed() {
+        var fencing = FencingConfiguration(nodes: [.init(name: "n1", number: 1), .init(name: "far")])
+        fencing.resetWait = .seconds(10)
+        #expect(fencing.canFence("n1", from: ["n2"], hasMajority: true))
+        #expect(!fencing.canFence("far", from: ["n2"], hasMajority: true))
     }
 
     /// Half of the votes may be on the other side as well.

@@ -52,4 +52,15 @@ struct RingDiskTests {
         try number.store(7)
         #expect(try number.load() == 7)
     }
+
+    @Test(
+        "a ring number that is empty, zeroed or beyond what others accept is replaced, with a warning",
+        arguments: ["", String(repeating: "\0", count: 21), "\(UInt64.max)\n"])
+    func damaged(content: String) throws {
+        let directory = try TemporaryDirectory()
+        try FileAccess.replace(directory.path + "/sequence", with: Array(content.utf8))
+        var warnings: [String] = []
+        let stored = try RingDisk(folder: directory.path).load { warnings.append($0) }
+        #expect(RingSettings.newNodeSequences.contains(stored.ringSequence) && warnings.count == 1)
+    }
 }

@@ -34,6 +34,8 @@ package struct Violation: Sendable, Equatable, CustomStringConvertible {
         case oneActive = "one active"
         /// Nothing is recovered from a lost node before it is confirmed fenced.
         case fencingFirst = "fencing first"
+        /// No node counts as fenced by its watchdog before it has been reset.
+        case fencedMeansOff = "fenced means off"
         /// A node that gave no reason to be fenced is not.
         case noNeedlessFencing = "no needless fencing"
         /// A node is fenced once for one reason.

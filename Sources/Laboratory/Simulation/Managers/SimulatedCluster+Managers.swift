@@ -1,6 +1,7 @@
 internal import Agents
 internal import CIB
 internal import ClusterTypes
+internal import LocalServices
 internal import Messaging
 internal import RemoteExecution
 internal import ResourceManager
@@ -9,7 +10,8 @@ internal import Scheduler
 /// What happens between a daemon's resource manager and its surroundings. Nodes are indices.
 enum ManagerEvent {
     case input(ResourceManagerNode.Event)
-    case request(MessagingRequest)
+    /// The requests that wait are sent.
+    case sendingIsDue
     case timerExpires(ResourceManagerNode.Timer, generation: UInt32)
     case documentStored(CIBStoreID, CIBDocument?, CIBLineage)
     case scheduleDone(ScheduleID, SchedulerInput)
@@ -31,6 +33,7 @@ extension SimulatedCluster {
             nodes: nodes.indices.map { .init(id: nodes[$0].id, name: name($0)) }, clusterName: "simulated",
             seed: options.seed &+ UInt64(member.processID))
         settings.relapse = options.relapse
+        settings.watchdog = watchdogLimits
         nodes[node].lastMember = member
         nodes[node].manager = SimulatedManager(core: ResourceManagerNode(settings: settings), member: member)
         feed(node, .clientConnected(processID: member.processID))
@@ -66,10 +69,14 @@ extension SimulatedCluster {
             nodes[node].storedLineage = lineage
             feedManager(node, .documentStored(id))
         case .input(let input): if isAlive { feedManager(node, input) }
-        case .request(let request):
-            if isAlive, let member = nodes[node].manager?.member {
-                feed(node, .requested(request, processID: member.processID))
+        case .sendingIsDue:
+            guard isAlive, let member = nodes[node].manager?.member, let unsent = nodes[node].manager?.unsent else {
+                return
             }
+            let time = nodes[node].localTime(now)
+            nodes[node].manager?.unsent = []
+            nodes[node].manager?.pace.sent(at: time)
+            request(unsent, by: member, on: node)
         case .timerExpires(let timer, let generation):
             guard isAlive, nodes[node].manager?.timers[timer] == generation else { return }
             nodes[node].manager?.timers[timer] = nil
@@ -107,7 +114,7 @@ extension SimulatedCluster {
 
     private func perform(_ effect: ResourceManagerNode.Effect, forManagerOf node: Int) {
         switch effect {
-        case .messaging(let request): scheduleForManager(node, .request(request))
+        case .messaging(let request): send(request, on: node)
         case .arm(let timer, let duration):
             let generation = nextGeneration()
             nodes[node].manager?.timers[timer] = generation
@@ -135,6 +142,7 @@ extension SimulatedCluster {
         case .respond(let id, let response): answered(id, response, by: node)
         case .publish(let event):
             trace(node, "timeline \(event.name) \(event.fields.map { "\($0.name)=\($0.value)" })")
+            watchFencing(event, on: node)
             if case .nodeJoined(let joined) = event.kind, let other = nodes.indices.first(where: { name($0) == joined })
             {
                 activityChecker.met(nodes[other].id, running: nodes[other].machine.active)
@@ -146,11 +154,20 @@ extension SimulatedCluster {
         }
     }
 
+    private func send(_ request: MessagingRequest, on node: Int) {
+        let time = nodes[node].localTime(now)
+        if nodes[node].manager?.unsent.isEmpty == true, let turn = nodes[node].manager?.pace.next(at: time) {
+            scheduleForManager(node, .sendingIsDue, after: turn - time)
+        }
+        nodes[node].manager?.unsent.append(request)
+    }
+
     private func exitDaemon(_ node: Int, _ reason: ExitReason) {
         if reason != .shutDown || !nodes[node].isAskedToStop {
             violations.append(.init(.noEndByItself, at: now, "the daemon of \(nodes[node].id) ended: \(reason)"))
         }
         if hardship.isPresent { feed(node, .leaveRequested) }
+        if reason == .shutDown { operateWatchdog(.disarm, on: node) }
         stopDaemon(node)
         let usual = Duration.milliseconds(500 + generator.below(1500))
         let absence = isBreaking ? nodes[node].absence ?? usual : usual
@@ -169,7 +186,7 @@ extension SimulatedCluster {
         case .agentFinished(let run, let outcome): trace(node, "\(run) ended: \(outcome.ending)")
         case .started, .messaging, .documentStored, .storeFailed, .scheduleComputed, .clientRequested, .secretsRead,
             .filesChanged,
-            .remoteLineChanged, .remoteProgramTold, .loadMeasured:
+            .remoteLineChanged, .remoteProgramTold, .loadMeasured, .watchdogConfigured:
             break
         case .timerFired(let timer): trace(node, "manager's timer \(timer)")
         case .nodesConfigured(let nodes): trace(node, "the node list is \(nodes.map(\.name))")

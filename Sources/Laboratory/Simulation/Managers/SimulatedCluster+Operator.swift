@@ -14,12 +14,17 @@ extension SimulatedCluster {
         }
         let hosts = nodes.indices.map { name($0) }.joined(separator: " ")
         let members = nodes.indices.map { "<node id=\"\(nodes[$0].id)\" uname=\"\(name($0))\"/>" }
+        let device = """
+            <primitive id="fence" class="stonith" type="fence_sim"><instance_attributes id="fence-attributes">\
+            <nvpair id="fence-hosts" name="pcmk_host_list" value="\(hosts)"/></instance_attributes></primitive>
+            """
+        let watchdog = #"<nvpair id="watchdog" name="stonith-watchdog-timeout" value="-1"/>"#
         let text = """
             <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0">\
             <configuration><crm_config><cluster_property_set id="cib-bootstrap-options">\
-            <nvpair id="stonith" name="stonith-enabled" value="true"/></cluster_property_set></crm_config><nodes>\(members.joined())</nodes>\
-            <resources><primitive id="fence" class="stonith" type="fence_sim"><instance_attributes id="fence-attributes">\
-            <nvpair id="fence-hosts" name="pcmk_host_list" value="\(hosts)"/></instance_attributes></primitive>\
+            <nvpair id="stonith" name="stonith-enabled" value="true"/>\(options.hasWatchdogs ? watchdog : "")\
+            </cluster_property_set></crm_config><nodes>\(members.joined())</nodes>\
+            <resources>\(options.hasWatchdogs ? "" : device)\
             \(primitives.joined())</resources><constraints/></configuration><status/></cib>
             """
         return try? CIBDocument(parsing: Array(text.utf8))
@@ -111,7 +116,7 @@ extension SimulatedCluster {
         let start = now
         guard let settled = waitUntilSettled(for: .seconds(2)) else { return }
         outcome.settlingTime = settled - start
-        if let outage = hardship.outage, !outlast(outage) { return }
+        if let outage = hardship.outage, !options.hasWatchdogs, !outlast(outage) { return }
         isSending = false
         // A fence device that was slow may strike once more.
         guard waitUntilSettled(for: .seconds(1)) != nil else { return }

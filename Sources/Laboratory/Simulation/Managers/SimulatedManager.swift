@@ -1,4 +1,5 @@
 internal import ClusterTypes
+internal import Messaging
 internal import ResourceManager
 
 /// The resource manager in a running daemon: gone with it.
@@ -7,6 +8,9 @@ struct SimulatedManager {
     let member: GroupMember
     /// Grows with every arming of a timer, so that an old expiry is recognised.
     var timers: [ResourceManagerNode.Timer: UInt32] = [:]
+    /// Requests to the messaging layer that wait to be sent together, as in the daemon.
+    var unsent: [MessagingRequest] = []
+    var pace = SendingPace()
     /// Runs whose outcome is still to come.
     var openRuns: Set<AgentRun> = []
     /// The newest request for a schedule; older ones need no answer.

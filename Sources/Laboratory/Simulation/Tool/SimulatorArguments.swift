@@ -18,6 +18,7 @@ package struct SimulatorArguments: Sendable, Equatable {
     /// 0 to 90.
     package var lossPercent = 5
     package var hasQuorumDevice = false
+    package var hasWatchdogs = false
     package var sabotage: Sabotage?
     /// Visits every state of two and of three nodes instead: `MergeExploration`.
     package var exploresMerges = false
@@ -41,6 +42,7 @@ package struct SimulatorArguments: Sendable, Equatable {
           --nodes N           2 to 128 nodes (default: 2 to 5, drawn from the seed)
           --resources A..B    cluster: so many services, drawn from the seed (default 1..4), at most 2000
           --quorum-device     2 or 4 nodes, of which a quorum device chooses a half
+          --watchdog          cluster: fencing by watchdog instead of a fence device; a quorum device then also stalls
           --loss PERCENT      what the wide-area network loses (default 5)
           --merges            no seeds: visit every state of two and of three nodes that are cut, changed, killed, stopped,
                               fenced and joined in any order while disks hang, and look for an acknowledged change that is lost
@@ -77,6 +79,7 @@ package struct SimulatorArguments: Sendable, Equatable {
                 }
                 resourceCounts = Int(counts.lowerBound)...Int(counts.upperBound)
             case "--quorum-device": hasQuorumDevice = true
+            case "--watchdog": hasWatchdogs = true
             case "--loss": lossPercent = Int(try Self.number(option, &rest, in: 0...90))
             case "--scope": scope = try Self.choice(option, &rest)
             case "--sabotage": sabotage = try Self.choice(option, &rest)

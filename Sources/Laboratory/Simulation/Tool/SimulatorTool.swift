@@ -109,6 +109,7 @@ package enum SimulatorTool {
         options.sabotage = arguments.sabotage
         options.relapse = arguments.relapse
         options.hasQuorumDevice = arguments.hasQuorumDevice
+        options.hasWatchdogs = arguments.hasWatchdogs && options.scope == .cluster
         options.isMild = arguments.isMild || (listed != nil && options.isMild)
         return options
     }
@@ -124,6 +125,7 @@ package enum SimulatorTool {
         if let count = options.nodeCount { command += " --nodes \(count)" }
         if let counts = options.resourceCounts { command += " --resources \(counts.lowerBound)..\(counts.upperBound)" }
         if options.hasQuorumDevice { command += " --quorum-device" }
+        if options.hasWatchdogs { command += " --watchdog" }
         if let lie = options.sabotage { command += " --sabotage \(lie.rawValue)" }
         if let fault = options.relapse { command += " --relapse \(fault.rawValue)" }
         if options.scope == .cluster { command += options.isMild ? " --mild" : " --hard" }

@@ -14,7 +14,7 @@ extension SimulatedCluster {
         let group = groupNames[generator.below(groupNames.count)]
         nodes[node].clients.append(LoadClient(member: member, group: group))
         feed(node, .clientConnected(processID: member.processID))
-        feed(node, .requested(.join(group), processID: member.processID))
+        request([.join(group)], by: member, on: node)
     }
 
     func scheduleClient(_ node: Int) {
@@ -52,11 +52,7 @@ extension SimulatedCluster {
         var size = generator.chance(0.05) ? generator.below(20_000) : generator.below(200)
         if let long = adversity.longMessages, adversary.chance(long.share) { size = adversary.below(long.limit) }
         orderChecker.messageSent(id, by: client.member, to: client.group)
-        feed(
-            node,
-            .requested(
-                .multicast(client.group, NumberedMessage(id: id, size: size).payload),
-                processID: client.member.processID))
+        request([.multicast(client.group, NumberedMessage(id: id, size: size).payload)], by: client.member, on: node)
     }
 
     private func disconnectClient(_ node: Int) {
@@ -80,7 +76,7 @@ extension SimulatedCluster {
         let client = nodes[node].clients[index]
         forget(client.member)
         trace(node, "client \(client.member) leaves \(client.group)")
-        feed(node, .requested(.leave(client.group), processID: client.member.processID))
+        request([.leave(client.group)], by: client.member, on: node)
     }
 
     func deliver(_ event: MessagingEvent, to processID: UInt32, on node: Int) {
@@ -93,6 +89,7 @@ extension SimulatedCluster {
                 quorumChecker.changed(view, on: nodes[node].id, at: now)
                 wellbeing.ringFormed(of: view.members, on: nodes[node].id, at: now)
                 fencingChecker.ringFormed(on: nodes[node].id, at: now)
+                if view.isQuorate { watchdogChecker.becameQuorate(nodes[node].id) }
                 note(view, on: nodes[node].id)
             }
             return

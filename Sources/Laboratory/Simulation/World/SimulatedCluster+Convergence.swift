@@ -1,11 +1,14 @@
+internal import ClusterConfiguration
 internal import ClusterTypes
+internal import LocalServices
 internal import Messaging
 
 extension SimulatedCluster {
     /// After the repair: agreement within the bound, then calm, then agreement still.
     func converge() {
         let start = now
-        let bound = token * 12 + .seconds(2)
+        // A watchdog that is due may still reset a node.
+        let bound = token * 12 + .seconds(2) + (watchdogTimes?.timeout ?? .zero) * 2
         while !isAgreed, now - start < bound { advance(to: now + .milliseconds(20)) }
         guard isAgreed else {
             violations.append(.init(.convergence, at: now, "\(bound) after the repair: \(disagreement)"))
@@ -41,14 +44,16 @@ extension SimulatedCluster {
         let all = nodes.map(\.id)
         let ring = quorumChecker.view(of: nodes[0].id)?.ring
         return nodes.allSatisfy { node in
-            guard let view = quorumChecker.view(of: node.id), let own = node.messaging?.quorumView else { return false }
+            guard let view = quorumChecker.view(of: node.id), let own = node.messaging?.node.quorumView else {
+                return false
+            }
             return view.ring == ring && own.ring == ring && view.members == all && view.isQuorate
         }
     }
 
     private var disagreement: String {
         nodes.map { node in
-            guard let view = node.messaging?.quorumView else { return "\(node.id) has no ring" }
+            guard let view = node.messaging?.node.quorumView else { return "\(node.id) has no ring" }
             return "\(node.id) is in \(view.ring) with \(view.members)\(view.isQuorate ? "" : ", not quorate")"
         }.joined(separator: "; ")
     }

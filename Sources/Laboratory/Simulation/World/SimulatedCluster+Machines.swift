@@ -1,4 +1,5 @@
 internal import ClusterTypes
+internal import LocalServices
 internal import Messaging
 internal import Totem
 
@@ -15,7 +16,11 @@ extension SimulatedCluster {
         nodes[node].machine.isOn = true
         nodes[node].reachable = Array(repeating: false, count: nodes.count)
         nodes[node].trustedLinks = nodes[node].reachable
-        nodes[node].messaging = MessagingNode(ring: ringSettings(node), quorum: quorumRules(node))
+        nodes[node].messaging = MessagingDaemon(
+            MessagingNode(ring: ringSettings(node), quorum: quorumRules(node)), localNode: nodes[node].id,
+            residentProcessID: hasManagers ? nextProcessID : Self.observer, map: configurationMap,
+            lease: watchdogLease(node))
+        arbiter?.programs[node].restart()
         nodes[node].messaging?.observeRing()
         nodes[node].ringWatch = RingWatch()
         if nodes[node].hasNewDisk {
@@ -48,6 +53,7 @@ extension SimulatedCluster {
         nodes[node].machine.powerCycle += 1
         nodes[node].machine.active = []
         nodes[node].machine.isOn = false
+        operateWatchdog(.disarm, on: node)
         nodes[node].pausedUntil = now
         nodes[node].daemonSleepsUntil = now
         stopDaemon(node)

@@ -1,4 +1,5 @@
 internal import ClusterTypes
+internal import LocalServices
 internal import Messaging
 internal import Totem
 

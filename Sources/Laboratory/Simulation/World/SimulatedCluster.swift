@@ -1,4 +1,5 @@
 internal import CIB
+internal import ClusterConfiguration
 internal import ClusterTypes
 internal import Messaging
 internal import Totem
@@ -32,6 +33,7 @@ final class SimulatedCluster {
     var wellbeing: Wellbeing
     var activityChecker = ActivityChecker()
     var fencingChecker = FencingChecker()
+    var watchdogChecker = WatchdogChecker()
     var memoryChecker = MemoryChecker()
     var documentChecker = DocumentChecker()
     var violations: [Violation] = []
@@ -58,25 +60,38 @@ final class SimulatedCluster {
     let firstSequence: UInt32
     /// Only where messages are the load.
     let watchesRepetitions: Bool
-    private var effects: [MessagingNode.Effect] = []
+    /// `nil` without watchdog fencing.
+    let watchdogTimes: WatchdogTimes?
 
     init(_ options: SimulationOptions) {
         self.options = options
         var generator = SeededGenerator(seed: options.seed)
         let drawnNodes = options.nodeCount ?? 2 + generator.below(4)
         // Two or four nodes can be halved.
-        let count = max(2, min(128, options.hasQuorumDevice ? drawnNodes / 2 * 2 : drawnNodes))
+        // A pair can rely on its watchdogs only with a quorum device.
+        let fewest = options.hasWatchdogs && !options.hasQuorumDevice ? 3 : 2
+        let count = max(fewest, min(128, options.hasQuorumDevice ? drawnNodes / 2 * 2 : drawnNodes))
         if options.hasQuorumDevice { arbiter = SimulatedArbiter(nodeCount: count) }
         adversary = SeededGenerator(seed: options.seed ^ 0x6164_7665_7273)
         diskTrouble = SeededGenerator(seed: options.seed ^ 0x6469_736B)
         adversity = Adversity(isCalm: options.scope != .messaging, &adversary)
         hardship = options.scope == .cluster && !options.isMild ? Hardship(&adversary) : Hardship()
-        let drawnToken = Duration.milliseconds([150, 300, 1000][generator.below(3)])
+        // With watchdogs: long enough for a stalled quorum device to outlast two watchdog timeouts, short enough to simulate quickly.
+        let tokens = options.hasWatchdogs ? [300] : [150, 300, 1000]
+        let drawnToken = Duration.milliseconds(tokens[generator.below(tokens.count)])
         // The default, with the default `token_coefficient`.
         token = options.scope == .wideArea ? .milliseconds(1000 + 650 * (count - 2)) : drawnToken
         let pace = Duration.milliseconds([200, 600, 1500][generator.below(3)])
         faultInterval = pace / 4...pace * 2
-        let drawnFaultTime = Duration.milliseconds(4000 + generator.below(6000)) + hardship.time
+        // With watchdogs the two timeouts have the ratio of their defaults, on which the danger of a stalled device depends.
+        let device =
+            options.hasQuorumDevice
+            ? QuorumDevice.Rules(
+                votes: 1, timeout: token * 8, synchronisationTimeout: token * (options.hasWatchdogs ? 24 : 16)) : nil
+        watchdogTimes = options.hasWatchdogs ? .simulated(token: token, device: device) : nil
+        let drawnFaultTime =
+            Duration.milliseconds(4000 + generator.below(6000)) + hardship.time
+            + (watchdogTimes?.shortestWait ?? .zero) * 2
         faultTime = options.faultTime ?? (options.scope == .wideArea ? .seconds(3600) : drawnFaultTime)
         waitsForAll = generator.chance(0.5) && !options.hasQuorumDevice
         // Half of the runs cross the end of the 32-bit sequence numbers.
@@ -93,7 +108,7 @@ final class SimulatedCluster {
         var votesGenerator = SeededGenerator(seed: options.seed ^ 0x766F_7465)
         votes = SimulatedVotes(
             nodes: nodes.map(\.id), isPlain: options.scope == .cluster || options.hasQuorumDevice,
-            deviceTimeout: options.hasQuorumDevice ? token * 8 : nil, &votesGenerator)
+            device: device, &votesGenerator)
         quorumChecker = QuorumChecker(
             .init(
                 votes: Dictionary(uniqueKeysWithValues: zip(nodes.map(\.id), votes.votes)),
@@ -142,7 +157,13 @@ final class SimulatedCluster {
         orderChecker.finish(at: now, present: present)
         ringChecker.finish(at: now, calmSince: now + .seconds(-2), isStill: !hasManagers)
         outcome.violations = foundSoFar + viewChecker.violations(at: now) + repetitionChecker.violations(at: now)
-        if options.isMild { outcome.violations.removeAll { Violation.Promise.ofHardWorlds.contains($0.promise) } }
+        if arbiter?.hasGivenUpOnLiveNode == true {
+            // A partition may then have the device's vote while another has not noticed yet that it lost it.
+            outcome.violations.removeAll { $0.promise == .oneQuorum }
+        }
+        if options.isMild || options.hasWatchdogs {
+            outcome.violations.removeAll { Violation.Promise.ofHardWorlds.contains($0.promise) }
+        }
         if adversity.forgesPackets { outcome.violations.removeAll { $0.promise != .convergence } }
         outcome.startCount = activityChecker.startCount
         outcome.acknowledgedCount = documentChecker.acknowledgedCount
@@ -155,7 +176,7 @@ final class SimulatedCluster {
     private var foundSoFar: [Violation] {
         violations + quorumChecker.violations + ringChecker.violations + orderChecker.violations
             + absenceChecker.violations + activityChecker.violations + fencingChecker.violations
-            + memoryChecker.violations
+            + memoryChecker.violations + watchdogChecker.violations
     }
 
     private var hasFoundWhatIsSought: Bool {
@@ -192,7 +213,7 @@ final class SimulatedCluster {
         case .timerExpires(let node, let life, let timer, let generation):
             guard isAlive(node, life), !isPaused(node, event), nodes[node].timers[timer] == generation else { return }
             nodes[node].timers[timer] = nil
-            feed(node, .timerFired(timer))
+            feedDaemon(node, timer.event)
         case .linkChanges(let node, let life, let peer, let isUp, let generation):
             guard isAlive(node, life), nodes[node].linkGeneration[peer] == generation, !isPaused(node, event) else {
                 return
@@ -234,8 +255,10 @@ final class SimulatedCluster {
         case .deviceSpeaks(let node, let life, let repeats):
             guard isAlive(node, life), !isPaused(node, event) else { return }
             deviceSpeaks(node, repeats: repeats)
+        case .watchdogExpires(let node, let generation): watchdogExpires(node, generation: generation)
         case .faultStrikes:
             guard isBreaking else { return }
+            if let calm = strikeForLong() { return schedule(.faultStrikes, after: calm) }
             strike()
             scheduleFault()
         case .hardshipStrikes:
@@ -265,104 +288,9 @@ final class SimulatedCluster {
         return true
     }
 
-    /// Hands an event to a node's messaging and performs what it asks for.
-    func feed(_ node: Int, _ event: MessagingNode.Event) {
-        guard nodes[node].messaging != nil else { return }
-        if options.trace != nil { traceEvent(node, event) }
-        effects.removeAll(keepingCapacity: true)
-        let time = nodes[node].localTime(now)
-        nodes[node].messaging?.receive(event, at: time, into: &effects)
-        watchRing(node)
-        let asked = effects
-        for effect in asked { perform(effect, on: node) }
-    }
-
-    private func perform(_ effect: MessagingNode.Effect, on node: Int) {
-        switch effect {
-        case .send(let packet, let target):
-            if let peer = nodes.firstIndex(where: { $0.id == target }) { transmit(packet, from: node, to: peer) }
-        case .broadcast(let packet):
-            var reachesAll = true
-            for peer in nodes.indices where peer != node {
-                if !transmit(packet, from: node, to: peer) { reachesAll = false }
-            }
-            if watchesRepetitions, packet.count > 3, packet[3] == 1 {
-                repetitionChecker.sent(packet, reachesAll: reachesAll)
-            }
-        case .arm(let timer, let duration):
-            let generation = nextGeneration()
-            nodes[node].timers[timer] = generation
-            schedule(
-                .timerExpires(node: node, life: nodes[node].life, timer, generation: generation),
-                after: nodes[node].worldDuration(duration))
-        case .cancel(let timer): nodes[node].timers[timer] = nil
-        case .storeRingSequence(let sequence):
-            // One after the other, as a disk does.
-            nodes[node].diskIsFreeAt = max(now, nodes[node].diskIsFreeAt) + diskDelay()
-            schedule(
-                .ringSequenceStored(node: node, life: nodes[node].life, sequence),
-                after: nodes[node].diskIsFreeAt - now)
-        case .deliver(let event, let processID): deliver(event, to: processID, on: node)
-        case .synchronised(let membership):
-            absenceChecker.synchronised(membership.ring, on: nodes[node].id, at: now)
-        // For programs of corosync.
-        case .deliverMessages, .deliverPiece, .quorumChanged, .flowControlChanged: break
-        case .votingBegan(let ring, _): votingBegan(ring, on: node)
-        case .storeExpectedVotes(let votes): nodes[node].storedExpectedVotes = votes
-        case .administration(.reload, _):
-            schedule(.configurationRead(node: node, life: nodes[node].life), after: .milliseconds(5))
-        case .administration, .configurationVersion, .configurationOutdated: break
-        case .report(let report): trace(node, "says \(report)")
-        }
-    }
-
     private var generationCounter: UInt32 = 0
     func nextGeneration() -> UInt32 {
         generationCounter &+= 1
         return generationCounter
-    }
-
-    private func diskDelay() -> Duration {
-        let usual = generator.duration(in: .microseconds(100)...(.milliseconds(8)))
-        guard adversity.hasSlowDisks, adversary.chance(0.3) else { return usual }
-        return adversary.duration(in: usual...token * 3)
-    }
-
-    /// - Returns: whether it arrives.
-    @discardableResult private func transmit(_ packet: [UInt8], from: Int, to: Int) -> Bool {
-        outcome.packetCount += 1
-        guard nodes[from].trustedLinks[to] else { return false }
-        if hardship.isPresent, rejectsPackets(to, from: from) {
-            let answer = WorldEvent.packetRejected(node: from, life: nodes[from].life, by: to)
-            schedule(answer, after: .microseconds(200))
-            return false
-        }
-        if adversity.actsInTheNetwork, isBreaking, adversary.chance(0.05) {
-            seenPackets.note(.init(bytes: packet, from: from, to: to))
-        }
-        let (first, second) = network.arrivals(from: from, to: to, &generator)
-        if let first { schedule(.packetArrives(node: to, from: from, packet), after: first) }
-        if let second { schedule(.packetArrives(node: to, from: from, packet), after: second) }
-        return first != nil
-    }
-
-    /// A machine that runs without a daemon, or at another address than the others know, says so.
-    private func rejectsPackets(_ node: Int, from peer: Int) -> Bool {
-        if nodes[node].rejectsUntil > now { return true }
-        return !nodes[node].isUp && nodes[node].machine.isOn && network.isLinked(peer, node)
-    }
-
-    private func traceEvent(_ node: Int, _ event: MessagingNode.Event) {
-        switch event {
-        case .packetReceived(let packet, let sender):
-            trace(
-                node,
-                "packet of type \(packet.dropFirst(3).first ?? 0) from \(sender?.description ?? "?"), \(packet.count) bytes"
-            )
-        case .started, .timerFired, .reachabilityChanged, .daemonMissing, .clientConnected, .clientDisconnected,
-            .requested, .groupRequested, .ringSequenceStored, .quorumChangeRequested, .quorumDeviceRequested,
-            .quorumRulesChanged, .probeRequested, .leaveRequested, .administered, .reconfigured, .newRingRequested:
-            trace(node, "event \(event)")
-        }
     }
 }

@@ -1,5 +1,6 @@
 internal import CIB
 internal import ClusterTypes
+internal import LocalServices
 internal import Messaging
 
 /// One machine: what it runs while it is up, and what its disk keeps when it is not.
@@ -8,11 +9,11 @@ internal import Messaging
 final class SimulatedNode {
     let id: NodeID
     /// `nil` while the machine is down.
-    var messaging: MessagingNode?
+    var messaging: MessagingDaemon?
     /// Counts the lives of the machine; what was meant for an earlier one is ignored.
     var life: UInt32 = 0
     /// Grows with every arming of a timer, so that an old expiry is recognised.
-    var timers: [MessagingNode.Timer: UInt32] = [:]
+    var timers: [DaemonTimer: UInt32] = [:]
     /// The machine does nothing before this moment.
     var pausedUntil = Instant.origin
     /// Its daemon does nothing before this moment.
@@ -54,6 +55,7 @@ final class SimulatedNode {
     private let clockRate: Double
     var clients: [LoadClient] = []
     var ringWatch = RingWatch()
+    var watchdog = SimulatedWatchdog()
 
     init(id: NodeID, nodeCount: Int, clockOffset: Duration, clockRate: Double) {
         self.id = id

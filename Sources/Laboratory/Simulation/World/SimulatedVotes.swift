@@ -15,9 +15,9 @@ struct SimulatedVotes {
 
     /// - Parameters:
     ///   - isPlain: one vote a node and no special rule but `two_node`, or a quorum device.
-    ///   - deviceTimeout: when the device counts as lost; `nil` where there is none.
-    init(nodes: [NodeID], isPlain: Bool, deviceTimeout: Duration?, _ generator: inout SeededGenerator) {
-        device = deviceTimeout.map { .init(votes: 1, timeout: $0, synchronisationTimeout: $0 * 2) }
+    ///   - device: `nil` where there is none.
+    init(nodes: [NodeID], isPlain: Bool, device: QuorumDevice.Rules?, _ generator: inout SeededGenerator) {
+        self.device = device
         guard !isPlain, generator.chance(0.6) else {
             votes = nodes.map { _ in 1 }
             isTwoNode = nodes.count == 2 && device == nil

@@ -1,10 +1,11 @@
 internal import ClusterTypes
+internal import LocalServices
 internal import Messaging
 
 /// Something that will happen in the simulated world. Nodes are indices.
 enum WorldEvent {
     case packetArrives(node: Int, from: Int, [UInt8])
-    case timerExpires(node: Int, life: UInt32, MessagingNode.Timer, generation: UInt32)
+    case timerExpires(node: Int, life: UInt32, DaemonTimer, generation: UInt32)
     case linkChanges(node: Int, life: UInt32, peer: Int, isUp: Bool, generation: UInt32)
     case ringSequenceStored(node: Int, life: UInt32, UInt64)
     /// A machine answers that nobody listens there.
@@ -25,11 +26,26 @@ enum WorldEvent {
     case adversaryActs
     /// The program of the quorum device beside a daemon asks, and tells the daemon; again and again when it repeats.
     case deviceSpeaks(node: Int, life: UInt32, repeats: Bool)
+    /// A watchdog resets its machine, unless it was pinged or disarmed since.
+    case watchdogExpires(node: Int, generation: UInt32)
     case repaired(Repair)
 
     /// The end of a fault.
     enum Repair {
         case unblock([(from: Int, to: Int)])
         case goodNetwork
+    }
+}
+
+/// A timer of a `MessagingDaemon`.
+enum DaemonTimer: Hashable {
+    case messaging(MessagingNode.Timer)
+    case service(ServiceTimer)
+
+    var event: MessagingDaemon.Event {
+        switch self {
+        case .messaging(let timer): .messaging(.timerFired(timer))
+        case .service(let timer): .timerFired(timer)
+        }
     }
 }

@@ -2,6 +2,7 @@ internal import CLinux
 internal import ClientRights
 internal import EventLoop
 internal import Glibc
+internal import LocalIPC
 internal import ResourceManager
 
 /// Which connection waits for which answer, and which read the event stream. Lives on the server's thread alone.
@@ -11,6 +12,8 @@ final class ConnectionTable {
     private let listener: Listener
     private let submit: @Sendable (RequestID, ClientRequest, ClientIdentity) -> Void
     private var rights: Rights
+    private var quota: ConnectionQuota
+    private var places: [ObjectIdentifier: ConnectionQuota.Place] = [:]
     private var nextRequest: UInt64 = 1
     private var waiting: [RequestID: (connection: Connection, request: ClientRequest, identity: ClientIdentity)] = [:]
     private var readers: [ObjectIdentifier: Connection] = [:]
@@ -27,6 +30,7 @@ final class ConnectionTable {
         self.loop = loop
         self.submit = submit
         rights = Rights(group: settings.group)
+        quota = ConnectionQuota(limit: settings.connectionLimit)
         listener = try Listener(path: settings.socketPath, loop: loop)
         try listener.serve { [unowned self] in welcome($0) }
     }
@@ -34,22 +38,21 @@ final class ConnectionTable {
     private func welcome(_ descriptor: Int32) {
         var peer = PeerCredentials()
         guard lockstep_peer_credentials(descriptor, &peer.processID, &peer.user, &peer.group) == 0,
-            hasPlace(for: peer.user)
+            let place = quota.take(user: peer.user, rank: rank(of: peer))
         else {
             close(descriptor)
             return
         }
         let connection = Connection(descriptor, peer: peer, table: self, loop: loop)
         connections[ObjectIdentifier(connection)] = connection
+        places[ObjectIdentifier(connection)] = place
         connection.begin()
     }
 
-    /// Whoever administrates this machine always finds a place: another user has a quarter of them, all others together three.
-    private func hasPlace(for user: UInt32) -> Bool {
-        let limit = settings.connectionLimit
-        if user == 0 || user == geteuid() { return connections.count < limit }
-        return connections.count < limit / 4 * 3
-            && connections.values.count { $0.peer.user == user } < limit / 4
+    private func rank(of peer: PeerCredentials) -> ConnectionQuota.Rank {
+        if peer.user == 0 || peer.user == geteuid() { return .administrator }
+        guard rights.check(peer).isAllowed else { return .unauthorized }
+        return peer.user == rights.clusterUser ? .cluster : .member
     }
 
     /// Reads what a client has sent, as far as it fits into one piece.
@@ -64,6 +67,7 @@ final class ConnectionTable {
     func remove(_ connection: Connection) {
         connections[ObjectIdentifier(connection)] = nil
         readers[ObjectIdentifier(connection)] = nil
+        if let place = places.removeValue(forKey: ObjectIdentifier(connection)) { quota.release(place) }
         if let question = connection.question { waiting[question] = nil }
     }
 

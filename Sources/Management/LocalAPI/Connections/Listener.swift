@@ -17,7 +17,7 @@ final class Listener {
             throw LocalServerFailure(path: path, reason: "the path of a socket has at most 107 bytes")
         }
         Self.removeStaleSocket(path)
-        do throws(SystemCallFailure) { descriptor = try place.listen(backlog: 64) } catch {
+        do throws(SystemCallFailure) { descriptor = try place.listen(backlog: 1024) } catch {
             throw LocalServerFailure(path: path, reason: String(cString: strerror(error.code)))
         }
     }

@@ -46,11 +46,11 @@ extension ResourceManagerNode {
             }
         case .changeCIB(let operations, let version):
             try requireLife()
-            self.request(
-                CIBChange(
-                    operations, expectedVersion: version, isFromClient: true, subject: subject(of: client),
-                    origin: origin(of: client)),
-                for: .client(id, request))
+            let change = CIBChange(
+                operations, expectedVersion: version, isFromClient: true, subject: subject(of: client),
+                origin: origin(of: client))
+            try refuseUnsafeWatchdogTimeout(in: change)
+            self.request(change, for: .client(id, request))
         case .cleanup(let resource, let node):
             try forget(resource: resource, node: node, onlyFailed: true, request, id: id, for: client)
         case .refresh(let resource, let node):

@@ -23,20 +23,9 @@ extension ResourceManagerNode {
         alerts.subscriptions = AlertSubscription.all(in: plain.configuration) { rules.passes($0) }
         if alerts.includesAttributes, toldAttributes == nil { toldAttributes = AttributeValues(document.status) }
         var fencing = FencingConfiguration(configuration: fencingConfiguration) { nodesAvoided(by: $0) }
-        if let timeout = settings.watchdogTimeout, let wait = options.watchdogWait {
-            // Both sides notice a loss at about the same time, and not sooner than a ping is due.
-            let safe = max(wait, timeout * 2)
-            fencing.resetWait = safe
-            if wait != formerWait { reportWatchdog(timeout, wish: wait, wait: safe) }
-        }
+        fencing.resetWait = watchdogWait
+        if options.watchdogWait != formerWait { reportWatchdogWait() }
         tellFencer(.configurationChanged(fencing))
-    }
-
-    /// Says how the watchdog's timeout and the wait for it stand to each other. A `wish` of zero leaves the wait to the cluster.
-    private mutating func reportWatchdog(_ timeout: Duration, wish: Duration, wait: Duration) {
-        let relation = "the watchdog resets a node after \(timeout); a lost node is taken to be off after \(wait)"
-        guard wish > .zero, wish < wait else { return report(.info, relation) }
-        report(.warning, "stonith-watchdog-timeout is too short, expected twice the watchdog's timeout: " + relation)
     }
 
     /// What the scheduler makes of location constraints on fence devices; most clusters have none, and need not ask.

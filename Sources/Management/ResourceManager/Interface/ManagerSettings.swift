@@ -27,8 +27,8 @@ package struct ManagerSettings: Sendable, Equatable {
     package var lastSchedule: UInt64
     /// Seconds east of UTC where a time in a rule names no zone, for what this node decides without a schedule. Default 0.
     package var utcOffset: Int64 = 0
-    /// After which the watchdog of a node resets its machine, where all have one that does so when quorum is lost; `nil` elsewhere.
-    package var watchdogTimeout: Duration?
+    /// `nil` without `watchdog_fencing`.
+    package var watchdog: WatchdogLimits?
     /// How many this machine has; at least 1, the default. Its load is measured by them, and how many actions it gets at a time.
     package var processors = 1
     /// Whether the node joins in standby after its daemon has started, or out of it; `nil`: as it was.

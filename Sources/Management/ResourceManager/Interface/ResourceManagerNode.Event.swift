@@ -32,6 +32,8 @@ extension ResourceManagerNode {
         /// The node list of the configuration was read again, ascending by id. Nodes that it no longer has stay in the document until
         /// somebody deletes them.
         case nodesConfigured([NamedNode])
+        /// corosync.conf was read again, on a node with `watchdog_fencing`.
+        case watchdogConfigured(WatchdogLimits)
         /// How many processes wanted to run in the last minute, on average; about twice a minute.
         case loadMeasured(Double)
         /// The operator asked the daemon to stop (SIGTERM, service manager): resources move away, then `.exit(.shutDown)`.

@@ -23,7 +23,7 @@ struct StandingFacts {
     func propertyCorrections(of document: CIBDocument) -> [CIBOperation] {
         let set = document.section(.clusterOptions)?.children.first { $0.id == "cib-bootstrap-options" }
         var wanted = [
-            ("have-watchdog", settings.watchdogTimeout == nil ? "false" : "true"), ("dc-version", Self.version),
+            ("have-watchdog", settings.watchdog == nil ? "false" : "true"), ("dc-version", Self.version),
             ("cluster-infrastructure", "corosync"),
         ]
         if let name = settings.clusterName, value(of: "cluster-name", in: set) == nil {

@@ -11,11 +11,6 @@ extension ConfigurationMap {
         return ResourceSettings.watchdogTimeouts.contains(timeout) ? timeout : nil
     }
 
-    /// `resources.watchdog_fencing`.
-    package var fencesByWatchdog: Bool {
-        self[ResourceSettings.fencingKey]?.text.map { ["yes", "on", "1", "true"].contains($0) } ?? false
-    }
-
     /// A `poll_period`: a number of milliseconds, or a text that is one; `nil` when it is missing or out of range.
     package func pollPeriod(_ key: String) -> Duration? {
         guard let value = self[key], let number = value.integer ?? value.text.flatMap({ Int64($0) }),

@@ -16,9 +16,10 @@ extension SettingsReader {
             reader.report(.error, at: reader.line(of: "watchdog_fencing"), "watchdog_fencing needs a watchdog_device")
         }
         let limits = ResourceSettings.watchdogTimeouts
-        if let seconds = reader.integer("watchdog_timeout", in: 0...Int(UInt32.max)),
-            !limits.contains(.seconds(seconds))
-        {
+        let seconds = reader.integer("watchdog_timeout", in: 0...Int(UInt32.max))
+        if let seconds, limits.contains(.seconds(seconds)) {
+            settings.timeout = .seconds(seconds)
+        } else if let seconds {
             reader.report(
                 .warning, at: reader.line(of: "watchdog_timeout"),
                 "watchdog_timeout \(seconds) has no effect: it is in seconds, from \(limits.lowerBound.milliseconds / 1000) "

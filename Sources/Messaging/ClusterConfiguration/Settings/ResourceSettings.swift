@@ -7,8 +7,10 @@ package struct ResourceSettings: Sendable, Equatable {
     /// `watchdog_fencing`: whether the watchdog also resets this machine when the node has lost quorum or its daemon fails, so that the
     /// other nodes can rely on it. Default no.
     package var fencesByWatchdog = false
-
     /// `watchdog_timeout`: the machine is reset when it was not pinged for so long. In the file and the map in seconds.
+    package var timeout = watchdogTimeout
+
+    /// The default of `watchdog_timeout`.
     package static let watchdogTimeout: Duration = .seconds(6)
     package static let watchdogTimeouts: ClosedRange<Duration> = .seconds(2) ... .seconds(120)
     /// `poll_period`: how often a resource is looked at.
@@ -16,7 +18,6 @@ package struct ResourceSettings: Sendable, Equatable {
 
     package static let deviceKey = "resources.watchdog_device"
     package static let timeoutKey = "resources.watchdog_timeout"
-    package static let fencingKey = "resources.watchdog_fencing"
 
     package init() {}
 

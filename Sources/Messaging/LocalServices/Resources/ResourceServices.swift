@@ -5,10 +5,15 @@ internal import ClusterTypes
 /// read their settings and say what they find.
 struct ResourceServices: Sendable {
     private var monitors = SystemMonitors()
-    private var watchdog = WatchdogService()
+    private var watchdog: WatchdogService
     private var hasStarted = false
     /// Kept between events for their capacity.
     private var effects: [ResourceEffect] = []
+
+    init(lease: WatchdogLease?) { watchdog = WatchdogService(lease: lease) }
+
+    /// Whether `quorumConfirmed` matters.
+    var hasLease: Bool { watchdog.lease != nil }
 
     mutating func start(_ map: inout ConfigurationMapService, at now: Instant, into asked: inout [ServiceEffect]) {
         hasStarted = true
@@ -40,7 +45,7 @@ struct ResourceServices: Sendable {
         switch timer {
         case .systemMonitor(let resource): monitors.timerFired(resource, into: &effects)
         case .watchedResource(let prefix): watchdog.checkTimerFired(prefix, map.map, at: now, into: &effects)
-        case .watchdogPing: watchdog.pingTimerFired(into: &effects)
+        case .watchdogPing: watchdog.pingTimerFired(at: now, into: &effects)
         case .statisticsAge, .statisticsTracking, .shutdownVote: return false
         }
         perform(&map, into: &asked)
@@ -56,18 +61,28 @@ struct ResourceServices: Sendable {
     }
 
     mutating func received(
-        _ outcome: WatchdogOutcome, _ map: inout ConfigurationMapService, into asked: inout [ServiceEffect]
+        _ outcome: WatchdogOutcome, _ map: inout ConfigurationMapService, at now: Instant,
+        into asked: inout [ServiceEffect]
     ) {
-        watchdog.received(outcome, into: &effects)
+        watchdog.received(outcome, at: now, into: &effects)
         perform(&map, into: &asked)
     }
 
     mutating func quorumChanged(
-        _ isQuorate: Bool, _ map: inout ConfigurationMapService, into asked: inout [ServiceEffect]
+        _ isQuorate: Bool, _ map: inout ConfigurationMapService, at now: Instant, into asked: inout [ServiceEffect]
     ) {
-        watchdog.quorumChanged(isQuorate, into: &effects)
+        watchdog.quorumChanged(isQuorate, at: now, into: &effects)
         perform(&map, into: &asked)
     }
+
+    mutating func quorumConfirmed(
+        at moment: Instant, _ map: inout ConfigurationMapService, now: Instant, into asked: inout [ServiceEffect]
+    ) {
+        watchdog.quorumConfirmed(at: moment, now: now, into: &effects)
+        perform(&map, into: &asked)
+    }
+
+    mutating func changeWatchdogGrace(_ grace: Duration) { watchdog.changeGrace(grace) }
 
     private mutating func perform(_ map: inout ConfigurationMapService, into asked: inout [ServiceEffect]) {
         for effect in effects {

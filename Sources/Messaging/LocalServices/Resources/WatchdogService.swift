@@ -8,7 +8,7 @@ internal import Messaging
 /// its state is `failed` or `disabled`, or when it was not updated for one and a half periods; with recovery `watchdog` or `quit` the
 /// watchdog is then never pinged again, and the machine is reset. One that is `stopped` is left alone.
 ///
-/// With `resources.watchdog_fencing` the pings also stop while quorum is lost, since the other nodes then count on the reset.
+/// With `resources.watchdog_fencing` the pings also need a ``WatchdogLease``, since the other nodes count on the reset.
 ///
 /// The pings are decided on here, on the messaging thread: where that stops, they stop. Without a device nothing is watched.
 ///
@@ -28,6 +28,8 @@ struct WatchdogService: Sendable {
 
     private enum Device: Equatable {
         case absent
+        /// Still armed by an earlier daemon. Opening it would restart its countdown, so that waits for the lease.
+        case leftArmed(path: String)
         case opening
         case armed(timeout: Duration)
         /// Something has failed, and nothing is pinged any more.
@@ -41,21 +43,30 @@ struct WatchdogService: Sendable {
     private var device = Device.absent
     /// The last usable value of `resources.watchdog_timeout`.
     private var timeout = ResourceSettings.watchdogTimeout
-    /// `resources.watchdog_fencing`, as it was at the start.
-    private var isForFencing = false
-    private var hasHadQuorum = false
-    /// Quorum is lost: nothing is pinged until it is back, if the machine lives so long.
+    /// `nil` without `resources.watchdog_fencing`.
+    private(set) var lease: WatchdogLease?
+    /// The lease has run out: nothing is pinged until it is renewed, if the machine lives so long.
     private var isWithheld = false
     /// By what their keys begin with.
     private var watched: [String: Watched] = [:]
 
+    init(lease: WatchdogLease?) { self.lease = lease }
+
     /// Begins with what the map says.
     mutating func start(_ map: ConfigurationMap, at now: Instant, into effects: inout [ResourceEffect]) {
         guard let path = ResourceSettings.device(map[ResourceSettings.deviceKey]?.text) else { return }
-        device = .opening
         timeout = map.watchdogTimeout ?? timeout
-        isForFencing = map.fencesByWatchdog
-        effects.append(.ask(.watchdog(.open(path: path, timeout: timeout))))
+        if lease?.isRequired == true {
+            device = .leftArmed(path: path)
+            isWithheld = true
+            effects.append(
+                .report(
+                    .error,
+                    "the previous daemon left the watchdog armed: it resets this machine unless this node gets quorum first"
+                ))
+        } else {
+            open(path, into: &effects)
+        }
         for entry in map.entries(withPrefix: "resources.") {
             guard let key = ResourceKey(entry.key), key.property == "state" else { continue }
             watch(key.prefix, map, at: now, into: &effects)
@@ -64,14 +75,17 @@ struct WatchdogService: Sendable {
 
     // MARK: The device
 
-    mutating func received(_ outcome: WatchdogOutcome, into effects: inout [ResourceEffect]) {
+    private mutating func open(_ path: String, into effects: inout [ResourceEffect]) {
+        device = .opening
+        effects.append(.ask(.watchdog(.open(path: path, timeout: timeout))))
+    }
+
+    mutating func received(_ outcome: WatchdogOutcome, at now: Instant, into effects: inout [ResourceEffect]) {
         switch outcome {
         case .armed(let timeout):
             guard device != .abandoned else { return }
             device = .armed(timeout: timeout)
-            if isWithheld { return }
-            effects.append(.ask(.watchdog(.ping)))
-            effects.append(.arm(.watchdogPing, after: timeout / 2))
+            pingTimerFired(at: now, into: &effects)
         case .failed(let reason):
             effects.append(.report(.error, "there is no watchdog for this node: \(reason)"))
             effects.append(.cancel(.watchdogPing))
@@ -84,27 +98,45 @@ struct WatchdogService: Sendable {
         }
     }
 
-    mutating func pingTimerFired(into effects: inout [ResourceEffect]) {
+    mutating func pingTimerFired(at now: Instant, into effects: inout [ResourceEffect]) {
         guard case .armed(let timeout) = device, !isWithheld else { return }
+        guard lease?.allowsPing(at: now) ?? true else { return followLease(at: now, into: &effects) }
         effects.append(.ask(.watchdog(.ping)))
-        effects.append(.arm(.watchdogPing, after: timeout / 2))
+        // More often with a lease, so that most of the timeout is left for a node whose lease is renewed late.
+        effects.append(.arm(.watchdogPing, after: timeout / (lease == nil ? 2 : 4)))
     }
 
+    // MARK: The lease
+
     /// Whether this node is in a partition that may act for the cluster.
-    mutating func quorumChanged(_ isQuorate: Bool, into effects: inout [ResourceEffect]) {
-        guard isForFencing, device != .absent, device != .abandoned else { return }
-        if isQuorate { hasHadQuorum = true }
-        guard hasHadQuorum, isWithheld == isQuorate else { return }
-        isWithheld = !isQuorate
+    mutating func quorumChanged(_ isQuorate: Bool, at now: Instant, into effects: inout [ResourceEffect]) {
+        lease?.quorumChanged(isQuorate)
+        followLease(at: now, into: &effects)
+    }
+
+    /// This node was in a quorate ring at `moment`.
+    mutating func quorumConfirmed(at moment: Instant, now: Instant, into effects: inout [ResourceEffect]) {
+        lease?.renew(confirmedAt: moment)
+        if isWithheld { followLease(at: now, into: &effects) }
+    }
+
+    /// The timeouts were read again; a lease that was already granted keeps its length.
+    mutating func changeGrace(_ grace: Duration) { lease?.grace = grace }
+
+    private mutating func followLease(at now: Instant, into effects: inout [ResourceEffect]) {
+        guard let lease, device != .absent, device != .abandoned, isWithheld == lease.allowsPing(at: now) else {
+            return
+        }
+        isWithheld.toggle()
         if isWithheld {
+            let reason = lease.isQuorate ? "no quorate ring has formed for \(lease.grace.timeText)" : "quorum is lost"
             effects.append(.cancel(.watchdogPing))
             effects.append(
-                .report(
-                    .error, "quorum is lost: the watchdog is not pinged, and resets this machine unless it is soon back"
-                ))
+                .report(.error, "\(reason): the watchdog is not pinged, and resets this machine unless quorum returns"))
         } else {
             effects.append(.report(.notice, "quorum is back: the watchdog is pinged again"))
-            pingTimerFired(into: &effects)
+            if case .leftArmed(let path) = device { return open(path, into: &effects) }
+            pingTimerFired(at: now, into: &effects)
         }
     }
 
@@ -132,7 +164,7 @@ struct WatchdogService: Sendable {
     private mutating func timeoutChanged(
         _ change: MapChange, _ map: ConfigurationMap, into effects: inout [ResourceEffect]
     ) {
-        if isForFencing {
+        if lease != nil {
             guard map.watchdogTimeout != timeout else { return }
             effects.append(.report(.warning, "\(change.key) only changes with a restart: the other nodes rely on it"))
             effects.append(.put(change.key, .uint32(UInt32(clamping: timeout.milliseconds / 1000))))

@@ -91,6 +91,9 @@ package struct PackedRing: Sendable {
     /// What this node has sent, received and gone through.
     package var statistics: RingStatistics { ring.statistics }
 
+    /// The latest moment at which no member of a ring can have left it yet; `nil` unless that ring is operational here.
+    package func lastConfirmed(_ id: RingID, at now: Instant) -> Instant? { ring.lastConfirmed(id, at: now) }
+
     /// Starts counting anew.
     package mutating func resetStatistics() { ring.resetStatistics() }
 

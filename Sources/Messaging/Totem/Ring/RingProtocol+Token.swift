@@ -16,6 +16,7 @@ extension RingProtocol {
         var visiting = arrived
         noteLateness()
         noteIdleness(of: visiting)
+        token.previouslySeenAt = token.lastSeenAt
         token.lastSeenAt = now
         token.measureRotation(until: now)
         let previousAllReceived = token.lastAllReceivedUpTo
@@ -47,6 +48,14 @@ extension RingProtocol {
         if state == .recovering, recovery.visit(&visiting) { install(into: &effects) }
         passOn(visiting, into: &effects)
         if state == .operational { deliverInOrder(into: &effects) }
+    }
+
+    /// The latest moment at which no member of `ring` can have left it yet; `nil` unless that ring is operational here.
+    ///
+    /// It is the start of the token's last whole rotation, not its end: a token that waited in a socket proves nothing about now.
+    func lastConfirmed(_ ring: RingID, at now: Instant) -> Instant? {
+        guard state == .operational, currentRing == ring else { return nil }
+        return ringMembers.count == 1 ? now : token.previouslySeenAt
     }
 
     /// The log that the token is about.

@@ -33,6 +33,8 @@ package struct RingSettings: Sendable, Equatable {
     /// With one of these, drawn at random, a node begins that has nothing on its disk. Else who gets a new disk would give its first ring the
     /// name of the first one that it ever was in, and a member that slept meanwhile would take the two for one.
     package static let newNodeSequences = 0..<RingNumbers.startCount
+    /// Stored numbers that other nodes accept. No cluster forms enough rings to get beyond them.
+    package static let plausibleSequences = 1..<WireLimits.ringSequenceBlock
 
     package init(
         node: NodeID, peers: [NodeID], timeouts: TotemTimeouts = .derived(), storedRingSequence: UInt64 = 0,

@@ -7,6 +7,8 @@ struct TokenTracking: Sendable, Equatable {
     var lastSequence = SequenceNumber(0)
     var lastAllReceivedUpTo = SequenceNumber(0)
     var lastSeenAt = Instant.origin
+    /// The visit before the last one: every member has passed the token on since then.
+    var previouslySeenAt = Instant.origin
     /// When it was passed on; `nil` while it is held.
     var forwardedAt: Instant?
     /// The quickest return of the token in this ring: no answer of a member takes longer on this network, but for delays.

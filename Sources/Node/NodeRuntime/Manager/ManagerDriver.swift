@@ -2,7 +2,9 @@ internal import Agents
 internal import CIB
 internal import ClusterTypes
 internal import EventLoop
+internal import Fencing
 internal import Glibc
+internal import Messaging
 internal import PacemakerIPC
 internal import RemoteExecution
 internal import ResourceManager
@@ -25,8 +27,8 @@ final class ManagerDriver {
         case remoteProgramTold(XMLElement, of: String)
         /// What the messaging says of its new ring, for the timeline.
         case ringFormed(String, interruption: Duration)
-        /// The node list was read again.
-        case configured([NamedNode])
+        /// corosync.conf was read again.
+        case configured([NamedNode], watchdog: WatchdogLimits?)
         /// Somebody wants to know whether this thread and that of the agents answer.
         case called(@Sendable () -> Void)
         /// This node's files were changed, or cannot be for that reason.
@@ -107,7 +109,9 @@ final class ManagerDriver {
             publish(
                 ClusterEvent(
                     time: .now(), kind: .ringFormed(description: description, interruption: interruption)))
-        case .configured(let nodes): process(.nodesConfigured(nodes))
+        case .configured(let nodes, let watchdog):
+            process(.nodesConfigured(nodes))
+            if let watchdog { process(.watchdogConfigured(watchdog)) }
         case .called(let answer): outlets.agents.post(.called(answer))
         case .filesChanged(let order, let refusal): process(.filesChanged(order, refusal: refusal))
         case .shutDown: process(.shutdownRequested)

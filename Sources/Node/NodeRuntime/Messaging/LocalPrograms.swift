@@ -12,25 +12,26 @@ final class LocalPrograms {
     private let requestsPaused: () -> Void
     private var host: ServiceHost?
     private var buffers = SharedBufferFiles()
-    /// Whether another daemon serves the programs of this machine.
-    private(set) var hasRival = false
+    /// Which other daemon serves the programs of this machine, in words; `nil` when none does.
+    private(set) var rival: String?
 
     /// Opens the sockets; what another daemon offers in this network namespace is reported and left to it.
     ///
     /// - Parameters:
     ///   - places: where programs look for the sockets.
+    ///   - clusterUser: `hacluster`, for whom connections are kept free.
     ///   - access: whether a user or group other than root may connect.
     ///   - inbox: takes what the programs do, in order.
     ///   - requestsPaused: the requests that came together have all been given.
     init(
-        at places: [ServicePlace], loop: EventLoop, log: Log,
+        at places: [ServicePlace], clusterUser: UInt32?, loop: EventLoop, log: Log,
         access: @escaping (_ user: UInt32, _ group: UInt32) -> Bool,
         inbox: @escaping (MessagingDaemon.Event) -> Void, requestsPaused: @escaping () -> Void
     ) {
         self.log = log
         self.inbox = inbox
         self.requestsPaused = requestsPaused
-        let host = ServiceHost(loop: loop, access: access) { [unowned self] in take($0) }
+        let host = ServiceHost(loop: loop, clusterUser: clusterUser, access: access) { [unowned self] in take($0) }
         for place in places { for service in LocalServiceKind.allCases { open(service, at: place, host) } }
         self.host = host
     }
@@ -39,10 +40,10 @@ final class LocalPrograms {
         do { try host.open(IPCService(service), at: place.socket(of: service)) } catch {
             switch (place, error.code) {
             case (.machine, EADDRINUSE):
-                hasRival = true
+                rival = rival ?? error.operation
                 log.warning(
                     "programs of corosync cannot use \(service.name) of this node: another daemon, such as corosync, "
-                        + "offers it on this machine")
+                        + "offers it on this machine (\(error.operation))")
             case (.machine, _): log.error("programs of corosync cannot use \(service.name): \(error)")
             case (.folder, _): log.warning("tools of corosync cannot use \(service.name) of this node: \(error)")
             }

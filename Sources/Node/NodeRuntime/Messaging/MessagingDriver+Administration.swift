@@ -24,6 +24,21 @@ extension MessagingDriver {
         }
     }
 
+    /// A node on whose reset the others count takes no part without it.
+    func requireWatchdog(_ outcome: WatchdogOutcome) {
+        switch outcome {
+        case .failed(let reason): outlets.asked(.end(reason: "watchdog_fencing needs a watchdog: \(reason)"))
+        case .armed(let timeout) where timeout > watchdogTimeout:
+            outlets.watchdog?(.disarm)
+            outlets.asked(
+                .end(
+                    reason:
+                        "watchdog_fencing: the device has a timeout of \(timeout.timeText), \(watchdogTimeout.timeText) is configured"
+                ))
+        case .armed, .disarmed: break
+        }
+    }
+
     /// Links, transport and programs as they are now.
     func observe() -> TransportObservation {
         var observed = transport?.observeLinks() ?? []
@@ -102,14 +117,16 @@ extension MessagingDriver {
             "the new configuration does not hold everywhere: \($0)"
         }
         for complaint in complaints { log.error(complaint) }
+        addressWatch.watch(changed.transport)
         settings = changed.cluster
         ownAddresses = changed.transport.ownAddresses.mapValues(\.addressBytes)
         let ring = RingSettings(
             changed.cluster, localNode: localNode, storedRingSequence: 0,
             packetSizeLimit: TransportSettings.packetLimit)
-        let rest = MessagingDaemon.Reloaded(
+        var rest = MessagingDaemon.Reloaded(
             map: changed.map, keptKeys: changed.keptKeys, ring: ring,
             quorum: QuorumRules(changed.cluster, localNode: localNode), version: changed.cluster.totem.configVersion)
+        rest.watchdogGrace = changed.cluster.watchdogTimes?.grace
         return (rest, complaints.first)
     }
 

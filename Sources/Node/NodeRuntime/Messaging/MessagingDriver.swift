@@ -1,3 +1,4 @@
+internal import Accounts
 internal import ClusterConfiguration
 internal import ClusterTypes
 internal import CorosyncIPC
@@ -75,6 +76,7 @@ final class MessagingDriver {
     var keys = KeyState.settled
     /// By link: 4 or 16 bytes.
     var ownAddresses: [Int: [UInt8]] = [:]
+    let addressWatch: AddressWatch
     private let roles: Roles
     private(set) var daemon: MessagingDaemon
     var transport: (any PacketTransport)?
@@ -85,7 +87,7 @@ final class MessagingDriver {
     /// Events that came while effects were performed.
     private var further: [MessagingDaemon.Event] = []
     private var isPerforming = false
-    private let watchdogTimeout: Duration
+    let watchdogTimeout: Duration
     private var keepsWatchdog = false
     private var isClosing = false
 
@@ -104,6 +106,8 @@ final class MessagingDriver {
         var hasResourceManager: Bool
         /// Where programs written for corosync may connect.
         var servicePlaces: [ServicePlace]
+        /// Looked up by the thread that makes this, since the account database may be slow.
+        let clusterUser = Account.clusterUser
     }
 
     init(
@@ -114,6 +118,7 @@ final class MessagingDriver {
         self.log = log
         self.outlets = outlets
         self.roles = roles
+        addressWatch = AddressWatch(loop: loop, log: log)
         self.settings = settings
         self.localNode = localNode
         watchdogTimeout = map.watchdogTimeout ?? ResourceSettings.watchdogTimeout
@@ -123,14 +128,15 @@ final class MessagingDriver {
                 packetSizeLimit: TransportSettings.packetLimit),
             quorum: QuorumRules(settings, localNode: localNode, trackedExpectedVotes: stored.expectedVotes),
             configurationVersion: settings.totem.configVersion)
-        daemon = MessagingDaemon(node, localNode: localNode, residentProcessID: roles.processID, map: map)
+        daemon = MessagingDaemon(
+            node, localNode: localNode, residentProcessID: roles.processID, map: map,
+            lease: settings.watchdogTimes.map { WatchdogLease(grace: $0.grace, wasLeftArmed: stored.isWatchdogArmed) })
     }
 
     func receive(_ message: Message) {
         switch message {
         case .start(let settings): start(settings)
-        case .requests(let requests):
-            for request in GroupRequest.joining(requests, of: roles.processID) { process(.groupRequested(request)) }
+        case .requests(let requests): process(.residentRequested(requests, processID: roles.processID))
         case .quorumChange(let change): process(.quorumChangeRequested(change))
         case .quorumRulesChanged(let rules): process(.quorumRulesChanged(rules))
         case .ringSequenceStored(let sequence): process(.ringSequenceStored(sequence))
@@ -148,33 +154,20 @@ final class MessagingDriver {
         }
     }
 
-    /// A node on whose reset the others count takes no part without it.
-    private func requireWatchdog(_ outcome: WatchdogOutcome) {
-        switch outcome {
-        case .failed(let reason): outlets.asked(.end(reason: "watchdog_fencing needs a watchdog: \(reason)"))
-        case .armed(let timeout) where timeout > watchdogTimeout:
-            outlets.watchdog?(.disarm)
-            outlets.asked(
-                .end(
-                    reason:
-                        "watchdog_fencing: the device has a timeout of \(timeout.timeText), \(watchdogTimeout.timeText) is configured"
-                ))
-        case .armed, .disarmed: break
-        }
-    }
-
     private func start(_ settings: TransportSettings) {
         ownAddresses = settings.ownAddresses.mapValues(\.addressBytes)
         do throws(TransportFailure) {
             transport = try openTransport(settings)
+            addressWatch.watch(settings)
             // Not before: the transport first gives back memory that it does not need.
             if !Scheduling.lockMemory() { log.information("memory is not locked: the system does not permit it") }
             if roles.hasResourceManager { process(.clientConnected(processID: roles.processID)) }
             if !roles.servicePlaces.isEmpty { admitPrograms() }
             // The machine's own node, and no other that lives in a folder of it: two clusters would manage the same services.
-            if roles.servicePlaces == [.machine], programs?.hasRival == true {
+            if roles.servicePlaces == [.machine], let rival = programs?.rival {
                 throw TransportFailure(
-                    "corosync runs on this machine already; end it with: systemctl disable --now pacemaker corosync")
+                    "corosync runs on this machine already (\(rival)); end it with: systemctl disable --now pacemaker corosync"
+                )
             }
             process(.started)
         } catch { outlets.failed(error) }
@@ -233,8 +226,8 @@ final class MessagingDriver {
         // To wake a program takes longer than to pass the token on: not while more is to come, of which somebody tells the end.
         switch event {
         case .clientRequested, .messaging(.packetReceived): return
-        case .messaging, .clientConnected, .clientDisconnected, .timerFired, .linkChanged, .transportObserved,
-            .reloaded, .tuned, .bufferRead, .systemRead, .watchdog:
+        case .messaging, .residentRequested, .clientConnected, .clientDisconnected, .timerFired, .linkChanged,
+            .transportObserved, .reloaded, .tuned, .bufferRead, .systemRead, .watchdog:
             programs?.flush()
         }
     }
@@ -337,7 +330,7 @@ final class MessagingDriver {
     /// Opens the sockets for programs written for corosync.
     private func admitPrograms() {
         programs = LocalPrograms(
-            at: roles.servicePlaces, loop: loop, log: log,
+            at: roles.servicePlaces, clusterUser: roles.clusterUser, loop: loop, log: log,
             access: { [unowned self] user, group in daemon.configurationMap.permits(user: user, group: group) },
             inbox: { [unowned self] event in process(event) },
             requestsPaused: { [unowned self] in finishRequests() })

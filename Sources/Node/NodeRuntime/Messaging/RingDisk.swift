@@ -1,4 +1,5 @@
 internal import EventLoop
+internal import Glibc
 internal import Totem
 
 /// What the messaging of a node remembers across restarts.
@@ -10,6 +11,8 @@ struct RingDisk {
         var ringSequence: UInt64 = 0
         /// The most votes ever expected; 0 when none were.
         var expectedVotes: UInt32 = 0
+        /// The previous daemon did not disarm the watchdog, and the machine has not been reset since.
+        var isWatchdogArmed = false
     }
 
     enum Request: Sendable {
@@ -34,11 +37,21 @@ struct RingDisk {
             remedy: "delete the file, and the node expects the votes of the configuration")
     }
 
-    func load() throws(DaemonFailure) -> Stored {
+    /// - Parameters:
+    ///   - watchdogMarker: the file that exists while the watchdog is armed; `nil` without `watchdog_fencing`.
+    ///   - warn: told of a ring number that cannot be used. The node then starts as a new one does.
+    func load(watchdogMarker: String? = nil, warn: (String) -> Void = { _ in }) throws(DaemonFailure) -> Stored {
         let known = try sequence.load()
+        let isUsable = RingSettings.plausibleSequences.contains(known)
+        if !isUsable, access(sequence.path, F_OK) == 0 {
+            warn(
+                "\(sequence.path) is damaged (\(known == 0 ? "it is empty" : "no cluster reaches ring \(known)")): "
+                    + "this node takes the ring number from the other nodes")
+        }
         return Stored(
-            ringSequence: known > 0 ? known : .random(in: RingSettings.newNodeSequences),
-            expectedVotes: UInt32(clamping: try expectedVotes.load()))
+            ringSequence: isUsable ? known : .random(in: RingSettings.newNodeSequences),
+            expectedVotes: UInt32(clamping: try expectedVotes.load()),
+            isWatchdogArmed: watchdogMarker.map { access($0, F_OK) == 0 } ?? false)
     }
 
     /// Stores what the station's messages ask for, and tells when a ring sequence is durable.

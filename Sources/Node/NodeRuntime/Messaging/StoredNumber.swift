@@ -15,15 +15,16 @@ struct StoredNumber {
     /// What a person should do about a damaged file.
     let remedy: String
 
-    /// The stored number; 0 on a new node.
+    /// The stored number; 0 on a new node, and for a file that a power loss has left empty or filled with zero bytes.
     ///
-    /// - Throws: when the file exists but does not hold a number, which only damage can explain.
+    /// - Throws: when the file holds something else than a number.
     func load() throws(DaemonFailure) -> UInt64 {
         let content: [UInt8]
         do { content = try FileAccess.read(path, limit: 64) } catch {
             if error.code == ENOENT { return 0 }
             throw DaemonFailure(.system, error.description)
         }
+        if content.allSatisfy({ $0 == 0 || $0 == UInt8(ascii: "\n") }) { return 0 }
         let text = String(decoding: content.prefix { $0 != UInt8(ascii: "\n") }, as: UTF8.self)
         guard let number = UInt64(text) else {
             throw DaemonFailure(.system, "\(path): expected \(meaning), found '\(text)'; \(remedy)")

@@ -10,6 +10,7 @@ internal import LocalServices
 ///
 /// - Source: the kernel's Documentation/watchdog/watchdog-api.rst.
 final class WatchdogDevice {
+    private let marker: String?
     private let log: Log
     private let answer: (WatchdogOutcome) -> Void
     private var descriptor: Int32 = -1
@@ -17,7 +18,9 @@ final class WatchdogDevice {
     private var isDriver = false
     private var timeout: Duration = .zero
 
-    init(log: Log, answer: @escaping (WatchdogOutcome) -> Void) {
+    /// - Parameter marker: a file that exists while the device is armed, so that the next daemon knows; `nil` for none.
+    init(marker: String? = nil, log: Log, answer: @escaping (WatchdogOutcome) -> Void) {
+        self.marker = marker
         self.log = log
         self.answer = answer
     }
@@ -43,6 +46,12 @@ final class WatchdogDevice {
             return
         }
         self.path = path
+        if let marker, mknod(marker, S_IFREG | 0o600, 0) != 0, errno != EEXIST {
+            let failure = SystemCallFailure.latest(marker)
+            disarm()
+            answer(.failed("\(failure)"))
+            return
+        }
         var identity = [CChar](repeating: 0, count: Int(LOCKSTEP_WATCHDOG_NAME_SIZE))
         isDriver = lockstep_watchdog_identify(descriptor, &identity) == 0
         if isDriver {
@@ -85,6 +94,7 @@ final class WatchdogDevice {
         guard descriptor >= 0 else { return }
         var magic = UInt8(ascii: "V")
         if write(descriptor, &magic, 1) == 1 {
+            if let marker { unlink(marker) }
             log.notice("watchdog \(path) is disarmed")
         } else {
             log.error(

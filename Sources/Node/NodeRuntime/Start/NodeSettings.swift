@@ -69,12 +69,12 @@ package struct NodeSettings: Sendable {
         self.warnings = warnings
     }
 
-    /// Looks whether this machine has the addresses that the file gives to this node.
+    /// Checks that this machine has the addresses that a changed file gives to this node: a new one that is missing is a mistake.
     ///
     /// - Parameter running: its addresses are not asked for: an interface that is down must not stand in the way of other changes.
-    func checkOwnAddresses(beyond running: NodeSettings? = nil) throws(DaemonFailure) {
+    func checkOwnAddresses(beyond running: NodeSettings) throws(DaemonFailure) {
         for (link, address) in transport?.ownAddresses.sorted(by: { $0.key < $1.key }) ?? []
-        where address.addressBytes != running?.transport?.ownAddresses[link]?.addressBytes {
+        where address.addressBytes != running.transport?.ownAddresses[link]?.addressBytes {
             do { try address.checkIsLocal() } catch { throw DaemonFailure(.unavailable, "\(cluster.file): \(error)") }
         }
     }

@@ -1,4 +1,5 @@
 internal import ClusterConfiguration
+internal import ClusterTypes
 internal import Fencing
 internal import JSONText
 internal import Scheduler
@@ -48,6 +49,12 @@ private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
             session.console.printLines(report.text(survival))
         }
     }
-    if asJSON { session.console.print(JSON.array(documents).text) }
+    if asJSON {
+        session.console.print(JSON.array(documents).text)
+    } else if present.status.summary.options.countsOnWatchdogs, let times = settings?.watchdogTimes {
+        session.console.print(
+            "A node that only its watchdog can fence counts as fenced after \(times.shortestWait.timeText), or after "
+                + "stonith-watchdog-timeout if that is longer. Its resources are down for that time.")
+    }
     guard isSafe else { throw ProgramEnd(status: ExitCode.failure.rawValue) }
 }

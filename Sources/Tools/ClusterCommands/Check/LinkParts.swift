@@ -14,8 +14,7 @@ extension Session {
     ///
     /// What this node cannot hear then is taken for alone.
     private func parts(without link: Int, among members: [String], _ settings: ClusterSettings) -> [[String]] {
-        let place: ServicePlace = root.map { .folder(NodeDirectory(root: $0).run) } ?? .machine
-        let client = try? AdministrationClient(at: place)
+        let client = try? AdministrationClient(at: servicePlace)
         let ownID = (try? client?.localNode()).map { NodeID($0) }
         let own = ownID.flatMap { settings.node($0)?.name } ?? members.first ?? ""
         var together = [own]

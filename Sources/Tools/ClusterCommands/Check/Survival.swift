@@ -56,6 +56,8 @@ struct SurvivalTrial {
     /// The names of those who are members now.
     let members: [String]
     let fencing: FencingConfiguration
+    /// `watchdog_fencing`: nodes that lose quorum are reset, whatever `no-quorum-policy` says.
+    private var resetsWithoutQuorum = false
     private let present: PresentState
     private let before: [String: Places]
     /// Fence devices that have failed and run nowhere: nobody can count on them.
@@ -84,6 +86,7 @@ struct SurvivalTrial {
     init(_ present: PresentState, _ settings: ClusterSettings?) {
         let members = present.status.nodes.filter { $0.kind == .member && $0.isMember }.map(\.name)
         self.init(present) { settings?.votes(of: $0, among: members, against: $1) ?? Votes() }
+        resetsWithoutQuorum = settings?.resources.fencesByWatchdog ?? false
     }
 
     func survival(of loss: Survival.Loss) -> Survival {
@@ -123,6 +126,9 @@ struct SurvivalTrial {
         let others = members.filter { !nodes.contains($0) }
         var input = present.input
         input.cib.lose(others, controller: nodes.first, keepsQuorum: votes.isQuorate)
+        if resetsWithoutQuorum, !votes.isQuorate {
+            return Part(nodes: nodes, isQuorate: false, fenced: [], dreaded: [], places: [:], input: input)
+        }
         let safe = others.filter {
             !fencing.canFence($0, from: nodes, hasMajority: votes.isMajority, without: broken.union(failedDevices))
         }
@@ -148,7 +154,7 @@ struct SurvivalTrial {
         var survival = Survival(loss: loss, ends: endings.map(end))
         let strongest = parts.first(where: \.isQuorate) ?? parts.max { $0.nodes.count < $1.nodes.count }
         guard let strongest, !survival.isSafe else { return survival }
-        if !strongest.isQuorate, present.status.summary.options.quorumPolicy != "ignore" {
+        if !strongest.isQuorate, resetsWithoutQuorum || present.status.summary.options.quorumPolicy != "ignore" {
             survival.obstacle = parts.count > 1 ? "no part has quorum" : "the others have no quorum"
         } else if present.status.summary.options.isInMaintenance {
             survival.obstacle = "the cluster is in maintenance"

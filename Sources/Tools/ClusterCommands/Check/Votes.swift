@@ -31,7 +31,7 @@ extension ClusterSettings {
         }
         return Votes(
             isQuorate: simulation.states.contains { $0.partition == 0 && $0.isQuorate },
-            isMajority: 2 * count > expectedVotes)
+            isMajority: 2 * count > expectedVotes && (!quorum.isTwoNode || count >= expectedVotes))
     }
 }
 

@@ -14,6 +14,7 @@ extension Session {
             if let advice = try advice(on: present.fencing(), present.status) { lines.append(advice) }
             if activity.isSettled { lines += survivalWarnings(present) }
         }
+        lines += linkWarnings(activity)
         if let clocks = clockWarning(activity) { lines.append(clocks) }
         if let trialReminder { lines.append(trialReminder) }
         return lines + forgottenMaintenance(present)

@@ -53,7 +53,7 @@ final class TestCluster {
     /// Whether who joins next is in the ring already.
     private var isRingFormed = false
     /// Of the watchdog that each node has, if it resets the machine when quorum is lost.
-    var watchdogTimeout: Duration?
+    var watchdog: WatchdogLimits?
     /// Whether fence devices only take storage or network from a node, which then runs on.
     var fencingCutsOff = false
     /// By member, what programs on remote nodes take for Pacemaker's daemons.
@@ -127,7 +127,7 @@ final class TestCluster {
                 return .init(id: node.id, name: isUnknown ? "10.0.0.\(node.id)" : "n\(node.id)")
             }, clusterName: "test", seed: 1)
         settings.startWait = .seconds(1)
-        settings.watchdogTimeout = watchdogTimeout
+        settings.watchdog = watchdog
         settings.startsInStandby = startsInStandby
         settings.processors = processors[number] ?? 2
         nodes[index].manager = ResourceManagerNode(settings: settings)

@@ -7,7 +7,7 @@ import Messaging
 /// The monitors and the watchdog service of one node, on an invented machine with an invented clock.
 struct ResourceWorld {
     private(set) var map: ConfigurationMapService
-    private var services = ResourceServices()
+    private var services: ResourceServices
     private(set) var now = Instant(nanoseconds: 1_000_000_000_000)
     private(set) var timers: [ServiceTimer: Instant] = [:]
     private(set) var requests: [WatchdogRequest] = []
@@ -28,7 +28,8 @@ struct ResourceWorld {
     }
 
     /// A daemon that has not started yet.
-    init(_ keys: [String: MapValue] = [:]) {
+    init(_ keys: [String: MapValue] = [:], lease: WatchdogLease? = nil) {
+        services = ResourceServices(lease: lease)
         var map = ConfigurationMap(readOnly: .corosync)
         for resource in SystemResource.allCases {
             map.put(resource.key("state"), .string("stopped"))
@@ -50,7 +51,13 @@ struct ResourceWorld {
     mutating func delete(_ key: String) { act { _, map, asked in _ = map.delete(key, into: &asked) } }
 
     mutating func quorumChanged(_ isQuorate: Bool) {
-        act { services, map, asked in services.quorumChanged(isQuorate, &map, into: &asked) }
+        if isQuorate { confirmQuorum() }
+        act { [now] services, map, asked in services.quorumChanged(isQuorate, &map, at: now, into: &asked) }
+    }
+
+    /// The token has gone round a quorate ring.
+    mutating func confirmQuorum() {
+        act { [now] services, map, asked in services.quorumConfirmed(at: now, &map, now: now, into: &asked) }
     }
 
     func text(_ key: String) -> String? { map.map[key]?.text }
@@ -93,7 +100,7 @@ struct ResourceWorld {
             services.read(resource, readings[resource], &map, at: now, into: &asked)
         case .daemon(.watchdog(let request)):
             if request == .ping { pings.append(now - beginning) } else { requests.append(request) }
-            if let outcome = device(request) { services.received(outcome, &map, into: &asked) }
+            if let outcome = device(request) { services.received(outcome, &map, at: now, into: &asked) }
         default: break
         }
     }

@@ -51,8 +51,8 @@ import Testing
     }
 
     @Test func `without quorum the device is not pinged, if others count on that`() {
-        for (isForFencing, isPingedWithout) in [("yes", false), ("no", true)] {
-            var world = world([ResourceSettings.fencingKey: .string(isForFencing)])
+        for (isForFencing, isPingedWithout) in [(true, false), (false, true)] {
+            var world = fenced(by: isForFencing ? WatchdogLease(grace: .seconds(3600)) : nil)
             world.start()
             // Who has never had quorum runs nothing.
             world.quorumChanged(false)
@@ -66,6 +66,49 @@ import Testing
             world.set(ResourceSettings.timeoutKey, .uint32(20))
             #expect((world.requests.last == .setTimeout(.seconds(20))) == isPingedWithout)
         }
+    }
+
+    private func fenced(by lease: WatchdogLease?) -> ResourceWorld {
+        ResourceWorld([ResourceSettings.deviceKey: .string("/dev/watchdog")], lease: lease)
+    }
+
+    @Test func `the pings end when no quorate ring is confirmed, although quorum was never reported lost`() {
+        var world = fenced(by: WatchdogLease(grace: .seconds(10)))
+        world.start()
+        world.quorumChanged(true)
+        world.run(for: .seconds(60))
+        #expect(world.pings.last == .seconds(9))
+        world.confirmQuorum()
+        #expect(world.pings.last == .seconds(60))
+    }
+
+    @Test func `a daemon that stood still beyond its lease does not ping when it wakes`() {
+        var world = fenced(by: WatchdogLease(grace: .seconds(3)))
+        world.start()
+        world.quorumChanged(true)
+        world.standStill(for: .seconds(4))
+        world.run(for: .seconds(10))
+        #expect(world.pings == [.zero])
+    }
+
+    @Test func `a watchdog that the previous daemon left armed is not touched without quorum`() {
+        var world = fenced(by: WatchdogLease(grace: .seconds(10), wasLeftArmed: true))
+        world.start()
+        world.quorumChanged(false)
+        world.run(for: .seconds(3))
+        #expect(world.requests.isEmpty && world.pings.isEmpty)
+        world.quorumChanged(true)
+        #expect(world.pings == [.seconds(3)])
+    }
+
+    @Test func `the wait covers the grace, and a quorum device that stalls`() {
+        let (token, consensus) = (Duration.seconds(1), Duration.milliseconds(1200))
+        let plain = WatchdogTimes(timeout: .seconds(5), token: token, consensus: consensus, device: nil)
+        #expect(plain.shortestSetting == .seconds(10) && plain.shortestWait == .seconds(13))
+        let device = WatchdogTimes(
+            timeout: .seconds(5), token: token, consensus: consensus, device: (.seconds(10), .seconds(30)))
+        #expect(device.grace == .milliseconds(32_200))
+        #expect(device.shortestSetting == .seconds(66) && device.shortestWait == .seconds(72))
     }
 
     @Test func `a device that has another timeout is pinged in that`() {

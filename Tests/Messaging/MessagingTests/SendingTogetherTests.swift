@@ -2,8 +2,6 @@ import ClusterTypes
 import Messaging
 import Testing
 
-@testable import NodeRuntime
-
 struct SendingTogetherTests {
     @Test("A few packets leave at once; of many that follow each other, one each four milliseconds")
     func pace() {

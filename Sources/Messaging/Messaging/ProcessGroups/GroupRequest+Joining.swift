@@ -1,10 +1,9 @@
-internal import ClusterTypes
-internal import Messaging
+package import ClusterTypes
 
 extension GroupRequest {
     /// The requests of a process in their order, with messages to one group that follow each other as one: the ring packs them together,
     /// and the token need not come for each.
-    static func joining(_ requests: [MessagingRequest], of processID: UInt32) -> [GroupRequest] {
+    package static func joining(_ requests: [MessagingRequest], of processID: UInt32) -> [GroupRequest] {
         var joined: [GroupRequest] = []
         var messages: (group: GroupName, bytes: [UInt8], ranges: [Range<Int>])?
         func endMessages() {

@@ -1,7 +1,6 @@
 import ClusterTypes
+import EventLoop
 import Testing
-
-@testable import KronosnetTransport
 
 struct ComplaintLimiterTests {
     private func at(_ seconds: Int64) -> Instant { Instant(nanoseconds: seconds * 1_000_000_000) }

@@ -1,0 +1,78 @@
+package import ClusterTypes
+
+/// What the timeouts in corosync.conf mean for fencing by watchdog. `WatchdogTimes` of the messaging layer derives them.
+package struct WatchdogLimits: Sendable, Equatable {
+    /// `watchdog_timeout`.
+    package var timeout: Duration
+    /// The lowest `stonith-watchdog-timeout` that is accepted.
+    package var shortestSetting: Duration
+    /// The time from a ring without a node until that node must have been reset. No wait is shorter, whatever is configured.
+    package var shortestWait: Duration
+
+    package init(timeout: Duration, shortestSetting: Duration, shortestWait: Duration) {
+        self.timeout = timeout
+        self.shortestSetting = shortestSetting
+        self.shortestWait = shortestWait
+    }
+}
+
+/// The ring, as far as fencing by watchdog depends on it.
+package struct FencingPartition: Sendable, Equatable {
+    let ring: RingID
+    /// The names of all nodes in the ring, also those whose resource manager is not a member.
+    let nodes: [String]
+    /// Whether no other partition can be quorate, so that every lost node stops pinging its watchdog.
+    let hasMajority: Bool
+
+    package init(_ view: QuorumView, names: [String]) {
+        ring = view.ring
+        nodes = names
+        // With `two_node`, even a minority of the votes is quorate.
+        hasMajority = view.votes * 2 > view.expectedVotes && view.expectedVotes - view.votes < view.quorum
+    }
+}
+
+/// The steps for which this node waits until their target has been reset by its own watchdog.
+///
+/// A wait counts only while one ring with a majority lasts. Between two rings the target may have had quorum again, and pinged.
+struct WatchdogWaits: Sendable {
+    private var partition: FencingPartition?
+    private var steps: [FencingStep] = []
+
+    var hasMajority: Bool { partition?.hasMajority ?? false }
+
+    mutating func begin(_ step: FencingStep) -> [Fencer.Effect] {
+        guard hasMajority else { return [Self.giveUp(step)] }
+        steps.append(step)
+        return [.arm(.reset(step.id), after: step.timeout)]
+    }
+
+    mutating func partitionChanged(_ new: FencingPartition) -> [Fencer.Effect] {
+        defer { partition = new }
+        guard new.hasMajority else {
+            defer { steps = [] }
+            return steps.flatMap { [.cancel(.reset($0.id)), Self.giveUp($0)] }
+        }
+        return new.ring == partition?.ring ? [] : steps.map { .arm(.reset($0.id), after: $0.timeout) }
+    }
+
+    mutating func timerFired(_ id: FencingStep.ID, _ world: World) -> [Fencer.Effect] {
+        guard let index = steps.firstIndex(where: { $0.id == id }) else { return [] }
+        return [.reportStep(id, result(of: steps.remove(at: index), world))]
+    }
+
+    private func result(of step: FencingStep, _ world: World) -> FencingStep.Result {
+        let present = world.life(of: step.target)
+        if step.life.isSpared(at: present) { return .unable(reason: "\(step.target) has rejoined the cluster") }
+        guard present == nil, partition?.nodes.contains(step.target) == false else {
+            return .failed(reason: "\(step.target) is still running: its watchdog has not reset it")
+        }
+        return .succeeded
+    }
+
+    private static func giveUp(_ step: FencingStep) -> Fencer.Effect {
+        .reportStep(step.id, .unable(reason: noMajority))
+    }
+
+    static let noMajority = "fencing by watchdog needs more than half of the votes"
+}

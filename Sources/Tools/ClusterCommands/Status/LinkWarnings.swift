@@ -1,0 +1,55 @@
+internal import ClusterConfiguration
+internal import ClusterStore
+internal import ClusterTypes
+internal import CorosyncClient
+internal import CorosyncIPC
+internal import Glibc
+internal import NetworkAddresses
+
+/// One of several links of this node, as its daemon sees it.
+struct LinkCondition: Equatable {
+    var number: Int
+    /// This node's address on the link, when no interface has it.
+    var missingAddress: String?
+    /// The members of the cluster that are not reachable over this link.
+    var unreachable: [String] = []
+
+    /// `nil` when the link works.
+    func warning(on node: String, programName: String) -> String? {
+        if let missingAddress {
+            return
+                "Link \(number) is down: no interface of \(node) has the address \(missingAddress). The link will be used as "
+                + "soon as one has. To check, run: ip address"
+        }
+        guard !unreachable.isEmpty else { return nil }
+        return
+            "Link \(number) from \(node) to \(list(unreachable, last: "and")) is down. To check, run: \(programName) corosync status"
+    }
+}
+
+extension Session {
+    /// The links that are down while others keep the cluster together. Only root may ask the messaging layer about them.
+    func linkWarnings(_ activity: ClusterActivity) -> [String] {
+        guard root != nil || geteuid() == 0, let settings = try? PresentCluster(self).settings,
+            settings.links.count > 1, let own = settings.node(named: activity.node),
+            let client = try? AdministrationClient(at: servicePlace),
+            let ownLinks = try? client.status(of: own.id.rawValue).links
+        else { return [] }
+        let peers = activity.members.filter { $0 != activity.node }.compactMap { name in
+            settings.node(named: name).flatMap { try? client.status(of: $0.id.rawValue) }.map { (name, $0.links) }
+        }
+        let addresses = Set(MachineAddress.ofThisMachine().map(\.address))
+        return settings.links.map(\.number).filter(ownLinks.indices.contains).compactMap { number in
+            var link = LinkCondition(number: number)
+            link.unreachable = peers.filter { $0.1[number].isEnabled && !$0.1[number].isConnected }.map(\.0)
+            let address = ownLinks[number].source
+            if link.unreachable.count == peers.count, !address.isEmpty, !addresses.contains(address) {
+                link.missingAddress = address
+            }
+            return link.warning(on: activity.node, programName: programName)
+        }
+    }
+
+    /// Where this node's messaging layer is reached.
+    var servicePlace: ServicePlace { root.map { .folder(NodeDirectory(root: $0).run) } ?? .machine }
+}
