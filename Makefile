@@ -4,6 +4,7 @@ PREFIX ?= /usr/local
 DESTDIR ?=
 SEEDS ?= 300
 DEVICE_SEEDS ?= 100
+WATCHDOG_SEEDS ?= 40
 MESSAGING_SEEDS ?= 300
 DECODER_SEEDS ?= 500
 MINUTES ?= 5
@@ -56,7 +57,7 @@ test: ## check everything: unit tests, simulator seeds, agents, real pairs
 test-long: ## run the long campaigns (about two hours): 5,000 seeds, 5,000 resources, an upgrade between builds, chaos
 	@tools/packages test
 	@$(MAKE) --no-print-directory build
-	@$(MAKE) --no-print-directory simulate SEEDS=5000 DEVICE_SEEDS=1000 MESSAGING_SEEDS=2000 DECODER_SEEDS=3000
+	@$(MAKE) --no-print-directory simulate SEEDS=5000 DEVICE_SEEDS=1000 WATCHDOG_SEEDS=500 MESSAGING_SEEDS=2000 DECODER_SEEDS=3000
 	@Tests/integration/run --part long
 	@$(MAKE) --no-print-directory chaos MINUTES=15
 	@Tests/chaos/run --minutes 5 --nodes 2 --resources 2000 --only power-cut,stop-node,kill-daemon
@@ -82,6 +83,8 @@ simulate: ## run SEEDS simulated clusters (300), and those that once found somet
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seed-file Tests/simulator-seeds.txt
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1..$(SEEDS) --hard
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1..$(DEVICE_SEEDS) --hard --quorum-device
+	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1..$(WATCHDOG_SEEDS) --watchdog
+	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1..$(WATCHDOG_SEEDS) --watchdog --quorum-device
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope messaging --seeds 1..$(MESSAGING_SEEDS)
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope decoders --seeds 1..$(DECODER_SEEDS)
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope transport --seeds 1..$(DECODER_SEEDS)

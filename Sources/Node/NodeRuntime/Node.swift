@@ -107,13 +107,15 @@ final class Node {
 
     private func start() throws {
         let own = loop.makeMailbox { [unowned self] (message: Message) in receive(message) }
+        let starter = MessagingThreads(settings, log: log)
+        defer { threads.insert(contentsOf: starter.threads, at: 0) }
         guard settings.cluster.lockstep.runsResourceManager else {
             guard let transport = settings.transport else {
                 throw DaemonFailure(
                     .configuration, "with messaging: corosync and resource_manager: none nothing is left to run")
             }
             log.notice("no resource manager runs here: the configuration says so")
-            let messaging = try startBuiltIn(
+            let messaging = try starter.startBuiltIn(
                 transport, own, deliver: { _ in }, ringFormed: { ring, _ in own.post(.ringFormed(ring)) })
             self.messaging = messaging
             messaging.start()
@@ -123,14 +125,14 @@ final class Node {
         let manager = station.mailbox
         let messaging =
             if let transport = settings.transport {
-                try startBuiltIn(
+                try starter.startBuiltIn(
                     transport, own, deliver: { manager.post(.messaging($0)) },
                     ringFormed: { ring, interruption in
                         manager.post(.ringFormed(ring, interruption: interruption))
                         own.post(.ringFormed(ring))
                     })
             } else {
-                try startOnCorosync(manager, own)
+                try starter.startOnCorosync(manager, own)
             }
         self.messaging = messaging
         try startManagement(station, messaging, own)
@@ -207,95 +209,6 @@ final class Node {
         DocumentToStore.serve(station, in: store, answering: manager)
         threads.append(try Station.start(station, name: "CIB disk"))
         return mailbox
-    }
-
-    private func startRingDisk(
-        _ files: RingDisk, _ messaging: Mailbox<MessagingDriver.Message>
-    ) throws -> Mailbox<RingDisk.Request> {
-        let station = try Station<RingDisk.Request>()
-        let mailbox = station.mailbox
-        files.serve(station, log: log) { messaging.post(.ringSequenceStored($0)) }
-        threads.append(try Station.start(station, name: "ring disk"))
-        return mailbox
-    }
-
-    /// The thread that pings the watchdog, if the configuration names one.
-    private func startWatchdog(
-        _ messaging: Mailbox<MessagingDriver.Message>
-    ) throws -> (@Sendable (WatchdogRequest) -> Void)? {
-        guard settings.cluster.resources.watchdogDevice != nil else { return nil }
-        let station = try Station<WatchdogRequest>()
-        let mailbox = station.mailbox
-        let device = WatchdogDevice(log: log) { messaging.post(.watchdog($0)) }
-        station.settle { device.receive($0) }
-        threads.append(try Station.start(station, name: "watchdog"))
-        return { mailbox.post($0) }
-    }
-
-    /// Our own messaging, on its own thread.
-    private func startBuiltIn(
-        _ transport: TransportSettings, _ own: Mailbox<Message>, deliver: @escaping @Sendable (MessagingEvent) -> Void,
-        ringFormed: @escaping @Sendable (String, Duration) -> Void
-    ) throws -> MessagingHandle {
-        let ringDiskFiles = RingDisk(folder: settings.directory.ring)
-        let stored = try ringDiskFiles.load { log.warning($0) }
-        let station = try Station<MessagingDriver.Message>()
-        let messaging = station.mailbox
-        let ringDisk = try startRingDisk(ringDiskFiles, messaging)
-        try startMessaging(
-            station, stored: stored,
-            MessagingDriver.Outlets(
-                deliver: deliver, ringFormed: ringFormed, storeRingSequence: { ringDisk.post(.ringSequence($0)) },
-                storeExpectedVotes: { ringDisk.post(.expectedVotes($0)) },
-                failed: { own.post(.messagingFailed($0.description)) }, asked: { own.post(.asked($0)) },
-                watchdog: try startWatchdog(messaging), stopped: { own.post(.messagingStopped) }))
-        return MessagingHandle(
-            start: { messaging.post(.start(transport)) }, send: { messaging.post(.requests($0)) },
-            reloaded: { messaging.post(.reloaded($0, requester: $1)) }, tuned: { messaging.post(.tuned($0)) },
-            call: { messaging.post(.called($0)) }, stop: { messaging.post(.stop(keepsWatchdog: $0)) })
-    }
-
-    /// A corosync daemon's messaging, reached from a thread of its own.
-    private func startOnCorosync(
-        _ manager: Mailbox<ManagerDriver.Message>, _ own: Mailbox<Message>
-    ) throws -> MessagingHandle {
-        let station = try Station<CorosyncDriver.Message>()
-        let mailbox = station.mailbox
-        let driver = CorosyncDriver(
-            settings, loop: station.loop, log: log,
-            outlets: .init(
-                deliver: { event in
-                    manager.post(.messaging(event))
-                    if case .quorumChanged(let view) = event { own.post(.ringFormed("corosync's ring \(view.ring)")) }
-                }, failed: { own.post(.messagingFailed($0)) },
-                reloaded: { own.post(.asked(.reload(requester: 0))) }, stopped: { own.post(.messagingStopped) }))
-        station.settle { driver.receive($0) }
-        threads.append(try Station.start(station, name: "messaging"))
-        return MessagingHandle(
-            start: { mailbox.post(.start) }, send: { mailbox.post(.requests($0)) }, reloaded: { _, _ in },
-            tuned: { _ in }, call: { mailbox.post(.called($0)) }, stop: { _ in mailbox.post(.stop) })
-    }
-
-    private func startMessaging(
-        _ station: sending Station<MessagingDriver.Message>, stored: RingDisk.Stored,
-        _ outlets: MessagingDriver.Outlets
-    ) throws {
-        let log = log
-        let system = settings.cluster.system
-        let driver = MessagingDriver(
-            settings.cluster, map: Self.map(settings, isInitial: true), localNode: settings.local.id, stored: stored,
-            roles: MessagingDriver.Roles(
-                processID: UInt32(getpid()), hasResourceManager: settings.cluster.lockstep.runsResourceManager,
-                servicePlaces: settings.servicePlaces), loop: station.loop, log: log, outlets: outlets)
-        station.settle { driver.receive($0) }
-        let thread = try Station.start(station, name: "messaging") {
-            switch Scheduling.raiseCallingThread(system) {
-            case .realTime(let priority): log.information("messaging has real-time priority \(priority)")
-            case .preferred(let nice): log.information("messaging has nice value \(nice)")
-            case .ordinary: log.information("messaging has ordinary priority: the system permits no other")
-            }
-        }
-        threads.append(thread)
     }
 
     private func startManager(

@@ -1,4 +1,5 @@
 internal import EventLoop
+internal import Glibc
 internal import Totem
 
 /// What the messaging of a node remembers across restarts.
@@ -10,6 +11,8 @@ struct RingDisk {
         var ringSequence: UInt64 = 0
         /// The most votes ever expected; 0 when none were.
         var expectedVotes: UInt32 = 0
+        /// The previous daemon did not disarm the watchdog, and the machine has not been reset since.
+        var isWatchdogArmed = false
     }
 
     enum Request: Sendable {
@@ -34,14 +37,21 @@ struct RingDisk {
             remedy: "delete the file, and the node expects the votes of the configuration")
     }
 
-    /// - Parameter warn: told of a damaged ring sequence, which counts as missing: the node learns a higher one from the others.
-    func load(warn: (String) -> Void = { _ in }) throws(DaemonFailure) -> Stored {
-        var known: UInt64 = 0
-        // No cluster forms so many rings, and the others would not accept the number.
-        do { known = try sequence.load(limit: UInt64.max / 2 - 1) } catch { warn(error.description) }
+    /// - Parameters:
+    ///   - watchdogMarker: the file that exists while the watchdog is armed; `nil` without `watchdog_fencing`.
+    ///   - warn: told of a ring number that cannot be used. The node then starts as a new one does.
+    func load(watchdogMarker: String? = nil, warn: (String) -> Void = { _ in }) throws(DaemonFailure) -> Stored {
+        let known = (try? sequence.load()) ?? 0
+        let isUsable = RingSettings.plausibleSequences.contains(known)
+        if !isUsable, access(sequence.path, F_OK) == 0 {
+            warn(
+                "\(sequence.path) is damaged (\(known == 0 ? "it holds no number" : "no cluster reaches ring \(known)")): "
+                    + "this node takes the ring number from the other nodes")
+        }
         return Stored(
-            ringSequence: known > 0 ? known : .random(in: RingSettings.newNodeSequences),
-            expectedVotes: UInt32(clamping: try expectedVotes.load()))
+            ringSequence: isUsable ? known : .random(in: RingSettings.newNodeSequences),
+            expectedVotes: UInt32(clamping: try expectedVotes.load()),
+            isWatchdogArmed: watchdogMarker.map { access($0, F_OK) == 0 } ?? false)
     }
 
     /// Stores what the station's messages ask for, and tells when a ring sequence is durable.

@@ -19,6 +19,7 @@ extension Session {
             "\(disk.node) cannot write the CIB to disk (\(disk.reason)). Recovery continues, but configuration changes may be "
                 + "lost if the nodes restart. On \(disk.node), check the disk: df \(NodeDirectory(root: root).cib)"
         }
+        lines += linkWarnings(activity)
         if let clocks = clockWarning(activity) { lines.append(clocks) }
         if let trialReminder { lines.append(trialReminder) }
         return lines + forgottenMaintenance(present)
