@@ -40,6 +40,10 @@ package enum Sabotage: String, Sendable, CaseIterable {
     case forgetDocuments = "forget-documents"
     /// The scheduler does not answer while its node's disk is frozen.
     case waitForDisk = "wait-for-disk"
+    /// The resource managers are not told that multicasts must be tiny.
+    case hidePayloadLimit = "hide-payload-limit"
+    /// The resource managers wait an hour for a silent member.
+    case waitForSilentMember = "wait-for-silent-member"
     /// One message is not handed to one resource manager.
     case deafenManager = "deafen-manager"
 }

@@ -58,6 +58,10 @@ package struct Violation: Sendable, Equatable, CustomStringConvertible {
         case honestAnswers = "honest answers"
         /// When faults stop, all nodes have the same document.
         case equalReplicas = "equal replicas"
+        /// No multicast is larger than the group accepts.
+        case messagesFit = "messages fit"
+        /// A member that is hung, or speaks another protocol version, does not keep the others from recovering resources.
+        case noMemberBlocks = "no member blocks"
         /// An acknowledged configuration change is in the document from then on.
         case durability
 

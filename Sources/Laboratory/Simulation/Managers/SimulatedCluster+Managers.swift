@@ -4,6 +4,7 @@ internal import ClusterTypes
 internal import LocalServices
 internal import Messaging
 internal import RemoteExecution
+internal import Replication
 internal import ResourceManager
 internal import Scheduler
 
@@ -33,6 +34,7 @@ extension SimulatedCluster {
             nodes: nodes.indices.map { .init(id: nodes[$0].id, name: name($0)) }, clusterName: "simulated",
             seed: options.seed &+ UInt64(member.processID))
         settings.relapse = options.relapse
+        configureProtocol(&settings.replication, node: node)
         settings.watchdog = watchdogLimits
         nodes[node].lastMember = member
         nodes[node].manager = SimulatedManager(core: ResourceManagerNode(settings: settings), member: member)
@@ -78,6 +80,7 @@ extension SimulatedCluster {
             nodes[node].manager?.pace.sent(at: time)
             request(unsent, by: member, on: node)
         case .timerExpires(let timer, let generation):
+            if isAlive, let end = hangEnd(node) { return scheduleForManager(node, event, after: end - now) }
             guard isAlive, nodes[node].manager?.timers[timer] == generation else { return }
             nodes[node].manager?.timers[timer] = nil
             feedManager(node, .timerFired(timer))
@@ -102,6 +105,7 @@ extension SimulatedCluster {
 
     func feedManager(_ node: Int, _ event: ResourceManagerNode.Event) {
         guard nodes[node].manager != nil else { return }
+        if let end = hangEnd(node) { return scheduleForManager(node, .input(event), after: end - now) }
         if options.trace != nil { traceManager(node, event) }
         if case .messaging(.groupChanged(let group)) = event {
             for member in group.members { nodes[node].manager?.met[member.node] = member }
@@ -155,6 +159,7 @@ extension SimulatedCluster {
     }
 
     private func send(_ request: MessagingRequest, on node: Int) {
+        checkSize(of: request, on: node)
         let time = nodes[node].localTime(now)
         if nodes[node].manager?.unsent.isEmpty == true, let turn = nodes[node].manager?.pace.next(at: time) {
             scheduleForManager(node, .sendingIsDue, after: turn - time)
@@ -163,7 +168,7 @@ extension SimulatedCluster {
     }
 
     private func exitDaemon(_ node: Int, _ reason: ExitReason) {
-        if reason != .shutDown || !nodes[node].isAskedToStop {
+        if reason != .shutDown || !nodes[node].isAskedToStop, !protocolFaults.explains(reason, of: node) {
             violations.append(.init(.noEndByItself, at: now, "the daemon of \(nodes[node].id) ended: \(reason)"))
         }
         if hardship.isPresent { feed(node, .leaveRequested) }

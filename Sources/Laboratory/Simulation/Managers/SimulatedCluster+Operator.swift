@@ -119,6 +119,7 @@ extension SimulatedCluster {
         outcome.settlingTime = settled - start
         guard surviveFrozenDisk() else { return }
         if let outage = hardship.outage, !options.hasWatchdogs, !outlast(outage) { return }
+        guard outlastBadMembers() else { return }
         isSending = false
         // A fence device that was slow may strike once more.
         guard waitUntilSettled(for: .seconds(1)) != nil else { return }

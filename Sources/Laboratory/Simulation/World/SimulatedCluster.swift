@@ -23,6 +23,7 @@ final class SimulatedCluster {
     /// Of its own, too.
     var diskTrouble: SeededGenerator
     var frozenDisk: FrozenDisk?
+    var protocolFaults: ProtocolFaults
     /// What a node sends now is a probe.
     var isProbing = false
     var orderChecker = OrderChecker()
@@ -77,6 +78,7 @@ final class SimulatedCluster {
         diskTrouble = SeededGenerator(seed: options.seed ^ 0x6469_736B)
         adversity = Adversity(isCalm: options.scope != .messaging, &adversary)
         hardship = options.scope == .cluster && !options.isMild ? Hardship(&adversary) : Hardship()
+        protocolFaults = ProtocolFaults(seed: options.seed, isHard: hardship.isPresent)
         // With watchdogs: long enough for a stalled quorum device to outlast two watchdog timeouts, short enough to simulate quickly.
         let tokens = options.hasWatchdogs ? [300] : [150, 300, 1000]
         let drawnToken = Duration.milliseconds(tokens[generator.below(tokens.count)])

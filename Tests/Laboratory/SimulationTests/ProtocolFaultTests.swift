@@ -1,0 +1,23 @@
+import Testing
+
+@testable import Simulation
+
+@Suite struct ProtocolFaultTests {
+    @Test(arguments: [(Sabotage.hidePayloadLimit, Violation.Promise.messagesFit), (.waitForSilentMember, .noMemberBlocks)])
+    func theCheckerCanFail(sabotage: Sabotage, promise: Violation.Promise) {
+        let seeds = (UInt64(1)...40).filter { seed in
+            let faults = ProtocolFaults(seed: seed, isHard: true)
+            return promise == .messagesFit ? faults.payloadLimit < 1000 : faults.hangsManagers
+        }
+        let isNoticed = seeds.contains { seed in
+            var options = SimulationOptions(seed: seed)
+            options.scope = .cluster
+            options.isMild = false
+            options.nodeCount = 2
+            options.faultTime = .seconds(1)
+            options.sabotage = sabotage
+            return simulate(options).violations.contains { $0.promise == promise }
+        }
+        #expect(isNoticed)
+    }
+}
