@@ -7,6 +7,7 @@ DEVICE_SEEDS ?= 300
 MESSAGING_SEEDS ?= 1000
 DECODER_SEEDS ?= 1500
 MINUTES ?= 5
+FUZZ_SECONDS ?= 5
 JOBS ?= $(shell nproc)
 
 # The products are linked statically: a node then needs no Swift installation, and need not look for libraries beside themselves. The
@@ -22,7 +23,7 @@ PAPER = --failures $(FAILURES)-paper --part paper
 NAMES = names
 INSTALLED = node $(NAMES)
 
-.PHONY: help demo test beside compiler programs build bench chaos lab install uninstall package clean lint unit simulate agents integration live paper
+.PHONY: help demo test beside compiler programs build bench chaos lab install uninstall package clean lint unit simulate fuzz agents integration live paper
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -60,7 +61,7 @@ beside:
 
 lint: ## check the format of the sources and the scripts
 	@$(SWIFT) format lint --strict --recursive --parallel Package.swift Sources Tests
-	@shellcheck -x tools/packages packaging/build packaging/install packaging/*-generator packaging/debian/*.p* Tests/integration/run Tests/integration/*.sh Tests/lab/machine Tests/lab/node Tests/lab/agents/* Tests/peers/*-suites Tests/peers/executor-suite
+	@shellcheck -x tools/packages packaging/build packaging/install packaging/*-generator packaging/debian/*.p* Tests/fuzz/run Tests/integration/run Tests/integration/*.sh Tests/lab/machine Tests/lab/node Tests/lab/agents/* Tests/peers/*-suites Tests/peers/executor-suite
 
 unit: ## run the unit tests
 	@$(SWIFT) test
@@ -77,6 +78,9 @@ simulate: ## run SEEDS simulated clusters (1000), and those that once found some
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope decoders --seeds 1..$(DECODER_SEEDS)
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope transport --seeds 1..$(DECODER_SEEDS)
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope tools --seeds 1..$(DECODER_SEEDS)
+
+fuzz: ## fuzz the parsers and changes of the CIB with libFuzzer, each for FUZZ_SECONDS (5); ONLY=NAME picks one
+	@nice Tests/fuzz/run $(FUZZ_SECONDS) $(ONLY)
 
 integration: ## run real daemons: failover, tutorial session, bad input, kills
 	@Tests/integration/run

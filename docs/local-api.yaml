@@ -10,7 +10,7 @@ info:
     Root, the daemon's own user and the members of group `haclient` may use it; everyone else is answered with 403. With the
     cluster option `enable-acl`, members get what access rules permit them (docs/access.md), and 403 for all else. Root and
     `hacluster` may ask with the rights of another user: header `Lockstep-User: NAME`.
-    A request must be complete, and an answer read, within a minute.
+    A request must be complete, and an answer read, within a minute. The limits of its size and work are in docs/access.md.
 servers:
   - url: http://localhost
 paths:

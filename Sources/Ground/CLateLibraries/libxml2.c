@@ -22,7 +22,6 @@ XML(xmlDocPtr, xmlCtxtReadMemory,
 // Documents.
 XML(xmlDocPtr, xmlNewDoc, (const xmlChar *version), (version))
 XML(void, xmlFreeDoc, (xmlDocPtr document), (document))
-XML(xmlNodePtr, xmlDocGetRootElement, (const xmlDoc *document), (document))
 XML(xmlNodePtr, xmlDocSetRootElement, (xmlDocPtr document, xmlNodePtr root), (document, root))
 XML(xmlNodePtr, xmlNewDocNode, (xmlDocPtr document, xmlNsPtr space, const xmlChar *name, const xmlChar *content),
     (document, space, name, content))
@@ -30,16 +29,6 @@ XML(xmlNodePtr, xmlNewDocText, (const xmlDoc *document, const xmlChar *content),
 XML(xmlAttrPtr, xmlNewProp, (xmlNodePtr node, const xmlChar *name, const xmlChar *value), (node, name, value))
 XML(xmlNodePtr, xmlAddChild, (xmlNodePtr parent, xmlNodePtr child), (parent, child))
 XML(void, xmlFreeNode, (xmlNodePtr node), (node))
-XML(long, xmlGetLineNo, (const xmlNode *node), (node))
-XML(int, xmlIsBlankNode, (const xmlNode *node), (node))
-XML(xmlChar *, xmlNodeListGetString, (xmlDocPtr document, const xmlNode *list, int in_line), (document, list, in_line))
-
-// XPath.
-XML(xmlXPathContextPtr, xmlXPathNewContext, (xmlDocPtr document), (document))
-XML(void, xmlXPathFreeContext, (xmlXPathContextPtr context), (context))
-XML(xmlXPathObjectPtr, xmlXPathEval, (const xmlChar *text, xmlXPathContextPtr context), (text, context))
-XML(void, xmlXPathFreeObject, (xmlXPathObjectPtr object), (object))
-XML(void, xmlXPathNodeSetSort, (xmlNodeSetPtr set), (set))
 
 // RELAX NG.
 XML(xmlRelaxNGParserCtxtPtr, xmlRelaxNGNewMemParserCtxt, (const char *text, int size), (text, size))
@@ -53,9 +42,3 @@ XML(void, xmlRelaxNGFreeValidCtxt, (xmlRelaxNGValidCtxtPtr context), (context))
 XML(void, xmlRelaxNGSetValidStructuredErrors,
     (xmlRelaxNGValidCtxtPtr context, xmlStructuredErrorFunc handler, void *data), (context, handler, data))
 XML(int, xmlRelaxNGValidateDoc, (xmlRelaxNGValidCtxtPtr context, xmlDocPtr document), (context, document))
-
-void lockstep_xml_free(void *memory) {
-    // The library's own, which it lets its users replace.
-    xmlFreeFunc *release = lockstep_late_symbol(LIBXML2, "xmlFree");
-    (*release)(memory);
-}

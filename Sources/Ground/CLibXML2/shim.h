@@ -6,8 +6,6 @@
 #include <libxml/tree.h>
 #include <libxml/xmlerror.h>
 #include <libxml/xmlsave.h>
-#include <libxml/xpath.h>
-#include <libxml/xpathInternals.h>
 
 // libxml2 2.12 made the error of a handler constant.
 #if LIBXML_VERSION >= 21200
@@ -15,18 +13,6 @@ typedef const xmlError *lockstep_xml_error_ptr;
 #else
 typedef xmlErrorPtr lockstep_xml_error_ptr;
 #endif
-
-void lockstep_xml_free(void *_Nullable memory);
-
-static inline void lockstep_xml_ignore(void *_Nullable context, lockstep_xml_error_ptr _Nullable error) {
-    (void)context;
-    (void)error;
-}
-
-/// Keeps the errors of an evaluation from being printed to standard error.
-static inline void lockstep_xpath_silence(xmlXPathContextPtr _Nonnull context) {
-    context->error = lockstep_xml_ignore;
-}
 
 /// The first errors of a validation, in the order in which they were found.
 typedef struct {

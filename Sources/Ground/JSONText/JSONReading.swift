@@ -16,19 +16,21 @@ package enum JSONLimits {
 extension JSON {
     /// Reads one value and nothing else.
     ///
-    /// - Parameter text: UTF-8.
+    /// - Parameters:
+    ///   - text: UTF-8.
+    ///   - valueLimit: the most values in it, at any depth. A value takes much more memory than its text.
     /// - Throws: `JSONFailure` with the offset of what cannot be.
-    package init(parsing text: some Sequence<UInt8>) throws(JSONFailure) {
-        var reader = Reader(bytes: Array(text))
+    package init(parsing text: some Sequence<UInt8>, valueLimit: Int = .max) throws(JSONFailure) {
+        var reader = Reader(bytes: Array(text), valueLimit: valueLimit)
         self = try reader.readDocument()
     }
 }
 
 private struct Reader {
     let bytes: [UInt8]
+    let valueLimit: Int
     var position = 0
-
-    init(bytes: [UInt8]) { self.bytes = bytes }
+    var valueCount = 0
 
     var next: UInt8? { position < bytes.count ? bytes[position] : nil }
 
@@ -53,6 +55,8 @@ private struct Reader {
 
     mutating func readValue(depth: Int) throws(JSONFailure) -> JSON {
         guard depth < JSONLimits.depth else { throw failure("values are nested deeper than \(JSONLimits.depth)") }
+        valueCount += 1
+        guard valueCount <= valueLimit else { throw failure("more than the limit of \(valueLimit) values") }
         skipWhiteSpace()
         switch next {
         case nil: throw failure("the text ends where a value is expected")

@@ -1,6 +1,9 @@
 internal import Glibc
 
-/// A POSIX extended regular expression: the language of `rsc-pattern` and of fencing targets. The C library evaluates it.
+/// A POSIX extended regular expression with captures: the language of `rsc-pattern`.
+///
+/// The C library evaluates it, without limits on time or memory. So it is for tools and the scheduler's worker process only; the
+/// daemon uses `BoundedPattern`.
 ///
 /// - Source: regex(7).
 package struct PatternExpression: ~Copyable {

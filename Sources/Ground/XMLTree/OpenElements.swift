@@ -1,30 +1,41 @@
 /// The elements that have begun and not ended, the outermost first, and the text since the last piece of markup: what a document is
 /// made of while it is read, whoever reads it.
 struct OpenElements {
+    /// Text and comments are collected beside their element, because adding to those of an element copies them.
+    private struct Open {
+        var element: XMLElement
+        var text = ""
+        /// Since the last child.
+        var comments: [String] = []
+    }
+
     /// The outermost element, once it ended.
     private(set) var root: XMLElement?
-    private var open: [XMLElement] = []
+    private var open: [Open] = []
     private var text: [UInt8] = []
 
     /// How many elements are open.
     var depth: Int { open.count }
 
-    mutating func begin(_ element: XMLElement) { open.append(element) }
+    mutating func begin(_ element: XMLElement) { open.append(Open(element: element)) }
 
     mutating func end() {
         endText()
-        guard let element = open.popLast() else { return }
-        if open.isEmpty {
-            root = element
-        } else {
-            open[open.count - 1].append(.element(element))
+        guard var ended = open.popLast() else { return }
+        if !ended.text.isEmpty { ended.element.text = ended.text }
+        if !ended.comments.isEmpty { ended.element.commentsAtEnd = ended.comments }
+        guard let parent = open.indices.last else { return root = ended.element }
+        if !open[parent].comments.isEmpty {
+            ended.element.commentsBefore = open[parent].comments
+            open[parent].comments = []
         }
+        open[parent].element.children.append(ended.element)
     }
 
     /// Takes what is between `<!--` and `-->`; outside the outermost element it belongs to no element.
     mutating func addComment(_ text: String) {
         endText()
-        if !open.isEmpty { open[open.count - 1].append(.comment(text)) }
+        if !open.isEmpty { open[open.count - 1].comments.append(text) }
     }
 
     mutating func add(_ bytes: UnsafeBufferPointer<UInt8>) { text.append(contentsOf: bytes) }

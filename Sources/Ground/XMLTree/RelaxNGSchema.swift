@@ -102,3 +102,19 @@ private final class ParsedSchema: @unchecked Sendable {
 
     deinit { xmlRelaxNGFree(pointer) }
 }
+
+private func indexPath(of node: xmlNodePtr) -> XMLIndexPath {
+    var path: XMLIndexPath = []
+    var current = node
+    while let parent = current.pointee.parent, parent.pointee.type == XML_ELEMENT_NODE {
+        var index = 0
+        var sibling = current.pointee.prev
+        while let element = sibling {
+            if element.pointee.type == XML_ELEMENT_NODE { index += 1 }
+            sibling = element.pointee.prev
+        }
+        path.append(index)
+        current = parent
+    }
+    return path.reversed()
+}

@@ -9,7 +9,7 @@ extension XMLElement {
     }
 
     /// Builds the document in libxml2's form; who gets it frees it.
-    func makeDocument() throws(XMLFailure) -> xmlDocPtr {
+    private func makeDocument() throws(XMLFailure) -> xmlDocPtr {
         guard let document = xmlNewDoc("1.0") else { throw XMLFailure(.limitExceeded, "no memory for a document") }
         guard let root = build(self, in: document) else {
             xmlFreeDoc(document)

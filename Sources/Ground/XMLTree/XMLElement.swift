@@ -149,6 +149,9 @@ extension XMLElement {
         for child in children { try child.forEachDescendant(body) }
     }
 
+    /// The number of elements here and below.
+    package var elementCount: Int { children.reduce(1) { $0 + $1.elementCount } }
+
     /// The first element, here or below, whose `id` is `id`.
     package func firstDescendant(id: String) -> XMLElement? {
         if self.id == id { return self }

@@ -7,14 +7,15 @@ internal import CLibXML2
 struct XMLEventBuilder {
     /// The outermost element, once it ended.
     var root: XMLElement? { elements.root }
-    /// The document declares its type: entities and default attributes may follow, which events do not show as the tree
-    /// does. Parsing stops there.
-    private(set) var declaresType = false
     private(set) var failure: XMLFailure?
 
     private var elements = OpenElements()
     private var names = XMLNameCache()
     private var values = XMLValueCache()
+    private let ignoresNamedType: Bool
+
+    /// - Parameter ignoresNamedType: whether a document type without declarations is ignored rather than refused.
+    init(ignoresNamedType: Bool) { self.ignoresNamedType = ignoresNamedType }
 
     /// Has the events of a parser delivered to a builder, which must stay where it is until the parsing ends.
     static func attach(_ builder: UnsafeMutablePointer<XMLEventBuilder>, to context: xmlParserCtxtPtr) {
@@ -33,10 +34,8 @@ struct XMLEventBuilder {
         }
         handler.pointee.processingInstruction = { context, _, _ in target(context)?.pointee.elements.endText() }
         handler.pointee.reference = { context, _ in target(context)?.pointee.elements.endText() }
-        handler.pointee.internalSubset = { context, _, _, _ in
-            target(context)?.pointee.declaresType = true
-            stop(context)
-        }
+        handler.pointee.internalSubset = { context, _, _, _ in target(context)?.pointee.beginType(context) }
+        handler.pointee.externalSubset = nil
     }
 
     private struct Name {
@@ -80,6 +79,15 @@ struct XMLEventBuilder {
             }
         }
         elements.begin(element)
+    }
+
+    /// The parser has read the name of a document type. Declarations, if any, follow in square brackets.
+    private mutating func beginType(_ context: UnsafeMutableRawPointer?) {
+        let next = context?.assumingMemoryBound(to: xmlParserCtxt.self).pointee.input?.pointee.cur?.pointee
+        if ignoresNamedType, next == UInt8(ascii: ">") { return }
+        failure = XMLFailure(
+            .malformed, "document type declarations (DOCTYPE) are not accepted", line: Int(lineNumber(context)))
+        stop(context)
     }
 
     private mutating func add(_ bytes: UnsafePointer<xmlChar>?, _ count: Int) {

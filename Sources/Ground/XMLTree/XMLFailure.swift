@@ -7,7 +7,7 @@ package struct XMLFailure: Error, Sendable, Equatable, CustomStringConvertible {
         case invalid
         /// An XPath expression cannot be read or does not select elements.
         case expression
-        /// The text is larger or deeper than `XMLLimits` allows.
+        /// The text is larger or deeper than `XMLLimits` allows, or a `WorkBudget` is used up.
         case limitExceeded
     }
 
@@ -41,4 +41,8 @@ package enum XMLLimits {
     package static let documentSize = 256 << 20
     /// Elements within elements.
     package static let depth = 250
+    /// Attributes of one element in text from a client.
+    package static let untrustedAttributes = 500
+    /// Start tags, end tags and comments in text from a client.
+    static let untrustedTags = 2_000_000
 }

@@ -20,8 +20,18 @@ extension XMLElement {
             return nodes + commentsAtEnd.map(XMLNode.comment)
         }
         set {
-            (children, commentsAtEnd) = ([], [])
-            for node in newValue { append(node) }
+            children = []
+            var comments: [String] = []
+            for node in newValue {
+                switch node {
+                case .comment(let text): comments.append(text)
+                case .element(var child):
+                    if !comments.isEmpty { child.commentsBefore = comments + child.commentsBefore }
+                    children.append(child)
+                    comments = []
+                }
+            }
+            commentsAtEnd = comments
         }
     }
 

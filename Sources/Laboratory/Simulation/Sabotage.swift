@@ -34,6 +34,8 @@ package enum Sabotage: String, Sendable, CaseIterable {
     case fenceNothing = "fence-nothing"
     /// A disk confirms the documents and forgets them at the next crash.
     case forgetDocuments = "forget-documents"
+    /// The requests of a user whom access rules restrict are handed over as root's.
+    case trustUsers = "trust-users"
     /// One message is not handed to one resource manager.
     case deafenManager = "deafen-manager"
 }

@@ -1,3 +1,4 @@
+internal import RegularExpressions
 internal import XMLTree
 
 /// The ways to fence a node, best first; a way is done when each of its calls has succeeded, in order.
@@ -50,8 +51,10 @@ struct FencingPlan: Sendable, Equatable {
         let rules: [(TopologyLevel.Target) -> Bool] = [
             { $0 == .node(target) },
             {
-                guard case .pattern(let pattern) = $0, let expression = try? Regex(pattern) else { return false }
-                return target.firstMatch(of: expression) != nil
+                guard case .pattern(let pattern) = $0, let expression = try? BoundedPattern(pattern) else {
+                    return false
+                }
+                return expression.matches(target)
             },
             {
                 guard case .attribute(let name, let value) = $0 else { return false }

@@ -7,7 +7,13 @@ package struct RegisteredFencing: Sendable, Equatable {
     /// As the configuration would have them: `primitive` and `fencing-level`.
     package private(set) var elements: [XMLElement] = []
 
-    private static let limit = 1000
+    private static let countLimit = 1000
+    /// Of all elements as text, in bytes.
+    private static let sizeLimit = 1 << 20
+    /// For messages.
+    package static let limits = "the limit of \(countLimit) entries or \(sizeLimit) bytes"
+
+    private var size = 0
 
     package init() {}
 
@@ -23,17 +29,33 @@ package struct RegisteredFencing: Sendable, Equatable {
 
     /// Takes a device, in place of one that has its id, or a level, whose devices come behind those that are there. A device without an
     /// agent, or a level without devices, is one that shall be forgotten.
-    package mutating func take(_ element: XMLElement) {
-        guard Self.accepts(element) else { return }
+    ///
+    /// - Returns: `false`, and nothing changes, when the element is not accepted or would exceed the limits.
+    @discardableResult package mutating func take(_ element: XMLElement) -> Bool {
+        guard Self.accepts(element) else { return false }
         var element = element
         let former = elements.firstIndex { Self.isSame($0, element) }
         if element.name == "fencing-level", let added = Self.devices(element), let former {
             let known = Self.devices(elements[former]) ?? []
-            element["devices"] = (known + added.filter { !known.contains($0) }).joined(separator: ",")
+            let names = Set(known)
+            element["devices"] = (known + added.filter { !names.contains($0) }).joined(separator: ",")
         }
         let isRemoval = element.name == "primitive" ? element["type"] == nil : element["devices"] == nil
+        let (added, removed) = (element.compact().utf8.count, former.map { elements[$0].compact().utf8.count } ?? 0)
+        let newSize = size - removed + (isRemoval ? 0 : added)
+        guard added <= Self.sizeLimit, newSize <= Self.sizeLimit,
+            isRemoval || former != nil || elements.count < Self.countLimit
+        else { return false }
+        size = newSize
         if let former { elements.remove(at: former) }
-        if !isRemoval, elements.count < Self.limit { elements.append(element) }
+        if !isRemoval { elements.append(element) }
+        return true
+    }
+
+    /// Whether `take` would take the element.
+    package func hasRoom(for element: XMLElement) -> Bool {
+        var copy = self
+        return copy.take(element)
     }
 
     /// The configuration with them. A device or a level that it has itself is the one that counts.

@@ -18,6 +18,16 @@ struct MessageReading {
     /// The parts of a message that has not ended.
     private var open: (number: Int32, text: [UInt8])?
 
+    /// How long the text that is being read will be with this message, in bytes, found without reading or decompressing it.
+    func textSize(with message: ArraySlice<UInt8>) -> Int {
+        let length = message.count - MessageHeader.size
+        guard let header = MessageHeader(message) else { return 0 }
+        return switch header.form {
+        case .whole(let compressedSize): compressedSize > 0 ? max(length, Int(header.textSize)) : length
+        case .parts(let number): length + (number == 0 ? 0 : open?.text.count ?? 0)
+        }
+    }
+
     /// - Returns: `nil` for a message of which a part is missing still.
     mutating func read(
         _ message: ArraySlice<UInt8>
@@ -28,7 +38,7 @@ struct MessageReading {
         var text = Array(message.dropFirst(MessageHeader.size))
         switch header.form {
         case .whole(let compressedSize) where compressedSize > 0:
-            do { text = try decompressBZip2(text, limit: Self.textLimit) } catch {
+            do { text = try decompressBZip2(text, limit: min(Int(header.textSize), Self.textLimit)) } catch {
                 throw UnreadableMessage(description: "a message is \(error)")
             }
         case .whole: break
@@ -38,7 +48,7 @@ struct MessageReading {
             text = whole
         }
         while text.last == 0 { text.removeLast() }
-        do { return (header, try XMLElement(parsing: text)) } catch {
+        do { return (header, try XMLElement(parsingUntrusted: text)) } catch {
             throw UnreadableMessage(description: "a message is not XML: \(error)", question: header.question)
         }
     }

@@ -69,6 +69,8 @@ package final class PacemakerPrograms {
     private var rights: Rights
     private var writing = MessageWriting()
     private var readings: [UInt64: MessageReading] = [:]
+    /// Of the programs whose users access rules may concern.
+    private var gates: [UInt64: MessageGate] = [:]
     private var lastEvent: Int32 = 0
     /// Requests of users whom access rules may concern, until they are answered.
     private var restricted: [RequestID: (request: ClientRequest, identity: ClientIdentity)] = [:]
@@ -133,9 +135,10 @@ package final class PacemakerPrograms {
     private func take(_ event: ServiceHost.Event) {
         switch event {
         case .connected(let client): admit(client)
-        case .requested(let messages, let client): for message in messages { hear(message, client) }
+        case .requested(let messages, let client): for message in messages { hear(message, of: client.id) }
         case .disconnected(let client):
             readings[client.id] = nil
+            gates[client.id] = nil
             process(.disconnected(client.id))
         case .reported(let text): report(text)
         case .paused: host?.flush()
@@ -150,24 +153,36 @@ package final class PacemakerPrograms {
             return
         }
         let identity = ClientIdentity(user: visitor.name, client: client.processName, subject: visitor.subject)
+        readings[client.id] = MessageReading()
+        if visitor.subject != nil { gates[client.id] = MessageGate() }
         process(
             .connected(Program(id: client.id, service: service, processID: client.processID, identity: identity)))
     }
 
-    private func hear(_ message: ArraySlice<UInt8>, _ client: IPCClient) {
+    private func hear(_ message: ArraySlice<UInt8>, of id: UInt64) {
+        // An earlier message of the same batch may have ended the connection.
+        guard let size = readings[id]?.textSize(with: message) else { return }
+        switch gates[id]?.take(message, textSize: size) ?? .open {
+        case .open: return read(message, of: id)
+        case .ask(let bytes): process(.announced(bytes: bytes, by: id))
+        case .held: break
+        }
+        guard gates.values.reduce(0, { $0 + $1.heldBytes }) > Self.limits.message else { return }
+        host?.disconnect(id, reason: "messages that wait for an access check exceed \(Self.limits.message) bytes")
+    }
+
+    private func read(_ message: ArraySlice<UInt8>, of id: UInt64) {
         do {
-            guard let (header, content) = try readings[client.id, default: MessageReading()].read(message) else {
-                return
-            }
-            process(.said(content, by: client.id, number: header.question))
+            guard let (header, content) = try readings[id]?.read(message) else { return }
+            process(.said(content, by: id, number: header.question))
         } catch {
             guard let number = error.question else {
-                host?.disconnect(client.id, reason: error.description)
+                host?.disconnect(id, reason: error.description)
                 return
             }
             // As the incumbent refuses it: status 76 is a protocol violated.
             let refusal = XMLElement("nack", ["function": "lockstep", "line": "0", "status": "76"])
-            say(.element(refusal), to: client.id, answering: number)
+            say(.element(refusal), to: id, answering: number)
         }
     }
 
@@ -182,6 +197,7 @@ package final class PacemakerPrograms {
             case .disconnect(let id, let reason): host?.disconnect(id, reason: reason)
             case .tellRemote(let message, let remote): outlets.tellRemote(message, remote)
             case .work(let work): outlets.work(work)
+            case .readOn(let id): for message in gates[id]?.permit() ?? [] { hear(message[...], of: id) }
             }
         }
     }

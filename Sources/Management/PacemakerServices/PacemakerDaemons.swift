@@ -17,8 +17,11 @@ package struct PacemakerDaemons: Sendable {
         case connected(Program)
         /// `number`: of the message, when the program waits for the response to it.
         case said(XMLElement, by: UInt64, number: Int32?)
+        /// A program has sent a message so large that its user's access rules must be checked before it is parsed. `.readOn` or
+        /// `.disconnect` follows.
+        case announced(bytes: Int, by: UInt64)
         case disconnected(UInt64)
-        /// Who says what follows: on a remote node that is only told with each message.
+        /// Who says what follows: on a remote node the name of the program comes with each message.
         case identified(ClientIdentity, UInt64)
         /// A program on a remote node, as the daemon there passes it on.
         case remoteSaid(XMLElement, of: String)
@@ -40,6 +43,8 @@ package struct PacemakerDaemons: Sendable {
         /// For a program on a remote node.
         case tellRemote(XMLElement, of: String)
         case work(ProgramWork)
+        /// The message of `.announced` may be parsed.
+        case readOn(UInt64)
     }
 
     /// A message that is being worked on.
@@ -62,6 +67,9 @@ package struct PacemakerDaemons: Sendable {
     private static let computationLimit = 8
     /// What one program may have asked for at a time.
     private static let questionLimit = 10_000
+
+    /// More topics than any service has, and longer names.
+    private static let topicLimit = 64
 
     private let node: String
     private var programs: [UInt64: Program] = [:]
@@ -103,6 +111,13 @@ package struct PacemakerDaemons: Sendable {
             guard let program = programs[id] else { break }
             let call = ProgramCall(program: program, content: content, node: program.remote ?? node, time: time)
             proceed(Self.serve(call), call, number)
+        case .announced(let bytes, let id):
+            guard let program = programs[id] else { break }
+            let call = ProgramCall(program: program, content: XMLElement("announcement"), node: node, time: time)
+            let check = Step.ask(.checkSize(bytes: bytes)) { response in
+                if case .refused(let failure) = response { .disconnect(reason: failure.message) } else { .readOn }
+            }
+            proceed(check, call, nil)
         case .disconnected(let id):
             if programs.removeValue(forKey: id)?.service == .executor { executor.programLeft(id) }
             computations = computations.prefix(1) + computations.dropFirst().filter { $0.call.program.id != id }
@@ -165,8 +180,8 @@ package struct PacemakerDaemons: Sendable {
             case .ask(let request, let then):
                 guard let program = programs[id] else { return }
                 guard program.openQuestions < Self.questionLimit else {
-                    effects.append(.disconnect(id, reason: "it asks without waiting for answers"))
-                    return
+                    step = .disconnect(reason: "it asks without waiting for answers")
+                    continue
                 }
                 programs[id]?.openQuestions += 1
                 let identity = program.identity
@@ -174,7 +189,13 @@ package struct PacemakerDaemons: Sendable {
                 conversations[ask(request, by: asker)] = Conversation(
                     call: call, number: number, request: request, then: then)
                 return
-            case .select(let expression, let root, let then): step = then(select(expression, in: root))
+            case .select(let expression, let root, let then):
+                step = then(select(expression, in: root, isRestricted: call.program.identity.subject != nil))
+            case .readOn: return effects.append(.readOn(id))
+            case .disconnect(let reason):
+                // No host reports the end of a remote node's program.
+                if call.program.remote != nil { programs[id] = nil }
+                return effects.append(.disconnect(id, reason: reason))
             case .execute(let command): step = .answer(executor.take(command, by: id))
             case .schedule(let document, let then):
                 return enqueue(Computation(call: call, document: document, then: then))
@@ -188,7 +209,12 @@ package struct PacemakerDaemons: Sendable {
                 effects.append(.tell(.element(element), to: id))
                 step = next
             case .follow(let topic, let isWanted, let next):
-                if isWanted { programs[id]?.topics.insert(topic) } else { programs[id]?.topics.remove(topic) }
+                let fits = max(topic.utf8.count, call.program.topics.count) < Self.topicLimit
+                if isWanted, fits {
+                    programs[id]?.topics.insert(topic)
+                } else if !isWanted {
+                    programs[id]?.topics.remove(topic)
+                }
                 if isWanted, call.program.service.tellsConfiguration { watch(for: call.program.identity) }
                 step = next
             case .introduce(let name, let next):
@@ -204,10 +230,13 @@ package struct PacemakerDaemons: Sendable {
 }
 
 extension PacemakerDaemons {
-    private mutating func select(_ expression: String, in root: XMLElement) -> [XMLIndexPath] {
+    private mutating func select(_ expression: String, in root: XMLElement, isRestricted: Bool) -> [XMLIndexPath]? {
         // Copies of the same document share their storage, which is looked at first.
-        if searched?.root != root { searched = try? XPathDocument(root) }
-        return (try? searched?.select(xpath: expression)) ?? []
+        if searched?.root != root { searched = XPathDocument(root) }
+        var budget = isRestricted ? WorkBudget(forRequestOn: root, isRestricted: true) : .unlimited
+        do { return try searched?.select(xpath: expression, budget: &budget) } catch {
+            return error.code == .limitExceeded ? nil : []
+        }
     }
 }
 

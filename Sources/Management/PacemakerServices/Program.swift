@@ -74,8 +74,8 @@ extension Saying {
 /// What a service does about a message: it asks the node, one question after the other, and tells the program.
 enum Step: Sendable {
     case ask(ClientRequest, then: @Sendable (ClientResponse) -> Step)
-    /// Finds what an XPath expression selects in a document; nothing when it cannot be evaluated.
-    case select(String, in: XMLElement, then: @Sendable ([XMLIndexPath]) -> Step)
+    /// Finds what an XPath expression selects in a document; nothing when it is invalid, `nil` when it exceeds the work limit.
+    case select(String, in: XMLElement, then: @Sendable ([XMLIndexPath]?) -> Step)
     /// Answers with what the executor of programs says to it.
     case execute(ExecutorCommand)
     /// Has the scheduler compute what a document asks for.
@@ -89,15 +89,12 @@ enum Step: Sendable {
     indirect case follow(topic: String, Bool, then: Step = .end)
     /// What the program calls itself.
     indirect case introduce(name: String, then: Step = .end)
+    /// The user may send a message as large as the one that was announced.
+    case readOn
+    case disconnect(reason: String)
     case end
 
     static func answer(_ element: XMLElement) -> Step { .answer(.element(element)) }
-
-    /// Asks one after the other, whatever the answers are.
-    static func askAll(_ requests: ArraySlice<ClientRequest>, then last: @escaping @Sendable () -> Step) -> Step {
-        guard let first = requests.first else { return last() }
-        return .ask(first) { _ in askAll(requests.dropFirst(), then: last) }
-    }
 }
 
 /// That a message has come.

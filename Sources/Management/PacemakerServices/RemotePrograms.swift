@@ -25,12 +25,15 @@ struct RemotePrograms: Sendable {
     /// More than any node has programs.
     private static let limit = 1000
 
+    /// Of a session, in bytes. It is a UUID.
+    private static let nameLimit = 256
+
     private var numbers: [Session: UInt64] = [:]
     private var sessions: [UInt64: Session] = [:]
     private var last = Self.first
 
     mutating func take(_ message: XMLElement, of remote: String) -> Arrival {
-        guard let name = message["lrmd_ipc_session"] else { return .events([]) }
+        guard let name = message["lrmd_ipc_session"], name.utf8.count <= Self.nameLimit else { return .events([]) }
         let session = Session(remote: remote, name: name)
         switch message["lrmd_ipc_op"] {
         case "new":
@@ -38,13 +41,14 @@ struct RemotePrograms: Sendable {
             guard let service = PacemakerService.allCases.first(where: { $0.name == wanted && !$0.isLocal }),
                 numbers.keys.count(where: { $0.remote == remote }) < Self.limit
             else { return .refused(farewell(to: session)) }
+            let replaced = close(session).map { [PacemakerDaemons.Event.disconnected($0)] } ?? []
             last += 1
             numbers[session] = last
             sessions[last] = session
             var program = Program(
-                id: last, service: service, processID: 0, identity: identity(message, "program on \(remote)"))
+                id: last, service: service, processID: 0, identity: identity(of: remote, "program on \(remote)"))
             program.remote = remote
-            return .events([.connected(program)])
+            return .events(replaced + [.connected(program)])
         case "request":
             guard let id = numbers[session], let content = message.child("lrmd_ipc_msg")?.children.first else {
                 return .refused(farewell(to: session))
@@ -53,7 +57,7 @@ struct RemotePrograms: Sendable {
             let number = message["lrmd_ipc_msg_id"].flatMap { Int32($0) }
             let client = content["src"] ?? content["cib_clientname"] ?? "program on \(remote)"
             return .events([
-                .identified(identity(message, client), id),
+                .identified(identity(of: remote, client), id),
                 .said(content, by: id, number: flags & 0x200 != 0 ? number : nil),
             ])
         case "destroy": return .events(close(session).map { [.disconnected($0)] } ?? [])
@@ -61,11 +65,10 @@ struct RemotePrograms: Sendable {
         }
     }
 
-    /// The groups of a user there are not known here.
-    private func identity(_ message: XMLElement, _ client: String) -> ClientIdentity {
-        let user = message["lrmd_ipc_user"] ?? "nobody"
-        var identity = ClientIdentity(
-            user: user, client: client, subject: AccessSubject(restricted: user, groups: []))
+    /// As in Pacemaker, every program there is a user with the node's name, in no group. The user name that the remote node sends
+    /// counts for nothing, and a node that is called `root` is restricted like any other.
+    private func identity(of remote: String, _ client: String) -> ClientIdentity {
+        var identity = ClientIdentity(user: remote, client: client, subject: AccessSubject(user: remote))
         identity.hasGroups = true
         return identity
     }
@@ -96,7 +99,7 @@ struct RemotePrograms: Sendable {
             guard let session = sessions[id] else { return effect }
             _ = close(session)
             return .tellRemote(farewell(to: session), of: session.remote)
-        case .ask, .tellRemote, .work: return effect
+        case .ask, .tellRemote, .work, .readOn: return effect
         }
     }
 

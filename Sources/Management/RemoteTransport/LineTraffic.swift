@@ -45,7 +45,7 @@ struct LineTraffic {
         do {
             while let payload = try reader.next() {
                 let text = try payload.uncompressedLength.map { try decompressBZip2(payload.bytes, limit: $0) }
-                messages.append(try XMLElement(parsing: text ?? payload.bytes))
+                messages.append(try XMLElement(parsingUntrusted: text ?? payload.bytes))
             }
         } catch { throw LineFailure("the daemon there sends nonsense: \(error)") }
         return messages

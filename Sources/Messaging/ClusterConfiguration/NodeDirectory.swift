@@ -20,10 +20,9 @@ package struct NodeDirectory: Sendable, Equatable {
     package var configuration: String { place("etc/corosync.conf", system: "/etc/corosync/corosync.conf") }
     /// The key of corosync-keygen(8).
     package var authKey: String { place("etc/authkey", system: "/etc/corosync/authkey") }
-    /// Where the key lies that the cluster shares with the daemons of its remote nodes; the first that exists counts.
-    package var remoteKeys: [String] {
-        [place("etc/pacemaker/authkey", system: "/etc/pacemaker/authkey"), authKey]
-    }
+    /// Where the key lies that the cluster shares with the daemons of its remote nodes. It is never `authKey`, with which a
+    /// remote node could join the ring.
+    package var remoteKey: String { place("etc/pacemaker/authkey", system: "/etc/pacemaker/authkey") }
     /// Durable state: owner only.
     package var state: String { place("var/lib/lockstep", system: "/var/lib/lockstep") }
     /// The CIB and its history.

@@ -141,7 +141,7 @@ final class Node {
         for note in loaded.notes { log.warning(note) }
         let disk = try startDocumentDisk(store, manager)
         let variables = IncumbentVariables.present
-        let keys = [variables.remoteKey].compactMap { $0 } + settings.directory.remoteKeys
+        let keys = [variables.remoteKey, settings.directory.remoteKey].compactMap { $0 }
         let remotes = try RemoteNodeThreads(
             keys: keys,
             security: LineSecurity(priorities: variables.securityPriorities, shortestPrime: variables.shortestPrime)

@@ -2,7 +2,7 @@ import Testing
 
 @testable import XMLTree
 
-/// What a document with a document type is read as, by libxml2's tree, must be what the same document is read as without.
+/// What libxml2 reads. A document type that is only named changes nothing.
 struct EventParsingTests {
     private static let documents = [
         "<a/>",
@@ -21,17 +21,40 @@ struct EventParsingTests {
     ]
 
     @Test(arguments: documents)
-    func eventsAndTreeAgree(_ text: String) throws {
+    func aNamedTypeIsIgnored(_ text: String) throws {
         let plain = try XMLElement(parsing: text)
-        let declared = try XMLElement(parsing: "<!DOCTYPE a>" + text)
+        let declared = try XMLElement(parsing: "<!DOCTYPE a SYSTEM 'a.dtd' >" + text)
         #expect(plain == declared)
         #expect(lines(plain) == lines(declared))
     }
 
-    @Test func entitiesAreLeftToTheTree() throws {
-        let element = try XMLElement(parsing: "<!DOCTYPE a [<!ENTITY e 'value'>]><a b='&e;'>&e;</a>")
-        #expect(element["b"] == "value")
-        #expect(element.text.isEmpty)
+    @Test func declarationsAreRefused() {
+        let failure = #expect(throws: XMLFailure.self) {
+            try XMLElement(parsing: "<!DOCTYPE a [<!ENTITY e 'value'>]><a b='&e;'/>")
+        }
+        #expect(failure?.message.contains("DOCTYPE") == true)
+    }
+
+    @Test(arguments: documents)
+    func aClientSendsNoTypeAtAll(_ text: String) throws {
+        #expect(try XMLElement(parsingUntrusted: Array(text.utf8)) == XMLElement(parsing: text))
+        #expect(throws: XMLFailure.self) { try XMLElement(parsingUntrusted: Array(("<!DOCTYPE a>" + text).utf8)) }
+    }
+
+    @Test func aClientSendsUTF8() throws {
+        let wide: [UInt8] = [0xFF, 0xFE, 0x3C, 0, 0x61, 0, 0x2F, 0, 0x3E, 0]  // <a/> in UTF-16
+        #expect(throws: XMLFailure.self) { try XMLElement(parsingUntrusted: wide) }
+        let declared = "<?xml version='1.0' encoding='ISO-8859-1'?><a b='ü'/>"
+        #expect(try XMLElement(parsingUntrusted: Array(declared.utf8))["b"] == "ü")
+    }
+
+    @Test func aClientSendsFewAttributes() throws {
+        func element(_ count: Int) -> [UInt8] {
+            Array(("<a" + (0..<count).map { " a\($0)='\">'" }.joined() + "/>").utf8)
+        }
+        #expect(try XMLElement(parsingUntrusted: element(500)).attributes.count == 500)
+        let failure = #expect(throws: XMLFailure.self) { try XMLElement(parsingUntrusted: element(501)) }
+        #expect(failure?.code == .limitExceeded)
     }
 
     @Test func whatIsCutOffIsMalformed() {

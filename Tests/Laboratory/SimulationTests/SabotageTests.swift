@@ -76,7 +76,7 @@ import Testing
 
     @Test(arguments: [
         (Sabotage.fenceNothing, [Violation.Promise.oneActive, .fencingFirst]), (.forgetDocuments, [.durability]),
-        (.deafenManager, [.equalReplicas, .convergence]),
+        (.deafenManager, [.equalReplicas, .convergence]), (.trustUsers, [.harmlessUsers]),
     ])
     func aLieIsNoticed(lie: Sabotage, promises: [Violation.Promise]) {
         let isNoticed = (UInt64(1)...20).contains { seed in

@@ -120,6 +120,25 @@ private let status = NodeStatus(
         }
     }
 
+    /// The body is no JSON, so 422 shows that it was parsed.
+    @Test(
+        arguments: [(ClientFailure.Code.forbidden, 403), (.invalid, 413), (nil, 422)] as [(ClientFailure.Code?, Int)],
+        [true, false])
+    func accessRulesAreAskedBeforeABodyIsParsed(outcome: (code: ClientFailure.Code?, status: Int), isChunked: Bool)
+        throws
+    {
+        let server = try TestServer { request, _ in
+            #expect(request == .checkSize(bytes: isChunked ? RequestLimits.smallRequest : 3))
+            return outcome.code.map { .refused(ClientFailure($0, "no")) } ?? .done
+        }
+        defer { server.stop() }
+        let body =
+            isChunked ? "Transfer-Encoding: chunked\r\n\r\n3\r\nxxx\r\n0\r\n\r\n" : "Content-Length: 3\r\n\r\nxxx"
+        let answer = server.exchange(
+            Array("POST /v1/cib/changes HTTP/1.1\r\nHost: x\r\nLockstep-User: guest\r\n\(body)".utf8))
+        #expect(answer.hasPrefix("HTTP/1.1 \(outcome.status)"))
+    }
+
     /// Groups cost a look into the account database: only access rules ask for them.
     @Test func groupsAreLookedUpOnlyWhenTheyAreWanted() throws {
         let areWanted = Mutex(false)

@@ -33,6 +33,20 @@ import XMLTree
         #expect(content["cib_rc"] == "0" && content.child("cib_calldata")?.children == [Self.root])
     }
 
+    @Test func largeMessagesWaitForTheAccessRules() throws {
+        var writing = MessageWriting()
+        let compressed = try #require(
+            writing.messages(.element(Self.root), number: 1, flags: 0, limit: 1 << 16, inParts: false).first)
+        let message = (compressed.head + compressed.rest)[...]
+        let size = MessageReading().textSize(with: message)
+        #expect(size == Self.root.compact().utf8.count + 1)
+        var gate = MessageGate()
+        let verdicts = [gate.take([1], textSize: 1), gate.take(message, textSize: size), gate.take([2], textSize: 1)]
+        #expect(verdicts == [.open, .ask(bytes: size), .held])
+        #expect(gate.permit() == [Array(message), [2]])
+        #expect(gate.take(message, textSize: size) == .open)
+    }
+
     @Test func whatIsTooLargeEvenCompressedIsNotWritten() {
         var writing = MessageWriting()
         let messages = writing.messages(.element(Self.root), number: 1, flags: 0, limit: 200, inParts: false)

@@ -17,6 +17,8 @@ struct Conversation {
     /// By program, what it was told: responses and events, in order.
     private(set) var told: [UInt64: [XMLElement]] = [:]
     private(set) var responses: [UInt64: Int] = [:]
+    /// The programs whose announced messages may be parsed.
+    private(set) var permitted: [UInt64] = []
     /// What programs have ordered for themselves, until somebody takes it.
     var work: [ProgramWork] = []
     private var waiting: [(id: RequestID, version: CIBVersion)] = []
@@ -80,6 +82,7 @@ struct Conversation {
             case .ask(let id, let request, _): respond(to: request, id)
             case .disconnect(let id, _): receive(.disconnected(id))
             case .work(let order): work.append(order)
+            case .readOn(let id): permitted.append(id)
             case .tellRemote: break  // No program is on a remote node.
             }
         }

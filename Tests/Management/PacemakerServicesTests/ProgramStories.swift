@@ -112,6 +112,28 @@ import XMLTree
             ])
     }
 
+    @Test func aPatternBeyondTheLimitsIsRefused() throws {
+        var conversation = try Conversation(Self.nodes)
+        conversation.connect(1, to: .attributes)
+        #expect(
+            try conversation.answer("<op task='update' attr_regex='l{5000}' attr_value='9'/>", to: 1)?["status"] == "2")
+        #expect(conversation.requests.isEmpty)
+    }
+
+    @Test func onlyRootAndHaclusterHaveSchedulesComputed() throws {
+        var conversation = try Conversation()
+        conversation.connect(1, to: .scheduler, as: "guest")
+        #expect(try conversation.answer("<m crm_task='pe_calc'/>", to: 1)?["status"] == "4")
+        #expect(conversation.work.isEmpty)
+    }
+
+    @Test func aLargeMessageIsCheckedBeforeItIsRead() throws {
+        var conversation = try Conversation()
+        conversation.connect(1, to: .configuration, as: "guest")
+        conversation.receive(.announced(bytes: 1 << 20, by: 1))
+        #expect(conversation.requests == [.checkSize(bytes: 1 << 20)] && conversation.permitted == [1])
+    }
+
     @Test func attributesAreCountedAndFoundByPattern() throws {
         var conversation = try Conversation(Self.nodes)
         conversation.connect(1, to: .attributes)

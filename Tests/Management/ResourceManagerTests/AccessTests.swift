@@ -79,6 +79,43 @@ import XMLTree
         #expect(pairs.contains { $0["name"] == "enable-acl" } && !pairs.contains { $0["name"] == "passwd" })
     }
 
+    @Test func aRefusedRequestReachesNoOtherNode() throws {
+        let cluster = try cluster(denying: "//nvpair[@name='closed']")
+        var sent = 0
+        cluster.observer = { if case .messaging = $0 { sent += 1 } }
+        let removal = ClientRequest.setAttribute(.init(node: "n2", name: "closed", value: nil, lifetime: .reboot))
+        for subject in [stranger, reader, `operator`] {
+            for request in [removal, .changeCIB([.bump], expectedVersion: nil)] {
+                #expect(code(of: request, by: subject, cluster) == .forbidden)
+            }
+        }
+        #expect(sent == 0)
+    }
+
+    private func code(of request: ClientRequest, by subject: AccessSubject, _ cluster: TestCluster) -> ClientFailure
+        .Code?
+    {
+        if case .refused(let failure) = cluster.response(1, cluster.request(1, request, by: subject)) {
+            failure.code
+        } else {
+            nil
+        }
+    }
+
+    @Test func theRulesDecideHowLargeARequestMayBe() throws {
+        let cluster = try cluster()
+        func codes(_ bytes: Int) -> [ClientFailure.Code?] {
+            [stranger, reader, `operator`].map { code(of: .checkSize(bytes: bytes), by: $0, cluster) }
+        }
+        #expect(codes(100) == [.forbidden, nil, nil])
+        #expect(codes(1 << 20) == [.forbidden, .forbidden, nil])
+        #expect(codes(5 << 20) == [.forbidden, .forbidden, .invalid])
+    }
+
+    @Test func aQueryHasAWorkLimit() throws {
+        #expect(code(of: .queryCIB(xpath: "//*[//*[//*[//*[string(/)]]]]"), by: reader, try cluster()) == .invalid)
+    }
+
     @Test func whoMayWriteTheStatusMayRunTheCluster() throws {
         #expect(answers(to: `operator`, try cluster()) == "yyyyyynnyyyyy")
     }

@@ -168,6 +168,30 @@ import XMLTree
         #expect(cluster[1].document.section(.nodes)?.firstDescendant(id: "nodes-r1-perm")?["value"] == "7")
     }
 
+    /// The programs there say that they are root's.
+    @Test func accessRulesSeeAUserWithTheNameOfTheNode() throws {
+        let cluster = try cluster()
+        try cluster.configure(
+            1,
+            "<cluster_property_set id='acl'><nvpair id='acl-on' name='enable-acl' value='true'/></cluster_property_set>",
+            in: .clusterOptions)
+        cluster.run(.milliseconds(100))
+        func reply(_ server: String, _ content: XMLElement) -> XMLElement? {
+            ask(cluster, server, content)?.child("lrmd_ipc_msg")?.children.first
+        }
+        func codes() -> [String?] {
+            ["cib_query", "cib_bump"].map { reply("cib_rw", XMLElement("x", ["cib_op": $0]))?["cib_rc"] }
+        }
+        #expect(codes() == ["-13", "-13"])
+        #expect(reply("attrd", XMLElement("x", ["task": "update", "attr_regex": "a"]))?["status"] == "4")
+        #expect(reply("crmd", XMLElement("x", ["crm_task": "node-info"]))?.firstDescendant(id: "r1") != nil)
+        try cluster.configure(
+            1, "<acl_role id='sees'><acl_permission id='all' kind='read' xpath='/cib'/></acl_role>", in: .accessRules)
+        try cluster.configure(1, "<acl_target id='r1'><role id='sees'/></acl_target>", in: .accessRules)
+        cluster.run(.milliseconds(100))
+        #expect(codes() == ["0", "-13"])
+    }
+
     @Test func whatIsNotAnsweredIsEnded() throws {
         let cluster = try cluster()
         let answer = ask(cluster, "pengine", XMLElement("x", ["crm_task": "pe_calc"]))

@@ -7,6 +7,7 @@ import Testing
         let directory = NodeDirectory(root: "/tmp/a/")
         #expect(directory.configuration == "/tmp/a/etc/corosync.conf")
         #expect(directory.authKey == "/tmp/a/etc/authkey")
+        #expect(directory.remoteKey == "/tmp/a/etc/pacemaker/authkey")
         #expect(directory.socket == "/tmp/a/run/lockstep.sock")
         #expect(directory.directories.allSatisfy { $0.path.hasPrefix("/tmp/a/") })
     }

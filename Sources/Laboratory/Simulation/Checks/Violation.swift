@@ -50,6 +50,8 @@ package struct Violation: Sendable, Equatable, CustomStringConvertible {
         case noticedAbsence = "noticed absence"
         /// Messages are sent again for those who lost them only.
         case noStorm = "no storm"
+        /// Nothing that a user without a `write` rule asks for changes a node, reaches another, or reveals a hidden value.
+        case harmlessUsers = "harmless users"
         /// What is answered about a change is as good as it can be.
         case honestAnswers = "honest answers"
         /// When faults stop, all nodes have the same document.

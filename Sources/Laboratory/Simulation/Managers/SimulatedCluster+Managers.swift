@@ -87,7 +87,7 @@ extension SimulatedCluster {
             ComputedSchedule(graph: output.graph, recheckAt: output.recheckAt, summary: output.summary.lines))
     }
 
-    private var wallTime: WallTime {
+    var wallTime: WallTime {
         WallTime(
             seconds: 1_800_000_000 + now.nanoseconds / 1_000_000_000,
             nanoseconds: Int32(now.nanoseconds % 1_000_000_000))

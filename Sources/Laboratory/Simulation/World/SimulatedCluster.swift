@@ -117,7 +117,7 @@ final class SimulatedCluster {
     func run() -> SimulationOutcome {
         for index in nodes.indices { schedule(.machineStarts(node: index), after: .milliseconds(generator.below(200))) }
         if hasManagers {
-            let document = initialDocument(resourceCount: resourceCount)
+            let document = inviteHostileUsers(to: initialDocument(resourceCount: resourceCount))
             for index in nodes.indices {
                 nodes[index].storedDocument = document
                 // As if all had run with it before: whoever loses its disk then has less than the others.
@@ -225,6 +225,7 @@ final class SimulatedCluster {
             managerHappens(node, life, happening)
         case .operatorActs: actAsOperator()
         case .busyOperatorActs(let number): actAsBusyOperator(number)
+        case .hostileUserActs(let users): act(as: users)
         case .powerSwitched(let action, let target, let node, let life, let powerCycle, let sight):
             if nodes[node].machine.powerCycle == powerCycle {
                 switchPower(action, target, by: node, life: life, sight)

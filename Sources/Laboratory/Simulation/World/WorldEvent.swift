@@ -17,6 +17,8 @@ enum WorldEvent {
     indirect case manager(node: Int, life: UInt32, ManagerEvent)
     case operatorActs
     case busyOperatorActs(number: Int)
+    /// Elsewhere in memory, as it carries the users' own random generator.
+    indirect case hostileUserActs(HostileUsers)
     /// A fence device switches a machine off, and on again when that is what it was asked for.
     case powerSwitched(action: String, target: Int, by: Int, life: UInt32, powerCycle: UInt32, sight: AgentTask.Sight)
     case memoryIsTested

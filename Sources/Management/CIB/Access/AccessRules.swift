@@ -38,6 +38,18 @@ package struct AccessRules: Sendable {
         permissions = entries.filter { $0.name == "acl_role" && roles.contains($0.id) }.flatMap(\.children)
             .compactMap(Permission.init)
     }
+
+    /// The most that any rule permits the user. It says without looking at the CIB what is certainly refused.
+    package var highestLevel: AccessLevel { permissions.map(\.level).max() ?? .none }
+
+    /// - Throws: `.forbidden` when no rule at all gives the user that level.
+    package func require(_ level: AccessLevel) throws(CIBFailure) {
+        if highestLevel < level { throw nothingPermitted(to: level == .write ? "change" : "read any of") }
+    }
+
+    func nothingPermitted(to verb: String) -> CIBFailure {
+        CIBFailure(.forbidden, "no access rule permits user \"\(subject.user)\" to \(verb) the CIB")
+    }
 }
 
 extension AccessRules.Permission {

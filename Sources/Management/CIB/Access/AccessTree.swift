@@ -24,8 +24,7 @@ extension AccessRules {
     /// - Parameter root: the element `cib`.
     /// - Throws: `.forbidden` when it cannot be said what a `deny` is for: then everything is hidden.
     package func access(to root: XMLElement) throws(CIBFailure) -> AccessTree {
-        let selections: [[Int]?]
-        do { selections = try root.numbers(selectedBy: permissions.map(\.xpath)) } catch { throw CIBFailure(error) }
+        let selections = root.numbers(selectedBy: permissions.map(\.xpath))
         var marks = PermissionMarks()
         for (permission, numbers) in zip(permissions, selections) {
             guard let numbers else {

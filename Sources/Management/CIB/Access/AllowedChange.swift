@@ -4,17 +4,17 @@ extension AccessRules {
     /// Finds out whether the user may make of a document what a change made of it.
     ///
     /// What stays is judged by its own permission, what goes by that of the uppermost element that goes, what comes by that of every
-    /// element, as the new document gives it. Elements with nothing but an `id` may always be added, except among the access rules.
+    /// element, as the new document gives it. An element with nothing but an `id` may be added around one that the user may
+    /// create, except among the access rules.
     ///
     /// - Parameter change: only how it was asked for, which decides whether a condition on a value, as in
     ///   `//nvpair[@value='Stopped']`, is about the value before or after. Where more than a value changes, both count.
     /// - Throws: `.forbidden`, with the element that may not be changed.
-    func judge(_ change: CIBChange, from old: XMLElement, to new: XMLElement) throws(CIBFailure) {
+    func judge(_ change: CIBChange, from old: XMLElement, _ before: AccessTree, to new: XMLElement) throws(CIBFailure) {
         let raisesEpoch = change.operations.contains(.bump)
         guard old != new || raisesEpoch else { return }
         let comparison = DocumentComparison(
             user: subject.user, judgesResult: !change.operations.allSatisfy(\.mergesValues))
-        let before = try access(to: old)
         if raisesEpoch { try comparison.permit(before, to: "change", old, near: nil) }
         try comparison.compare(old, before, new, try access(to: new), near: nil, isRule: false)
     }
@@ -74,9 +74,9 @@ private struct DocumentComparison {
     private func create(
         _ element: XMLElement, _ access: AccessTree, near place: XMLElement?, isRule: Bool
     ) throws(CIBFailure) {
-        let isBare =
-            element.attributes.allSatisfy { $0.name == "id" } && element.text.isEmpty && !element.hasComments
-        if !isBare || isRule { try permit(access, to: "create", element, near: place, isNew: true) }
+        // An empty element can have a meaning, as a `resource_ref` has. A container is justified by its children, which are checked next.
+        let isContainer = element.isBare && !element.children.isEmpty
+        if !isContainer || isRule { try permit(access, to: "create", element, near: place, isNew: true) }
         for (child, childAccess) in zip(element.children, access.children) {
             try create(child, childAccess, near: place, isRule: isRule || element.isRuleSection)
         }

@@ -14,15 +14,13 @@ extension AccessRules {
     func visibleAccess(to root: XMLElement) throws(CIBFailure) -> AccessTree {
         let access = try access(to: root)
         if access.isVisible { return access }
-        throw CIBFailure(.forbidden, "no access rule permits user \"\(subject.user)\" to read any of the CIB")
+        throw nothingPermitted(to: "read any of")
     }
 }
 
 extension AccessTree {
-    /// - Parameter keepsPlaces: whether elements that may not be read stay too, as a name and an `id`, so that every element is where
-    ///   it is in the whole.
     /// - Precondition: the tree was made for this element.
-    func visiblePart(of element: XMLElement, keepsPlaces: Bool = false) -> XMLElement {
+    func visiblePart(of element: XMLElement) -> XMLElement {
         if isWhole { return element }
         var part = element
         if level == .none {
@@ -30,7 +28,7 @@ extension AccessTree {
             part.text = ""
         }
         part.children = zip(children, element.children).compactMap { access, child in
-            access.isVisible || keepsPlaces ? access.visiblePart(of: child, keepsPlaces: keepsPlaces) : nil
+            access.isVisible ? access.visiblePart(of: child) : nil
         }
         if level == .none { part.comments = [] }
         return part

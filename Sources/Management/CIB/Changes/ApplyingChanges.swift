@@ -8,43 +8,78 @@ extension CIBDocument {
     /// raises `num_updates`; a change without effect raises nothing. Every single edit checks before it writes, so one
     /// edit of the status section, by far the most frequent change, works in place; others work on a copy.
     ///
+    /// The change of a client is held to `CIBLimits`, and to four times the work that `rehearse` allows: the document may have changed
+    /// since the rehearsal.
+    ///
     /// - Throws: `CIBFailure`; the document is then as before.
     @discardableResult
     package mutating func apply(_ change: CIBChange) throws(CIBFailure) -> CIBChangeSummary {
+        if change.isFromClient || change.subject != nil { return try apply(change, workFactor: 4) }
+        guard change.operations.count == 1, let operation = change.operations.first, operation.staysInStatus else {
+            return try apply(change, workFactor: nil)
+        }
+        try checkVersion(for: change)
         let before = version
-        if let expected = change.expectedVersion, expected != before {
-            throw CIBFailure(.versionConflict, "the CIB is at version \(before), the request expects \(expected)")
-        }
         var trace = EditTrace()
-        let facts = change.isFromClient ? ClusterFacts(self) : nil
+        // What is known of places is out of reach of the edits that forget it; the others keep it up to date.
+        trace.places = places
+        places = SiblingPlaces()
+        defer { places = trace.places ?? SiblingPlaces() }
+        try edit(operation, &trace)
+        return finish(trace, before: before, origin: change.origin)
+    }
+
+    /// Tries a change that a client has caused on a copy, so that what is refused or too expensive stays on the node that was asked.
+    ///
+    /// - Throws: as `apply`; `.malformed` when a limit is exceeded.
+    package func rehearse(_ change: CIBChange) throws(CIBFailure) {
+        var copy = self
+        _ = try copy.apply(change, workFactor: 1)
+    }
+
+    private func checkVersion(for change: CIBChange) throws(CIBFailure) {
+        guard let expected = change.expectedVersion, expected != version else { return }
+        throw CIBFailure(.versionConflict, "the CIB is at version \(version), the request expects \(expected)")
+    }
+
+    /// - Parameter workFactor: multiplies the work that a request may take; `nil` for no limits at all.
+    private mutating func apply(_ change: CIBChange, workFactor: Int?) throws(CIBFailure) -> CIBChangeSummary {
         let rules = change.subject.flatMap { AccessRules(in: self, for: $0) }
-        if facts == nil, rules == nil, change.operations.count == 1, let operation = change.operations.first,
-            operation.staysInStatus
-        {
-            // What is known of places is out of reach of the edits that forget it; the others keep it up to date.
-            trace.places = places
-            places = SiblingPlaces()
-            defer { places = trace.places ?? SiblingPlaces() }
-            try edit(operation, &trace)
-            return finish(trace, before: before, origin: change.origin)
-        }
+        try rules?.require(.write)
+        try checkVersion(for: change)
+        // The edits of a cleanup are the daemon's, however many they are.
+        let isRestricted = rules != nil && change.isFromClient
+        var trace = EditTrace(
+            budget: workFactor.map { WorkBudget(forRequestOn: root, isRestricted: isRestricted, factor: $0) })
+        let access = try rules?.access(to: root)
         var draft = self
-        for operation in change.operations.map(\.withOwnSection) {
-            try draft.edit(try rules?.confined(operation, in: draft) ?? operation, &trace)
-        }
-        try facts?.restore(in: &draft, &trace)
-        try rules?.judge(change, from: root, to: draft.root)
-        guard draft.version >= before else {
+        let hidden = access.flatMap { HiddenContent(takenFrom: &draft.root, by: $0) }
+        trace.hasHiddenContent = hidden != nil
+        for operation in change.operations { try draft.edit(operation.withOwnSection, &trace) }
+        if let rules { try hidden?.restore(in: &draft.root, by: rules) }
+        if change.isFromClient { try ClusterFacts(self).restore(in: &draft, &trace) }
+        if let rules, let access { try rules.judge(change, from: root, access, to: draft.root) }
+        guard draft.version >= version else {
             throw CIBFailure(
-                .olderVersion, "the change would take the CIB from version \(before) back to \(draft.version)")
+                .olderVersion, "the change would take the CIB from version \(version) back to \(draft.version)")
         }
-        if trace.changedConfiguration {
+        if change.isFromClient { try StatusShape.check(draft.status, madeFrom: status) }
+        if trace.isLimited { try DocumentExtent.check(draft.root, madeFrom: root) }
+        if trace.changedConfiguration || change.isFromClient && draft.outline != outline {
             draft.root.completeSections()
             try draft.validate(changing: self)
         }
-        let summary = draft.finish(trace, before: before, origin: change.origin)
+        let summary = draft.finish(trace, before: version, origin: change.origin)
         self = draft
         return summary
+    }
+
+    /// The root's attributes and the names of its children. They count as status, but the schema covers them.
+    private var outline: XMLElement {
+        var outline = root
+        outline.children = root.children.map { XMLElement($0.name) }
+        outline["num_updates"] = nil
+        return outline
     }
 
     /// Raises the version as the edits demand and writes who made them.
@@ -62,6 +97,7 @@ extension CIBDocument {
     }
 
     mutating func edit(_ operation: CIBOperation, _ trace: inout EditTrace) throws(CIBFailure) {
+        try trace.budget.charge(64)
         switch operation {
         case .create(let element, let scope): try create(element, in: scope, &trace)
         case .modify(let element, let scope, let allowsCreation):
@@ -134,6 +170,9 @@ extension CIBDocument {
             throw CIBFailure(.unknownSchema, "the schema \"\(target)\" is not known here")
         }
         if case .version(let stated) = StatedSchema(root), stated >= version { return }
+        if trace.hasHiddenContent { throw .hiddenElement }
+        // An upgrade expands all references, and rewrites the document many times.
+        if trace.isLimited { try trace.budget.charge(try DocumentExtent.size(of: root) / 2) }
         let upgrade = try SchemaUpgrade(root, to: version)
         guard upgrade.version.name != schemaName else { return }
         root = upgrade.root

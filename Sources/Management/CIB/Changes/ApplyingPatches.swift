@@ -24,40 +24,64 @@ extension CIBDocument {
     private mutating func apply(_ change: CIBPatch.Change, _ trace: inout EditTrace) throws(CIBFailure) {
         switch change {
         case .create(let text, let position, let element):
-            let path = try resolve(text)
+            let path = try resolve(text, &trace)
+            try trace.admit(element, ancestors: path.count + 1)
+            try chargeForReordering(at: path[...], &trace)
             root.edit(at: path[...]) { $0.insert(.element(element), at: position) }
             trace.note(root, path, element)
             if path.isEmpty, element.name == "status" { trace.noteNewDocument() }
         case .comment(let text, let position, let comment):
-            let path = try resolve(text)
+            let path = try resolve(text, &trace)
+            if trace.isLimited { try CIBLimits.check(text: comment, &trace.budget) }
+            try chargeForReordering(at: path[...], &trace)
             root.edit(at: path[...]) { $0.insert(.comment(comment), at: position) }
             trace.note(root, path, XMLElement("comment"))
         case .delete(let text, let position?) where text.hasSuffix(PatchPath.comment):
-            let path = try resolve(String(text.dropLast(PatchPath.comment.count)))
+            let path = try resolve(String(text.dropLast(PatchPath.comment.count)), &trace)
+            try chargeForReordering(at: path[...], &trace)
             let isThere = root.edit(at: path[...]) { $0.removeComment(at: position) }
             if isThere { trace.note(root, path, XMLElement("comment")) }
         case .delete(let text, _):
-            let path = try resolve(text)
-            guard !path.isEmpty else { throw CIBFailure(.badRequest, "the root of a CIB cannot be deleted") }
-            trace.noteReplacement(root, path, root.element(at: path))
-            root.remove(at: path)
+            try removeElement(at: try resolve(text, &trace), &trace)
         case .move(let text, let position):
-            let path = try resolve(text)
+            let path = try resolve(text, &trace)
             guard !path.isEmpty else { throw CIBFailure(.badRequest, "the root of a CIB cannot be moved") }
+            try chargeForReordering(at: path.dropLast(), &trace)
             let element = root.remove(at: path)
+            try trace.budget.charge(4 * element.elementCount)
             root.edit(at: path.dropLast()) { $0.insert(.element(element), at: position) }
             trace.note(root, Array(path.dropLast()), element)
         case .modify(let text, let attributes):
-            let path = try resolve(text)
+            let path = try resolve(text, &trace)
+            if trace.isLimited { try check(attributes, for: root.element(at: path), &trace) }
             let changed = root.edit(at: path[...]) { $0.set(attributes, isRoot: path.isEmpty) }
             if let changed { trace.note(root, path, changed) }
         }
     }
 
-    private func resolve(_ text: String) throws(CIBFailure) -> XMLIndexPath {
+    private func check(
+        _ attributes: [CIBPatch.Attribute], for element: XMLElement, _ trace: inout EditTrace
+    ) throws(CIBFailure) {
+        if element.isHidden { throw .hiddenElement }
+        try trace.budget.charge(attributes.count * (attributes.count + element.attributes.count))
+        let added = attributes.filter { $0.value != nil && element[$0.name] == nil }
+        try CIBLimits.check(attributeCount: element.attributes.count + added.count)
+        for attribute in attributes {
+            if let value = attribute.value { try CIBLimits.check(attribute.name, value, &trace.budget) }
+        }
+    }
+
+    /// Among comments, a change of order rebuilds the list of all children.
+    private func chargeForReordering(at parent: ArraySlice<Int>, _ trace: inout EditTrace) throws(CIBFailure) {
+        let element = root.element(at: parent)
+        try trace.budget.charge(element.children.count + (element.hasComments ? 4 * element.nodes.count : 0))
+    }
+
+    private func resolve(_ text: String, _ trace: inout EditTrace) throws(CIBFailure) -> XMLIndexPath {
         guard let path = try PatchPath(text).resolve(in: root) else {
             throw CIBFailure(.patchMismatch, "there is no element \(text) in the CIB")
         }
+        try trace.budget.charge(path.reduce(32, +))
         return path
     }
 }

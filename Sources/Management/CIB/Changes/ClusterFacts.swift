@@ -23,7 +23,13 @@ struct ClusterFacts {
             let path = document.makePath(to: .status)
             document.root.edit(at: path[...]) { $0 = before.status }
         } else if trace.changedStatus {
-            restoreStates(in: &document, trace.nodeStates)
+            // A patch can change the id of a state, which then is touched under its new id only.
+            let present = Set(document.status.children("node_state").compactMap(\.id))
+            let gone = before.status.children("node_state").compactMap(\.id).filter { !present.contains($0) }
+            // Each is looked for among all states.
+            try trace.budget.charge(
+                trace.nodeStates.count * (document.status.children.count + before.status.children.count))
+            restoreStates(in: &document, trace.nodeStates.union(gone))
         }
         if trace.changedConfiguration, document.section(.nodes) != before.section(.nodes) {
             for operation in document.corrections(of: livingNodes) { try document.edit(operation, &trace) }
@@ -45,7 +51,7 @@ struct ClusterFacts {
         let path = document.makePath(to: .status)
         let resources = document.section(.resources)
         document.root.edit(at: path[...]) { status in
-            for id in touched {
+            for id in touched.sorted() {
                 let known = before.status.children.first { $0.name == "node_state" && $0.id == id }
                 let index = status.childIndex("node_state", id: id)
                 let state = Self.state(known, after: index.map { status.children[$0] }, resources)
@@ -88,13 +94,16 @@ struct ClusterFacts {
     private static func history(
         _ known: XMLElement, after edited: XMLElement?, _ resources: XMLElement?
     ) -> XMLElement {
+        if edited == known { return known }
         var history = known
-        let edited = edited?.child("lrm_resources")
+        let remaining = Dictionary(grouping: edited?.child("lrm_resources")?.children ?? [], by: \.id)
+        var configured: Set<String?> = []
+        resources?.forEachDescendant { configured.insert($0.id) }
         history.withChild("lrm_resources") { list in
             list.children = list.children.compactMap { resource in
                 let name = String((resource.id ?? "").prefix { $0 != ":" })
-                guard let left = edited?.children.first(where: { $0.id == resource.id }) else {
-                    return resources?.firstDescendant(id: name) == nil ? resource : nil
+                guard let left = remaining[resource.id]?.first else {
+                    return configured.contains(name) ? nil : resource
                 }
                 let ids = Set(left.children.compactMap(\.id))
                 var resource = resource

@@ -6,9 +6,11 @@ extension CIBDocument {
             for child in element.children { try create(child, in: scope, &trace) }
             return
         }
-        let parent = try pathOfParent(for: element, in: scope)
+        let parent = try pathOfParent(for: element, in: scope, &trace)
+        try trace.admit(element, ancestors: parent.count + 1)
         let key = ElementKey(element)
         try root.edit(at: parent[...]) { (parent) throws(CIBFailure) in
+            try trace.budget.charge(parent.children.count)
             guard !parent.children.contains(where: key.matches) else {
                 throw CIBFailure(
                     .alreadyExists, "\(element.title) exists already in \(parent.title)", line: Int(element.line),
@@ -23,11 +25,12 @@ extension CIBDocument {
         _ element: XMLElement, in scope: CIBScope, allowsCreation: Bool, _ trace: inout EditTrace
     ) throws(CIBFailure) {
         let key = ElementKey(element)
-        if let start = try path(of: scope), let rest = root.element(at: start).firstPath(where: key.matches) {
-            let path = start + rest
-            if root.edit(at: path[...], { $0.merge(element, at: path, &trace.places) }) {
-                trace.note(root, path, element)
+        if let path = try path(of: key, in: scope, &trace) {
+            try trace.admit(element, ancestors: path.count)
+            let isChanged = try root.edit(at: path[...]) { (present) throws(CIBFailure) in
+                try present.merge(element, at: path, &trace)
             }
+            if isChanged { trace.note(root, path, element) }
             return
         }
         // A section that is not there yet is only empty.
@@ -45,7 +48,10 @@ extension XMLElement {
     /// Sets the attributes of `update` here and merges its children, by name and id. Returns whether anything changed.
     ///
     /// - Parameter path: where this element is in the document.
-    mutating func merge(_ update: XMLElement, at path: XMLIndexPath, _ places: inout SiblingPlaces?) -> Bool {
+    mutating func merge(_ update: XMLElement, at path: XMLIndexPath, _ trace: inout EditTrace) throws(CIBFailure)
+        -> Bool
+    {
+        try trace.budget.charge(update.attributes.count * (attributes.count + update.attributes.count) / 2)
         var changed = false
         for attribute in update.attributes {
             let present = self[attribute.name]
@@ -55,18 +61,20 @@ extension XMLElement {
                 changed = true
             }
         }
+        if trace.isLimited { try CIBLimits.check(attributeCount: attributes.count) }
         if !update.text.isEmpty, text != update.text {
             text = update.text
             changed = true
         }
-        if update.hasComments, merge(comments: update.comments) { changed = true }
+        if update.hasComments, try merge(comments: update.comments, &trace.budget) { changed = true }
         for child in update.children {
             let key = ElementKey(child)
             let place =
-                places == nil
-                ? children.firstIndex(where: key.matches) : places?.first(key, among: children, of: path)
+                trace.places == nil
+                ? children.firstIndex(where: key.matches) : trace.places?.first(key, among: children, of: path)
+            try trace.budget.charge(place ?? children.count)
             if let place {
-                if children[place].merge(child, at: path + [place], &places) { changed = true }
+                if try children[place].merge(child, at: path + [place], &trace) { changed = true }
             } else {
                 append(.element(child.countedFromNothing.withoutCommentsBefore))
                 changed = true
@@ -76,10 +84,11 @@ extension XMLElement {
     }
 
     /// Adds those that are not there yet at the end. Returns whether there are any.
-    private mutating func merge(comments: [String]) -> Bool {
-        let present = self.comments
+    private mutating func merge(comments: [String], _ budget: inout WorkBudget) throws(CIBFailure) -> Bool {
+        let present = Set(self.comments)
+        try budget.charge(children.count + 4 * present.count)
         let new = comments.filter { !present.contains($0) }
-        for comment in new { append(.comment(comment)) }
+        commentsAtEnd += new
         return !new.isEmpty
     }
 }

@@ -1,7 +1,12 @@
 internal import XMLTree
 
-/// Collects what the edits of a change touched.
+/// Collects what the edits of a change touched, and holds them to their limits.
 struct EditTrace {
+    /// Whether `CIBLimits` apply: to the edits of clients, not to what the daemon records.
+    let isLimited: Bool
+    var budget: WorkBudget
+    /// Whether `HiddenContent` was taken from the document.
+    var hasHiddenContent = false
     private(set) var changedConfiguration = false
     private(set) var changedStatus = false
     /// Whether the status section was put in place, or deleted, as a whole.
@@ -10,6 +15,17 @@ struct EditTrace {
     var places: SiblingPlaces?
     private var resources: Set<String> = []
     private(set) var nodeStates: Set<String> = []
+
+    /// - Parameter budget: `nil` for edits without any limits.
+    init(budget: WorkBudget? = nil) {
+        isLimited = budget != nil
+        self.budget = budget ?? .unlimited
+    }
+
+    /// Checks an element before it enters the document below that many others, so that no draft is ever too deep to be walked.
+    mutating func admit(_ element: XMLElement, ancestors: Int) throws(CIBFailure) {
+        if isLimited { try CIBLimits.check(element, ancestors: ancestors, &budget) }
+    }
 
     /// Notes an edit of the element at the end of `path`, and of what is below it in `edited`.
     mutating func note(_ root: XMLElement, _ path: XMLIndexPath, _ edited: XMLElement) {

@@ -28,7 +28,21 @@ struct ElementKey: Hashable {
 extension XMLElement {
     /// The way to the first element, here or below, that satisfies the condition. The children of an element are tried
     /// before what is below them: what callers look for is mostly near.
-    func firstPath(where condition: (XMLElement) -> Bool) -> XMLIndexPath? {
+    ///
+    /// - Parameter steps: what one test of the condition is charged.
+    func firstPath(
+        steps: Int = 1, _ budget: inout WorkBudget, where condition: (XMLElement) -> Bool
+    ) throws(CIBFailure) -> XMLIndexPath? {
+        var tests = 0
+        let path = firstPath { element in
+            tests += 1
+            return condition(element)
+        }
+        try budget.charge(tests * steps)
+        return path
+    }
+
+    private func firstPath(where condition: (XMLElement) -> Bool) -> XMLIndexPath? {
         if condition(self) { return [] }
         if let index = children.firstIndex(where: condition) { return [index] }
         for (index, child) in children.enumerated() {

@@ -93,13 +93,14 @@ struct PatchPath {
     }
 
     /// Where all elements are that the path can mean, as an XPath expression does, in document order.
-    func all(in root: XMLElement) -> [XMLIndexPath] {
+    func all(in root: XMLElement, _ budget: inout WorkBudget) throws(CIBFailure) -> [XMLIndexPath] {
         guard let first = steps.first, first.next(in: [root]) != nil else { return [] }
         var found: [XMLIndexPath] = [[]]
         for step in steps.dropFirst() {
             var further: [XMLIndexPath] = []
             for path in found {
                 let children = root.element(at: path).children
+                try budget.charge(path.count + children.count)
                 var start = 0
                 while let index = step.next(in: children, from: start) {
                     further.append(path + [index])

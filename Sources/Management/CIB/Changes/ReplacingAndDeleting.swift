@@ -6,7 +6,7 @@ extension CIBDocument {
     ) throws(CIBFailure) {
         if element.name == "cib" { return try replaceFromDocument(element, in: scope, &trace) }
         if case .xpath(let expression) = scope {
-            guard let path = try paths(matching: expression).first else {
+            guard let path = try paths(matching: expression, &trace).first else {
                 throw CIBFailure(.notFound, "nothing in the CIB matches \"\(expression)\"", elementID: element.id)
             }
             return try put(element, at: path, &trace)
@@ -14,9 +14,8 @@ extension CIBDocument {
         if let section = CIBSection(rawValue: element.name), element.id == nil, scope.holds(section) {
             return try put(element, at: makePath(to: section), &trace)
         }
-        let key = ElementKey(element)
-        if let start = try path(of: scope), let rest = root.element(at: start).firstPath(where: key.matches) {
-            return try put(element, at: start + rest, &trace)
+        if let path = try path(of: ElementKey(element), in: scope, &trace) {
+            return try put(element, at: path, &trace)
         }
         guard allowsCreation else {
             throw CIBFailure(
@@ -31,6 +30,7 @@ extension CIBDocument {
         guard !path.isEmpty else {
             throw CIBFailure(.badRequest, "the root of a CIB can only be replaced by an element \"cib\"")
         }
+        try trace.admit(element, ancestors: path.count)
         trace.places?.forget(below: path.dropLast())
         let old = root.edit(at: path[...]) { place in
             let old = place
@@ -59,6 +59,7 @@ extension CIBDocument {
     }
 
     private mutating func replaceAll(with element: XMLElement, _ trace: inout EditTrace) throws(CIBFailure) {
+        try trace.admit(element, ancestors: 0)
         var replacement = try CIBDocument(element)
         // The status is the cluster's own: that it has changed since somebody took the document to edit it is no conflict.
         if replacement.version.sameConfiguration(as: version) {
@@ -86,8 +87,11 @@ extension CIBDocument {
     }
 
     mutating func delete(_ element: XMLElement, in scope: CIBScope, _ trace: inout EditTrace) throws(CIBFailure) {
-        guard let start = try path(of: scope) else { return }
-        if let rest = root.element(at: start).firstPath(where: { $0.satisfies(element) }) {
+        guard let start = try path(of: scope, &trace) else { return }
+        let steps = 1 + element.attributes.count * element.attributes.count / 4
+        if let rest = try root.element(at: start).firstPath(
+            steps: steps, &trace.budget, where: { $0.satisfies(element) })
+        {
             // What is the scope itself is not deleted, unless an expression names it.
             if rest.isEmpty, !scope.isExpression { return }
             try removeElement(at: start + rest, &trace)
@@ -99,17 +103,27 @@ extension CIBDocument {
         {
             return try removeElement(at: path, &trace)
         }
-        let found = try paths(matching: xpath)
+        let found = try paths(matching: xpath, &trace)
         // From the end, so that the paths before stay right; an element inside a deleted one is deleted first.
         for path in all ? found.reversed() : Array(found.prefix(1)) { try removeElement(at: path, &trace) }
     }
 
-    private mutating func removeElement(at path: XMLIndexPath, _ trace: inout EditTrace) throws(CIBFailure) {
+    mutating func removeElement(at path: XMLIndexPath, _ trace: inout EditTrace) throws(CIBFailure) {
         guard !path.isEmpty else { throw CIBFailure(.badRequest, "the root of a CIB cannot be deleted") }
+        if trace.isLimited { try trace.budget.charge(root.removalSteps(at: path)) }
         trace.places?.forget(below: path.dropLast())
         let removed = root.element(at: path)
         trace.noteReplacement(root, path, removed)
         root.remove(at: path)
+    }
+}
+
+extension XMLElement {
+    /// The later siblings move up, and the comments before the element join those behind it.
+    fileprivate func removalSteps(at path: XMLIndexPath) -> Int {
+        let (parent, index) = (element(at: path.dropLast()), path.last ?? 0)
+        let later = parent.children[index...].dropFirst()
+        return 16 + later.count / 8 + (later.first?.commentsBefore ?? parent.commentsAtEnd).count
     }
 }
 

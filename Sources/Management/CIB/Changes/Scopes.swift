@@ -28,18 +28,30 @@ extension CIBDocument {
     }
 
     /// Where the scope is; for an expression, the first element it selects. `nil` when there is no such element.
-    func path(of scope: CIBScope) throws(CIBFailure) -> XMLIndexPath? {
+    func path(of scope: CIBScope, _ trace: inout EditTrace) throws(CIBFailure) -> XMLIndexPath? {
         switch scope {
         case .document: return []
         case .section(let section): return path(of: section)
-        case .xpath(let expression): return try paths(matching: expression).first
+        case .xpath(let expression): return try paths(matching: expression, &trace).first
         }
     }
 
-    func paths(matching xpath: String) throws(CIBFailure) -> [XMLIndexPath] { try root.paths(matching: xpath) }
+    /// Where the first element with a key is, in the scope or below it.
+    func path(of key: ElementKey, in scope: CIBScope, _ trace: inout EditTrace) throws(CIBFailure) -> XMLIndexPath? {
+        guard let start = try path(of: scope, &trace) else { return nil }
+        return try root.element(at: start).firstPath(&trace.budget, where: key.matches).map { start + $0 }
+    }
+
+    /// Conditions see only what the user may read: otherwise the success of an edit would spell out hidden ids letter by letter.
+    func paths(matching xpath: String, _ trace: inout EditTrace) throws(CIBFailure) -> [XMLIndexPath] {
+        let omits = trace.hasHiddenContent
+        return try root.paths(matching: xpath, &trace.budget) { omits && $0.isOmitted }
+    }
 
     /// Where an element becomes a child: the scope; in the whole document, the section that such elements have.
-    mutating func pathOfParent(for element: XMLElement, in scope: CIBScope) throws(CIBFailure) -> XMLIndexPath {
+    mutating func pathOfParent(for element: XMLElement, in scope: CIBScope, _ trace: inout EditTrace) throws(CIBFailure)
+        -> XMLIndexPath
+    {
         switch scope {
         case .document:
             guard let section = CIBSection.home(ofElementNamed: element.name) else {
@@ -50,7 +62,7 @@ extension CIBDocument {
             return makePath(to: section)
         case .section(let section): return makePath(to: section)
         case .xpath(let expression):
-            guard let path = try paths(matching: expression).first else {
+            guard let path = try paths(matching: expression, &trace).first else {
                 throw CIBFailure(.notFound, "nothing in the CIB matches \"\(expression)\"", elementID: element.id)
             }
             return path
@@ -60,8 +72,14 @@ extension CIBDocument {
 
 extension XMLElement {
     /// Where the elements are that an XPath expression selects, in document order, with this element as the root.
-    func paths(matching xpath: String) throws(CIBFailure) -> [XMLIndexPath] {
-        if let way = PatchPath(xpath: xpath) { return way.all(in: self) }
-        do { return try select(xpath: xpath) } catch { throw CIBFailure(error) }
+    ///
+    /// - Parameter isOmitted: selects elements that only a path of exact names and ids reaches.
+    func paths(
+        matching xpath: String, _ budget: inout WorkBudget, omitting isOmitted: (XMLElement) -> Bool = { _ in false }
+    ) throws(CIBFailure) -> [XMLIndexPath] {
+        if let way = PatchPath(xpath: xpath) { return try way.all(in: self, &budget) }
+        let document = XPathDocument(self, omitting: isOmitted)
+        try budget.charge(document.indexingSteps)
+        do { return try document.select(xpath: xpath, budget: &budget) } catch { throw CIBFailure(error) }
     }
 }

@@ -118,8 +118,9 @@ extension CIBDocument {
 
 extension XMLElement {
     /// The same for any element as the root.
-    package func query(xpath: String) throws(CIBFailure) -> [XMLElement] {
-        try paths(matching: xpath).map { element(at: $0) }
+    package func query(xpath: String, budget: WorkBudget = .unlimited) throws(CIBFailure) -> [XMLElement] {
+        var budget = budget
+        return try paths(matching: xpath, &budget).map { element(at: $0) }
     }
 
     /// Adds the sections that every CIB has, where they are missing.

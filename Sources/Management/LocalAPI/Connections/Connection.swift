@@ -20,12 +20,16 @@ final class Connection {
         var head: HTTPHead<RequestLine>
         var identity: ClientIdentity
         var body: [UInt8] = []
+        /// How large the access rules let the body be, as far as they were asked.
+        var permittedSize = 0
     }
 
     private enum State {
         /// Between requests.
         case idle
         case receiving
+        /// The resource manager checks whether the user may send so large a body; nothing more is read meanwhile.
+        case checkingSize
         /// The resource manager has the request.
         case waiting
         case sending
@@ -124,7 +128,9 @@ extension Connection {
             while state == .idle || state == .receiving, let part = try reader.next() {
                 switch part {
                 case .head(let head): begin(head)
-                case .body(let bytes): request?.body.append(contentsOf: bytes)
+                case .body(let bytes):
+                    request?.body.append(contentsOf: bytes)
+                    checkSize()
                 case .end: process()
                 }
             }
@@ -166,6 +172,29 @@ extension Connection {
         }
         outgoing.append(Array("HTTP/1.1 100 Continue\r\n\r\n".utf8))
         flush()
+    }
+
+    /// Asks the access rules before more of a restricted user's body is read, and before any of it is parsed.
+    private func checkSize() {
+        guard let request, request.identity.subject != nil, request.body.count > request.permittedSize else { return }
+        // A chunked body does not announce its size: it is asked for in steps.
+        let step = RequestLimits.smallRequest
+        let announced = request.head.values("content-length").first.flatMap { Int($0) }
+        let size = announced ?? (request.body.count + step - 1) / step * step
+        self.request?.permittedSize = size
+        state = .checkingSize
+        question = table.ask(.checkSize(bytes: size), by: request.identity, for: self)
+    }
+
+    /// The answer to that.
+    func sizeChecked(_ response: ClientResponse) {
+        question = nil
+        if case .refused(let failure) = response {
+            refuse(failure.code == .invalid ? RouteFailure(413, "invalid", failure.message) : RouteFailure(failure))
+        } else {
+            state = .receiving
+        }
+        proceed()
     }
 
     private func identity(_ head: HTTPHead<RequestLine>) -> ClientIdentity? {

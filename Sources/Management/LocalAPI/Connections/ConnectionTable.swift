@@ -94,6 +94,7 @@ final class ConnectionTable {
     private func answer(_ id: RequestID, _ response: ClientResponse) {
         guard let (connection, request, identity) = waiting.removeValue(forKey: id) else { return }
         if rights.learn(from: response, to: identity) { return connection.ask(again: request, by: identity) }
+        if case .checkSize = request { return connection.sizeChecked(response) }
         if case .followEvents = request { return connection.decide(response) }
         connection.answer(Answer(response, to: request))
     }

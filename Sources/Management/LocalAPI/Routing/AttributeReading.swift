@@ -5,8 +5,7 @@ internal import ResourceManager
 /// Reads what the body of a request says about an attribute of a node.
 enum AttributeReading {
     static func read(_ body: [UInt8], node: String) throws(RouteFailure) -> NodeAttributeChange {
-        let json: JSON
-        do { json = try JSON(parsing: body) } catch { throw .invalid("the body is not JSON: \(error)") }
+        let json = try JSON(requestBody: body)
         guard let name = json["name"]?.string, !name.isEmpty else {
             throw .invalid("the body has no \"name\" of an attribute")
         }
@@ -38,8 +37,7 @@ enum AttributeReading {
 
     /// Reads what the body of a request says about a secret parameter of a resource.
     static func readSecret(_ body: [UInt8]) throws(RouteFailure) -> ClientRequest {
-        let json: JSON
-        do { json = try JSON(parsing: body) } catch { throw .invalid("the body is not JSON: \(error)") }
+        let json = try JSON(requestBody: body)
         guard let resource = json["resource"]?.string, let parameter = json["parameter"]?.string else {
             throw .invalid("the body has no \"resource\" or no \"parameter\"")
         }

@@ -9,8 +9,7 @@ enum ChangeReading {
     static let operationLimit = 100_000
 
     static func read(_ body: [UInt8]) throws(RouteFailure) -> ClientRequest {
-        let json: JSON
-        do { json = try JSON(parsing: body) } catch { throw .invalid("the body is not JSON: \(error)") }
+        let json = try JSON(requestBody: body)
         guard let list = json["operations"]?.array, !list.isEmpty, list.count <= operationLimit else {
             throw .invalid("the body has no \"operations\": expected a list of 1 to \(operationLimit) edits")
         }
@@ -30,9 +29,7 @@ enum ChangeReading {
 
     /// Reads the body of `POST /v1/fencing/register`.
     static func readRegistration(_ body: [UInt8]) throws(RouteFailure) -> ClientRequest {
-        let json: JSON
-        do { json = try JSON(parsing: body) } catch { throw .invalid("the body is not JSON: \(error)") }
-        return .registerFencing(try element(json))
+        .registerFencing(try element(try JSON(requestBody: body)))
     }
 
     private static func operation(_ edit: JSON) throws(RouteFailure) -> CIBOperation {
@@ -60,7 +57,9 @@ enum ChangeReading {
 
     private static func element(_ edit: JSON) throws(RouteFailure) -> XMLElement {
         guard let text = edit["xml"]?.string else { throw .invalid("\"xml\" is missing") }
-        do { return try XMLElement(parsing: text) } catch { throw .invalid("\"xml\" is not XML: \(error)") }
+        do { return try XMLElement(parsingUntrusted: Array(text.utf8)) } catch {
+            throw .invalid("\"xml\" is not XML: \(error)")
+        }
     }
 
     private static func scope(_ edit: JSON) throws(RouteFailure) -> CIBScope {

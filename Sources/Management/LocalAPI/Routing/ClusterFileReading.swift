@@ -8,7 +8,7 @@ enum ClusterFileReading {
     static func change(
         _ body: [UInt8], _ happening: Happening, node name: String
     ) throws(RouteFailure) -> ClusterFileChange {
-        let json = try parsed(body)
+        let json = try JSON(requestBody: body)
         guard case .integer(let number) = json["id"], let id = UInt32(exactly: number), id > 0 else {
             throw .invalid("\"id\": expected a number from 1 to \(UInt32.max)")
         }
@@ -25,7 +25,7 @@ enum ClusterFileReading {
 
     /// - Parameter part: `name` or `key`.
     static func change(_ body: [UInt8], ofCluster part: String) throws(RouteFailure) -> ClusterFileChange {
-        let json = try parsed(body)
+        let json = try JSON(requestBody: body)
         switch part {
         case "name":
             guard let name = json["name"]?.string, isWord(name) else { throw .invalid("\"name\": expected a word") }
@@ -37,10 +37,6 @@ enum ClusterFileReading {
             return ClusterFileChange(.setKey(key), basis: try basis(json))
         default: throw .invalid("there is no \"\(part)\" of the cluster: expected name or key")
         }
-    }
-
-    private static func parsed(_ body: [UInt8]) throws(RouteFailure) -> JSON {
-        do { return try JSON(parsing: body) } catch { throw .invalid("the body is not JSON: \(error)") }
     }
 
     private static func basis(_ json: JSON) throws(RouteFailure) -> UInt64 {

@@ -18,8 +18,29 @@ enum AttributeCalls {
         }
     }
 
-    private static let answer = Step.answer(
-        XMLElement("ack", ["function": "lockstep", "line": "0", "status": "112", "ipc-protocol-version": "4"]))
+    /// The most steps for matching all patterns of one message.
+    private static let matchingLimit = 20_000_000
+
+    private static let answer = answer(status: 112)
+    /// Exit statuses: a parameter is not valid; insufficient privileges.
+    private static let invalid = answer(status: 2)
+    private static let forbidden = answer(status: 4)
+
+    private static func answer(status: Int) -> Step {
+        var element = acknowledgement(status)
+        element["ipc-protocol-version"] = "4"
+        return .answer(element)
+    }
+
+    /// Makes the changes one after the other, until one is forbidden or exceeds a limit.
+    private static func make(_ requests: ArraySlice<ClientRequest>) -> Step {
+        guard let first = requests.first else { return answer }
+        return .ask(first) { response in
+            guard case .refused(let failure) = response else { return make(requests.dropFirst()) }
+            return failure.code == .forbidden
+                ? forbidden : failure.code == .invalid ? invalid : make(requests.dropFirst())
+        }
+    }
 
     /// Values that wait for their delay enter the CIB now.
     private static func refresh(_ call: ProgramCall) -> Step {
@@ -29,7 +50,7 @@ enum AttributeCalls {
                 change.part = .refresh
                 return ClientRequest.setAttribute(change)
             }
-            return .askAll(requests[...]) { answer }
+            return make(requests[...])
         }
     }
 
@@ -49,7 +70,7 @@ enum AttributeCalls {
                         .setAttribute(.init(node: name, name: attribute, value: nil, lifetime: .reboot)))
                 }
             }
-            return .askAll(requests[...]) { answer }
+            return make(requests[...])
         }
     }
 
@@ -63,21 +84,29 @@ enum AttributeCalls {
         let changes = updates.map { change($0, call) }
         guard updates.contains(where: { $0["attr_regex"] != nil }) else {
             let requests = changes.filter { !$0.name.isEmpty }.map { ClientRequest.setAttribute($0) }
-            return .askAll(requests[...]) { answer }
+            return make(requests[...])
         }
         return .ask(.attributes) { response in
-            let present = pairs(response)
+            guard case .elements = response else { return forbidden }
+            let present = Set(pairs(response).values.flatMap(\.keys)).sorted()
+            let bytes = present.reduce(64) { $0 + $1.utf8.count + 1 }
+            var steps = 0
             var requests: [ClientRequest] = []
             for (update, change) in zip(updates, changes) {
                 var names = [change.name]
-                if let pattern = update["attr_regex"] { names = matches(pattern, present) }
+                if let text = update["attr_regex"] {
+                    guard let pattern = try? BoundedPattern(text) else { return invalid }
+                    steps += pattern.size * bytes
+                    guard steps <= matchingLimit else { return invalid }
+                    names = present.filter(pattern.matches)
+                }
                 for name in names where !name.isEmpty {
                     var single = change
                     single.name = name
                     requests.append(.setAttribute(single))
                 }
             }
-            return .askAll(requests[...]) { answer }
+            return make(requests[...])
         }
     }
 
@@ -111,12 +140,6 @@ enum AttributeCalls {
             }
         }
         return result
-    }
-
-    /// The names that any node has an attribute of, in order.
-    private static func matches(_ pattern: String, _ present: [String: [String: String]]) -> [String] {
-        guard let expression = PatternExpression(pattern) else { return [] }
-        return Set(present.values.flatMap(\.keys)).sorted().filter { expression.captures(in: $0) != nil }
     }
 
     private static func values(_ response: ClientResponse, for call: ProgramCall) -> XMLElement {

@@ -96,8 +96,9 @@ enum ConfigurationCalls {
     }
 
     private static func show(
-        _ paths: [XMLIndexPath], of root: XMLElement, _ options: Options, _ call: ProgramCall
+        _ paths: [XMLIndexPath]?, of root: XMLElement, _ options: Options, _ call: ProgramCall
     ) -> Step {
+        guard let paths else { return reply(call, ReplyCode.invalid) }
         if paths.isEmpty { return reply(call, ReplyCode.notFound) }
         if options.contains(.addresses) {
             let addresses = paths.map { XMLElement("xpath-query-path", ["id": address(of: $0, in: root)]) }

@@ -41,8 +41,16 @@ enum ControllerCalls {
 
     private static func tellOfNode(_ call: ProgramCall) -> Step {
         .ask(.status) { response in
-            guard case .status(let status) = response else { return .end }
             let (id, name) = (call["id"], call["uname"])
+            let isOwn = (id == nil || id == "0") && name == nil
+            guard case .status(let status) = response else {
+                // Agents on a remote node need its name, whatever access rules it has.
+                guard isOwn, let remote = call.program.remote else { return .end }
+                let node = XMLElement(
+                    "node",
+                    ["crm_subsystem": "crmd", "id": remote, "uname": remote, "crmd": "member", "remote_node": "true"])
+                return reply(call, node)
+            }
             @Sendable func answer(_ id: String?, _ name: String?, isMember: Bool) -> Step {
                 reply(
                     call,
@@ -54,7 +62,6 @@ enum ControllerCalls {
                             "remote_node": id == call.program.remote && id != nil ? "true" : "false",
                         ]))
             }
-            let isOwn = (id == nil || id == "0") && name == nil
             if isOwn, let remote = call.program.remote { return answer(remote, remote, isMember: true) }
             if isOwn { return answer(status.node.id.description, status.node.name, isMember: status.phase != .joining) }
             if let member = status.members.first(where: { $0.id.description == id || $0.name == name }) {

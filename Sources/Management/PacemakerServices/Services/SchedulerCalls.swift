@@ -1,3 +1,4 @@
+import CIB
 import ResourceManager
 import TransitionGraph
 import XMLTree
@@ -9,6 +10,8 @@ enum SchedulerCalls {
             // Status 2: a parameter is not valid.
             return .acknowledge(call["crm_task"] == "hello" ? acknowledgement() : acknowledgement(2))
         }
+        // The scheduler runs as root. Status 4: insufficient privileges.
+        guard call.program.identity.subject == nil else { return .acknowledge(acknowledgement(4)) }
         let document = call.content.child("crm_xml")?.children.first ?? XMLElement("cib")
         return .acknowledge(acknowledgement(), then: .schedule(document) { .tell(reply(to: call, $0)) })
     }

@@ -14,20 +14,33 @@ struct AttributeNotes: Sendable, Equatable {
         var name: String
         /// `nil` when it was removed.
         var value: String?
+
+        fileprivate var size: Int { node.utf8.count + RequestLimits.size(ofAttribute: name, value) }
     }
 
     private(set) var all: [Note] = []
 
-    private static let limit = 1000
+    private static let countLimit = 1000
+    /// In bytes.
+    private static let sizeLimit = 1 << 20
+    /// For messages.
+    static let limits = "the limit of \(countLimit) attributes or \(sizeLimit) bytes"
 
+    func hasRoom(for note: Note) -> Bool {
+        let others = all.lazy.filter { $0.node != note.node || $0.name != note.name }
+        return others.count < Self.countLimit && others.reduce(note.size) { $0 + $1.size } <= Self.sizeLimit
+    }
+
+    /// A note for which there is no room is dropped.
     mutating func take(_ note: Note) {
+        guard hasRoom(for: note) else { return }
         let former = index(of: note)
         var note = note
         let present = former.flatMap { all[$0].value }
         note.value = note.value.map { ValueIncrement.value($0, of: "value", from: present) }
         if let former {
             all[former] = note
-        } else if all.count < Self.limit {
+        } else {
             all.append(note)
         }
     }

@@ -53,6 +53,23 @@ struct HeldAttributes: Sendable {
 
     func contains(_ name: String) -> Bool { attributes[name] != nil }
 
+    /// Checks a change before it is sent. Changing what is there to something no longer is always possible.
+    ///
+    /// - Throws: `.invalid` when the attributes would exceed their limit.
+    func checkRoom(for change: NodeAttributeChange, node: NodeID) throws(ClientFailure) {
+        let added = RequestLimits.size(ofAttribute: change.name, change.value)
+        let replaced = attributes[change.name].map {
+            RequestLimits.size(ofAttribute: change.name, $0.values[node]?.text)
+        }
+        if let replaced, added <= replaced { return }
+        var bytes = added - (replaced ?? 0)
+        for (name, attribute) in attributes {
+            bytes += RequestLimits.size(ofAttribute: name, attribute.keeping.set)
+            for value in attribute.values.values { bytes += value.text?.utf8.count ?? 0 }
+        }
+        try RequestLimits.check("private and dampened node attributes", bytes: bytes, limit: RequestLimits.attributes)
+    }
+
     /// Applies a change that all members get.
     ///
     /// - Parameter recorded: what the document says: the value of this node, and whether any node has the attribute.

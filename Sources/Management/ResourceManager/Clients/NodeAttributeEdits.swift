@@ -6,7 +6,7 @@ import XMLTree
 struct NodeAttributeEdits {
     var document: CIBDocument
 
-    /// - Throws: `.invalid` for an empty name, `.notFound` for a node that the wanted section does not know.
+    /// - Throws: `.invalid` for an empty name or too many attributes, `.notFound` for a node that the wanted section does not know.
     func operations(
         for change: NodeAttributeChange, node: some NodeStateOwner
     ) throws(ClientFailure) -> [CIBOperation] {
@@ -28,6 +28,16 @@ struct NodeAttributeEdits {
             throw ClientFailure(
                 .notFound, "node \"\(change.node)\" has not been seen: it can have no transient attribute")
         }
+        guard change.lifetime == .reboot, change.value != nil else { return }
+        var bytes = RequestLimits.size(ofAttribute: change.name, change.value)
+        for set in document.nodeState(of: node)?.child("transient_attributes")?.children ?? [] {
+            for pair in set.children {
+                guard let name = pair["name"], name != change.name else { continue }
+                bytes += RequestLimits.size(ofAttribute: name, pair["value"])
+            }
+        }
+        try RequestLimits.check(
+            "the transient attributes of \(change.node)", bytes: bytes, limit: RequestLimits.attributes)
     }
 
     /// Sets an attribute that lasts until the node leaves, or with `nil` removes it: where it is, else in a set of that id.

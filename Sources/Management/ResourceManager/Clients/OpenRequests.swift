@@ -55,6 +55,9 @@ struct OpenRequests: Sendable {
         return changes.remove(at: index).asker
     }
 
+    /// Whether any change of this node is not acknowledged yet.
+    var hasOpenChanges: Bool { !changes.isEmpty }
+
     /// Whether the controller waits for changes of its own.
     var awaitsControllerChanges: Bool { changes.contains { $0.asker == .controller || $0.asker == .verdict } }
 

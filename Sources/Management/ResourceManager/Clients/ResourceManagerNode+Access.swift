@@ -4,30 +4,43 @@ import Executor
 import Fencing
 import XMLTree
 
-// What access rules leave of a client's requests. Changes of the document are judged where they are made, by every member at the
-// same place of the agreed order; all else here.
+// What access rules leave of a client's requests. Changes of the CIB are rehearsed here, and checked again by every member at the
+// same place of the agreed order.
 extension ResourceManagerNode {
     /// The rules that a client must obey; `nil` when it may do everything.
     func rules(for client: ClientIdentity) -> AccessRules? {
         client.subject.flatMap { AccessRules(in: document, for: $0) }
     }
 
-    /// Whose rules a change must obey. Where none are in force, members need not know who made it.
+    /// Whose rules a change must obey. Where none are in force, members need not know who made it; but a node that is
+    /// joining may yet receive a CIB that has some.
     func subject(of client: ClientIdentity) -> AccessSubject? {
-        client.subject.flatMap { document.restrictsAccess ? $0 : nil }
+        client.subject.flatMap { document.restrictsAccess || !replica.isSynchronised ? $0 : nil }
     }
 
     /// Refuses what the rules do not permit. Who may write a node's state may fence the node and stop it; who may read all nodes
     /// and resources in the section `status` hears what happens: the words of any event may name any of them.
     func permit(_ request: ClientRequest, for client: ClientIdentity, by rules: AccessRules) throws(ClientFailure) {
+        do { try rules.require(request.leastAccess) } catch { throw ClientFailure(error) }
         let permission: Bool
         switch request {
+        case .checkSize(let bytes):
+            guard bytes > RequestLimits.smallRequest else { return }
+            do { try rules.require(.write) } catch { throw ClientFailure(error) }
+            return try RequestLimits.check(
+                "the request of a user whom access rules restrict", bytes: bytes, limit: RequestLimits.restrictedRequest
+            )
         case .queryCIB, .awaitCIB, .changeCIB, .setSecret, .shareSecrets, .changeFiles, .fencingConfiguration,
             .registerFencing:
             return
         case .setAttribute(let change):
+            try RequestLimits.check(request)
             // An attribute that is held beside the document has no place of its own there.
-            guard isHeld(change) || isForStranger(change) else { return }
+            guard isHeld(change) || isForStranger(change) else {
+                // All members remember a removal, even of an attribute that is not there.
+                if isRemoval(change), change.part != .refresh { try rehearseRemoval(change, for: client) }
+                return
+            }
             let states = try states(rules)
             permission = isForStranger(change) ? states.section == .write : states[change.node] == .write
             if permission { try rehearse(change, for: client) }
@@ -64,7 +77,9 @@ extension ResourceManagerNode {
     func elements(at xpath: String?, by rules: AccessRules?) throws(ClientFailure) -> [XMLElement] {
         do throws(CIBFailure) {
             let root = try rules?.visiblePart(of: document.root) ?? document.root
-            return try xpath.map { (xpath) throws(CIBFailure) in try root.query(xpath: xpath) } ?? [root]
+            guard let xpath else { return [root] }
+            let budget = rules == nil ? .unlimited : WorkBudget(forRequestOn: root, isRestricted: true)
+            return try root.query(xpath: xpath, budget: budget)
         } catch { throw ClientFailure(error) }
     }
 
@@ -108,9 +123,42 @@ extension ResourceManagerNode {
         }
     }
 
+    /// Removing what is not in the CIB changes nothing there, so it needs the right to set it.
+    private func rehearseRemoval(_ change: NodeAttributeChange, for client: ClientIdentity) throws(ClientFailure) {
+        guard let owner = stateOwner(named: change.node), let state = document.nodeState(of: owner) else { return }
+        var isPresent = false
+        state.child("transient_attributes")?.forEachDescendant { if $0["name"] == change.name { isPresent = true } }
+        if !isPresent { try rehearse(change, for: client) }
+    }
+
     /// Finds out whether a change would be made, before something follows from it that is no change of the document.
     func rehearse(_ change: CIBChange) throws(ClientFailure) {
-        var draft = document
-        do { try draft.apply(change) } catch { throw ClientFailure(error) }
+        do { try document.rehearse(change) } catch { throw ClientFailure(error) }
+    }
+
+    /// Keeps a change that would be refused from reaching the other members.
+    ///
+    /// While this node is joining, or earlier changes are under way, the change may fit the CIB that it will meet but not the present
+    /// one. That of an unrestricted client is then left to the members, unless it exceeds a limit.
+    func rehearseBeforeSending(_ change: CIBChange) throws(ClientFailure) {
+        do { try rehearse(change) } catch {
+            let isCurrent = replica.isSynchronised && !requests.hasOpenChanges
+            let isRestricted = change.subject != nil && document.restrictsAccess
+            if isCurrent || isRestricted || error.cause == .malformed { throw error }
+        }
+    }
+}
+
+extension ClientRequest {
+    /// What a user needs in at least one access rule before the request is looked at.
+    fileprivate var leastAccess: AccessLevel {
+        switch self {
+        case .status, .followEvents, .checkSize, .fencingHistory, .queryCIB, .fencingConfiguration, .awaitCIB,
+            .attributes:
+            .read
+        case .registerFencing, .changeCIB, .cleanup, .refresh, .reportFailure, .setAttribute, .setSecret, .shareSecrets,
+            .changeFiles, .fence, .checkDevice, .forgetFencing, .confirmFenced, .shutDown:
+            .write
+        }
     }
 }

@@ -22,9 +22,10 @@ extension ResourceManagerNode {
             guard client.hasGroups else { return emit(.respond(id, .groupsWanted)) }
             try permit(request, for: client, by: rules)
         }
+        try RequestLimits.check(request)
         switch request {
         case .status: emit(.respond(id, .status(try status(by: rules))))
-        case .followEvents: emit(.respond(id, .done))
+        case .followEvents, .checkSize: emit(.respond(id, .done))
         case .queryCIB(let xpath): emit(.respond(id, .elements(try elements(at: xpath, by: rules))))
         case .fencingConfiguration:
             var root = try elements(at: nil, by: rules).first ?? XMLElement("cib")
@@ -37,6 +38,10 @@ extension ResourceManagerNode {
                 throw ClientFailure(
                     .invalid, "expected a fence device with an id, or a level with a target and an index of 1 to 9")
             }
+            guard registeredFencing.hasRoom(for: element) else {
+                throw ClientFailure(
+                    .invalid, "registered fence devices and levels would exceed \(RegisteredFencing.limits)")
+            }
             send(.fencingRegistered(element, number: requests.openMessage(for: id)))
         case .awaitCIB(let version):
             if version != document.version {
@@ -46,11 +51,11 @@ extension ResourceManagerNode {
             }
         case .changeCIB(let operations, let version):
             try requireLife()
-            self.request(
-                CIBChange(
-                    operations, expectedVersion: version, isFromClient: true, subject: subject(of: client),
-                    origin: origin(of: client)),
-                for: .client(id, request))
+            let change = CIBChange(
+                operations, expectedVersion: version, isFromClient: true, subject: subject(of: client),
+                origin: origin(of: client))
+            try rehearseBeforeSending(change)
+            self.request(change, for: .client(id, request))
         case .cleanup(let resource, let node):
             try forget(resource: resource, node: node, onlyFailed: true, request, id: id, for: client)
         case .refresh(let resource, let node):
@@ -66,28 +71,31 @@ extension ResourceManagerNode {
             send(.attribute(AttributeOrder(node: settings.node, change: change, number: requests.openMessage(for: id))))
         case .setAttribute(let change) where isForStranger(change):
             try requireLife()
-            send(
-                .attributeNoted(
-                    .init(node: change.node, name: change.name, value: change.value),
-                    number: requests.openMessage(for: id)))
+            let note = AttributeNotes.Note(node: change.node, name: change.name, value: change.value)
+            guard attributeNotes.hasRoom(for: note) else {
+                throw ClientFailure(.invalid, "attributes of unknown nodes would exceed \(AttributeNotes.limits)")
+            }
+            send(.attributeNoted(note, number: requests.openMessage(for: id)))
         case .setAttribute(let change):
             let owner = try known(change.node)
             let edits = NodeAttributeEdits(document: document)
             // Of a remote node the document tells everything at once: no member speaks for it.
             if let node = node(named: change.node), isHeld(change) {
                 try edits.check(change, node: node)
+                try heldAttributes.checkRoom(for: change, node: node)
                 try requireLife()
                 send(.attribute(AttributeOrder(node: node, change: change, number: requests.openMessage(for: id))))
                 return
             }
             let operations = try edits.operations(for: change, node: owner)
             try requireLife()
+            let update = CIBChange(operations, subject: subject(of: client), origin: origin(of: client))
+            // Agents set transient attributes all the time, and the checks above are all that those need.
+            if update.subject != nil || change.lifetime == .forever { try rehearseBeforeSending(update) }
             if isRemoval(change) {
                 send(.attributeNoted(.init(node: owner.stateID, name: change.name, value: nil), number: 0))
             }
-            self.request(
-                CIBChange(operations, subject: subject(of: client), origin: origin(of: client)),
-                for: .client(id, request))
+            self.request(update, for: .client(id, request))
         case .setSecret(let resource, let parameter, let value):
             try requireSecrecy(client)
             try requireMembership()
@@ -165,8 +173,9 @@ extension ResourceManagerNode {
     }
 
     func origin(of client: ClientIdentity) -> CIBOrigin {
-        CIBOrigin(
-            node: settings.nodeName, client: client.client.isEmpty ? "client" : client.client, user: client.user,
+        let program = String(decoding: client.client.utf8.prefix(RequestLimits.clientName), as: UTF8.self)
+        return CIBOrigin(
+            node: settings.nodeName, client: program.isEmpty ? "client" : program, user: client.user,
             seconds: wallTime.seconds)
     }
 

@@ -26,6 +26,9 @@ package enum ClientRequest: Sendable, Equatable {
     case status
     /// Whether the client may read the cluster's timeline; the answer is `.done` or `.refused`.
     case followEvents
+    /// Whether the client may send a request of that many bytes; the answer is `.done` or `.refused`. For a client with a subject
+    /// it is asked before the request is parsed.
+    case checkSize(bytes: Int)
     /// Which nodes were fenced, or could not be, since this node came.
     case fencingHistory
     /// The whole CIB when `xpath` is nil, else the elements that it selects: the answer is `.elements`.

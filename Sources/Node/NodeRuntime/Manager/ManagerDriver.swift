@@ -75,6 +75,7 @@ final class ManagerDriver {
     private var turn = Instant.origin
     /// Events of this round that nobody was told yet: to wake other threads for each costs more than the event.
     private var news: [ClusterEvent] = []
+    private var unprivileged = RequestQueue<ResourceManagerNode.Event>()
     private var hasEnded = false
     /// Why the manager has ended, while programs that are told of events still run.
     private var unsaidExit: ExitReason?
@@ -101,7 +102,7 @@ final class ManagerDriver {
             process(.agentFinished(run, outcome))
         case .secretsRead(let secrets): process(.secretsRead(secrets))
         case .remoteLine(let change): process(.remoteLineChanged(change))
-        case .client(let id, let request, let client): process(.clientRequested(id, request, by: client))
+        case .client(let id, let request, let client): take(request, id, from: client)
         case .remoteProgramTold(let message, let remote): process(.remoteProgramTold(message, of: remote))
         case .ringFormed(let description, let interruption):
             publish(
@@ -121,6 +122,27 @@ final class ManagerDriver {
         let nanoseconds = UInt64(clamping: now.seconds) &* 1_000_000_000 &+ UInt64(clamping: now.nanoseconds)
         process(.started(document: document, lineage: lineage, incarnation: nanoseconds))
         watchLoad()
+    }
+
+    private func take(_ request: ClientRequest, _ id: RequestID, from client: ClientIdentity) {
+        let event = ResourceManagerNode.Event.clientRequested(id, request, by: client)
+        guard let user = client.subject?.user else { return process(event) }
+        let wasIdle = unprivileged.isEmpty
+        guard unprivileged.add(event, of: user) else {
+            let text =
+                "user \"\(user)\" has reached the limit of \(type(of: unprivileged).limit) waiting requests; try again later"
+            return outlets.respond(id, .refused(ClientFailure(.unavailable, text)))
+        }
+        if wasIdle { serveUnprivileged() }
+    }
+
+    private func serveUnprivileged() {
+        let start = Instant.now()
+        if let event = unprivileged.take(at: start) {
+            process(event)
+            unprivileged.served(from: start, to: .now())
+        }
+        if !unprivileged.isEmpty { loop.schedule(at: unprivileged.nextTurn) { [unowned self] in serveUnprivileged() } }
     }
 
     private func watchLoad() {

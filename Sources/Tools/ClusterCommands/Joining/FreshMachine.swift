@@ -87,7 +87,7 @@ struct FreshMachine {
     private func places(of files: NodeFiles) -> [(path: String, content: [UInt8], mode: mode_t)] {
         var places = [(path: directory.configuration, content: Array(files.configuration.utf8), mode: mode_t(0o644))]
         if let key = files.key { places.append((directory.authKey, key, 0o400)) }
-        if let key = files.remoteKey { places.append((directory.remoteKeys[0], key, 0o400)) }
+        if let key = files.remoteKey { places.append((directory.remoteKey, key, 0o400)) }
         return places
     }
 }

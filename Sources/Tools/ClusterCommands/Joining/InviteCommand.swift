@@ -147,7 +147,7 @@ struct PresentCluster {
             )
         }
         if crypto.key == nil, fileExists(directory.authKey) { files.key = try readFile(directory.authKey) }
-        if fileExists(directory.remoteKeys[0]) { files.remoteKey = try readFile(directory.remoteKeys[0]) }
+        if fileExists(directory.remoteKey) { files.remoteKey = try readFile(directory.remoteKey) }
         return files
     }
 }

@@ -46,7 +46,6 @@ import XMLTree
                 <primitive id='b'><meta_attributes id='b-m'><nvpair id='b-tr' name='target-role' value='Stopped'/>\
                 </meta_attributes></primitive>
                 """)),
-        .modify(xml("<primitive id='b'><utilization id='b-ut'/></primitive>")),
         .create(xml("<primitive id='n' class='ocf' provider='heartbeat' type='Dummy'/>"), in: .section(.resources)),
         .create(xml("<rsc_location id='l' rsc='a' node='n1' score='1'/>"), in: .section(.constraints)),
         .create(xml("<acl_role id='q'/>"), in: .section(.accessRules)), .delete(xml("<primitive id='a'/>")),
@@ -62,54 +61,54 @@ import XMLTree
 
     /// Permissions, whether each change is allowed (`?`: it is, but the rule refers to what would go), and the elements that are visible: in parentheses where only the `id` is.
     private static let table: [(String, String, String)] = [
-        ("", "nnnnnnnnnnnnnnnnnn", "-"), ("read xpath /cib", "nnnnnnynnnnnnnnnnn", everything),
-        ("write xpath /cib", "yyyyyyyyyyyyyyyyyy", everything),
+        ("", "nnnnnnnnnnnnnnnnn", "-"), ("read xpath /cib", "nnnnnnnnnnnnnnnnn", everything),
+        ("write xpath /cib", "yyyyyyyyyyyyyyyyy", everything),
         (
-            "read xpath /cib|deny xpath //nvpair[@name='passwd']", "nnnnnnynnnnnnnnnnn",
+            "read xpath /cib|deny xpath //nvpair[@name='passwd']", "nnnnnnnnnnnnnnnnn",
             "cib configuration crm_config o o-acl nodes 1 resources a a-i a-u a-m a-tr g b constraints status"
         ),
         (
-            "write xpath /cib|deny xpath //nvpair[@name='passwd']", "ynyyyyyyyyynyyyyyy",
+            "write xpath /cib|deny xpath //nvpair[@name='passwd']", "ynyyyyyyyynyyyyyy",
             "cib configuration crm_config o o-acl nodes 1 resources a a-i a-u a-m a-tr g b constraints status"
         ),
-        ("write xpath /cib|read xpath //resources", "yyyyyyyyyyyyyyyyyy", everything),
+        ("write xpath /cib|read xpath //resources", "yyyyyyyyyyyyyyyyy", everything),
         (
-            "write xpath /cib|deny xpath //resources", "nnynnnynyynnnnnnyy",
+            "write xpath /cib|deny xpath //resources", "nnynnnnyynnnnnnyy",
             "cib configuration crm_config o o-acl nodes 1 constraints status"
         ),
         (
-            "deny xpath /cib|write reference a", "yynyynynnn?yyynynn",
+            "deny xpath /cib|write reference a", "yynyynnnn?yyynynn",
             "cib configuration resources a a-i a-pw a-u a-m a-tr"
         ),
         (
-            "read xpath /cib|write reference a|deny reference a", "nnnnnnynnnnnnnnnnn",
+            "read xpath /cib|write reference a|deny reference a", "nnnnnnnnnnnnnnnnn",
             "cib configuration crm_config o o-acl nodes 1 resources g b constraints status"
         ),
-        ("write xpath //resources", "yynyyyyynnyyyyyynn", "cib configuration resources a a-i a-pw a-u a-m a-tr g b"),
+        ("write xpath //resources", "yynyyyynnyyyyyynn", "cib configuration resources a a-i a-pw a-u a-m a-tr g b"),
         (
-            "write xpath //resources|deny reference a|read reference a-u", "nnnnnyyynnnnnnynnn",
+            "write xpath //resources|deny reference a|read reference a-u", "nnnnnyynnnnnnynnn",
             "cib configuration resources (a) a-i a-u g b"
         ),
-        ("read xpath /cib|write xpath //nvpair[@name='target-role']", "ynnnnyynnnnnynnynn", everything),
-        ("write xpath //nvpair[@name='target-role']", "ynnnnyynnnnnynnynn", "cib configuration resources (a) a-m a-tr"),
+        ("read xpath /cib|write xpath //nvpair[@name='target-role']", "ynnnnynnnnnynnynn", everything),
+        ("write xpath //nvpair[@name='target-role']", "ynnnnynnnnnynnynn", "cib configuration resources (a) a-m a-tr"),
         (
-            "write object-type nvpair", "yyynyyynnnnyynnynn",
+            "write object-type nvpair", "yyynyynnnnyynnynn",
             "cib configuration crm_config o o-acl resources (a) a-i a-pw a-u a-m a-tr"
         ),
         (
-            "write object-type primitive attribute provider", "yynyyyyynnyyyyyynn",
+            "write object-type primitive attribute provider", "yynyyyynnyyyyyynn",
             "cib configuration resources a a-i a-pw a-u a-m a-tr g b"
         ),
-        ("read xpath /cib|write xpath //nvpair[@value='Stopped']", "ynnnnyynnnnnynnnnn", everything),
-        ("read xpath /cib|write xpath //nvpair[@value='Started']", "nnnnnnynnnnnnnnynn", everything),
+        ("read xpath /cib|write xpath //nvpair[@value='Stopped']", "ynnnnynnnnnynnnnn", everything),
+        ("read xpath /cib|write xpath //nvpair[@value='Started']", "nnnnnnnnnnnnnnynn", everything),
         (
-            "read xpath /cib|deny xpath //nvpair/@value", "nnnnnnynnnnnnnnnnn",
+            "read xpath /cib|deny xpath //nvpair/@value", "nnnnnnnnnnnnnnnnn",
             "cib configuration crm_config o nodes 1 resources a a-i a-m g b constraints status"
         ),
-        ("read xpath /cib|deny xpath /", "nnnnnnynnnnnnnnnnn", "-"),
-        ("read object-type status", "nnnnnnynnnnnnnnnnn", "cib status"),
-        ("write xpath //acls", "nnnnnnynnynnnnnnnn", "cib configuration"),
-        ("write xpath //crm_config|read xpath /cib", "nnynnnynnnnnnnnnnn", everything),
+        ("read xpath /cib|deny xpath /", "nnnnnnnnnnnnnnnnn", "-"),
+        ("read object-type status", "nnnnnnnnnnnnnnnnn", "cib status"),
+        ("write xpath //acls", "nnnnnnnnynnnnnnnn", "cib configuration"),
+        ("write xpath //crm_config|read xpath /cib", "nnynnnnnnnnnnnnnn", everything),
     ]
 
     @Test(arguments: table) func asTheIncumbent(_ permissions: String, _ allowed: String, _ visible: String) throws {
@@ -200,29 +199,59 @@ import XMLTree
 
     /// An expression that finds a hidden value must not differ in its success from one that does not.
     @Test func conditionsDoNotSeeWhatIsHidden() throws {
-        let permissions = "read xpath /cib|deny xpath //nvpair[@name='passwd']"
+        let permissions = "read xpath /cib|write xpath //nodes|deny xpath //nvpair[@name='passwd']"
         for guess in ["x", "z"] {
             let change = CIBOperation.deleteMatching(xpath: "//nvpair[@value='\(guess)']")
             #expect(try attempt(change, permissions).get().changedConfiguration == false)
         }
+        let spelling = CIBOperation.deleteMatching(xpath: "//*[starts-with(@id, 'a-p')]")
+        #expect(try attempt(spelling, permissions).get().isEmpty)
         let known = CIBOperation.deleteMatching(xpath: "//nvpair[@value='y']", all: true)
         #expect(throws: CIBFailure.self) { try attempt(known, permissions).get() }
         _ = try attempt(known, "write xpath //resources").get()
     }
 
-    /// Nor must a right guess at a hidden value end otherwise than a wrong one.
-    @Test func guessesEndAlike() throws {
-        let permissions = "read xpath /cib|deny xpath //nvpair[@name='passwd']"
-        for guess in ["x", "z"] {
-            let pair = xml("<nvpair id='a-pw' name='passwd' value='\(guess)'/>")
-            for change in [
-                CIBOperation.modify(pair), .replace(pair), .modify(xml("<nvpair id='a-pw' value='\(guess)'/>")),
-            ] {
-                #expect(throws: CIBFailure.self) { try attempt(change, permissions).get() }
-            }
-            let change = CIBOperation.delete(xml("<nvpair value='\(guess)'/>"))
-            #expect(try attempt(change, permissions).get().changedConfiguration == false)
+    /// Nor must a right guess at a hidden value end otherwise than a wrong one, even for a user who may write all around it.
+    @Test(arguments: [("x", "Dummy"), ("z", "Other")]) func guessesEndAlike(value: String, type: String) throws {
+        let permissions = "write xpath /cib|deny xpath //nvpair[@name='passwd']|deny reference b"
+        let pair = xml("<nvpair id='a-pw' name='passwd' value='\(value)'/>")
+        let set = "/cib/configuration/resources/primitive[@id='a']/instance_attributes"
+        for change in [
+            CIBOperation.modify(pair), .replace(pair), .replace(pair, in: .xpath(set + "/nvpair")),
+            .modify(xml("<primitive id='b' type='\(type)'/>")),
+            .replace(xml("<group id='g'><primitive id='b' class='ocf' provider='heartbeat' type='\(type)'/></group>")),
+            .patch(CIBPatch(changes: [.modify(path: set + "/nvpair", [.init("value", value)])])),
+            .patch(
+                CIBPatch(changes: [
+                    .delete(path: set + "/nvpair", position: nil), .create(path: set, position: 0, pair),
+                ])),
+        ] {
+            #expect(try attempt(change, permissions) == .failure(.hiddenElement))
         }
+        #expect(try attempt(.delete(xml("<nvpair value='\(value)'/>")), permissions).get().isEmpty)
+    }
+
+    @Test func aHiddenValueSurvivesChangesAroundIt() throws {
+        var document = try Self.document("write xpath /cib|deny xpath //primitive[@id='a']//nvpair[@name='passwd']")
+        func apply(_ edit: CIBOperation) throws(CIBFailure) {
+            try document.apply(CIBChange([edit], subject: AccessSubject(user: "u"), origin: testOrigin))
+        }
+        try apply(.modify(xml("<instance_attributes id='a-i'><nvpair id='a-u' value='z'/></instance_attributes>")))
+        #expect(document.root.firstDescendant(id: "a-pw") == xml("<nvpair id='a-pw' name='passwd' value='x'/>"))
+        // Under another id the resource would show its password.
+        let renaming = CIBPatch(changes: [.modify(path: "/cib/configuration/resources/primitive", [.init("id", "c")])])
+        #expect(throws: CIBFailure.hiddenElement) { try apply(.patch(renaming)) }
+    }
+
+    /// An element with nothing but an id can have a meaning.
+    @Test func emptyElementsNeedTheRightToWrite() throws {
+        let empty = CIBOperation.create(xml("<tag id='t'><obj_ref id='a'/></tag>"))
+        #expect(throws: CIBFailure.self) { try attempt(empty, "read xpath /cib|write xpath //nodes").get() }
+        _ = try attempt(empty, "read xpath /cib|write xpath //obj_ref").get()
+    }
+
+    @Test func aReaderIsRefusedEvenWhatChangesNothing() throws {
+        #expect(throws: CIBFailure.self) { try attempt(.deleteMatching(xpath: "//nothing"), "read xpath /cib").get() }
     }
 
     /// What a `deny` is for must not become open because nobody can say what that is.

@@ -109,7 +109,7 @@ extension TestCluster {
             case .ask(let id, let request, let identity):
                 schedule(.zero, member, .clientRequested(id, request, by: identity))
             case .tellRemote(let message, let name): schedule(.zero, member, .remoteProgramTold(message, of: name))
-            case .respond, .tell, .disconnect, .work: break  // There are no others.
+            case .respond, .tell, .disconnect, .work, .readOn: break  // There are no others.
             }
         }
     }

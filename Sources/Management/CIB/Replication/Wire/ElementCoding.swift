@@ -51,9 +51,14 @@ extension ByteReader {
         for _ in 0..<childCount { children.append(try readElement(depth: depth + 1)) }
         var element = XMLElement(name: name, attributes: attributes, children: children, text: text, line: line)
         if mark & commentMark != 0 {
+            // Places ascend, so one pass merges comments and children.
+            var (nodes, rest) = ([XMLNode](), children[...])
             for _ in 0..<(try readCount(eachAtLeast: 8)) {
-                element.insert(.comment(try readText()), at: Int(clamping: try read(UInt32.self)))
+                let (comment, place) = (try readText(), Int(clamping: try read(UInt32.self)))
+                while nodes.count < place, let child = rest.popFirst() { nodes.append(.element(child)) }
+                nodes.append(.comment(comment))
             }
+            element.nodes = nodes + rest.map(XMLNode.element)
         }
         return element
     }

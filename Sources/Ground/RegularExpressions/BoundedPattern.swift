@@ -1,0 +1,118 @@
+/// A POSIX extended regular expression that is safe for untrusted patterns: its size is limited, and matching takes at most `size`
+/// steps for each byte of the text.
+///
+/// It works on bytes, as the C locale does. It knows `\w`, `\s`, `\d`, their capitals, and the word boundaries `\b`, `\B`, `\<`, `\>`.
+///
+/// - Source: regex(7); Thompson 1968.
+package struct BoundedPattern: Sendable {
+    package enum Failure: Error, Sendable, Equatable, CustomStringConvertible {
+        /// The text is no regular expression.
+        case invalid
+        case tooLarge
+        /// Matching those can take exponential time.
+        case backReference
+
+        package var description: String {
+            switch self {
+            case .invalid: "is not a regular expression"
+            case .tooLarge:
+                "exceeds the limit of \(BoundedPattern.sizeLimit) bytes or states, or of \(BoundedPattern.depthLimit) levels of nesting"
+            case .backReference: "has a back reference, which is not supported"
+            }
+        }
+    }
+
+    /// A state of the automaton. Offsets are relative, so a sequence of states can be repeated as it is.
+    enum State: Sendable {
+        case byte(in: ByteSet)
+        case anchor(Anchor)
+        /// Continues at both offsets.
+        case fork(Int, Int)
+    }
+
+    enum Anchor: Sendable { case start, end, wordStart, wordEnd, wordBoundary, notWordBoundary }
+
+    /// The most bytes of a pattern, and the most states once repetitions are written out.
+    static let sizeLimit = 4096
+    /// Groups within groups.
+    static let depthLimit = 32
+
+    private let states: [State]
+
+    package init(_ text: String) throws(Failure) { states = try PatternCompiler.compile(text) }
+
+    /// The most steps that matching takes for each byte.
+    package var size: Int { states.count + 1 }
+
+    /// Whether the pattern matches anywhere in the text.
+    package func matches(_ text: String) -> Bool {
+        let bytes = Array(text.utf8)
+        var lastVisit = [Int](repeating: -1, count: states.count)
+        var pending: [Int] = []
+        for position in 0...bytes.count {
+            var advanced: [Int] = []
+            pending.append(0)
+            while let index = pending.popLast() {
+                if index == states.count { return true }
+                if lastVisit[index] == position { continue }
+                lastVisit[index] = position
+                switch states[index] {
+                case .byte(let set):
+                    if position < bytes.count, set.contains(bytes[position]) { advanced.append(index + 1) }
+                case .anchor(let anchor): if Self.holds(anchor, at: position, in: bytes) { pending.append(index + 1) }
+                case .fork(let one, let other):
+                    pending.append(index + one)
+                    pending.append(index + other)
+                }
+            }
+            pending = advanced
+        }
+        return false
+    }
+
+    private static func holds(_ anchor: Anchor, at position: Int, in bytes: [UInt8]) -> Bool {
+        let followsWord = position > 0 && ByteSet.word.contains(bytes[position - 1])
+        let precedesWord = position < bytes.count && ByteSet.word.contains(bytes[position])
+        return switch anchor {
+        case .start: position == 0
+        case .end: position == bytes.count
+        case .wordStart: !followsWord && precedesWord
+        case .wordEnd: followsWord && !precedesWord
+        case .wordBoundary: followsWord != precedesWord
+        case .notWordBoundary: followsWord == precedesWord
+        }
+    }
+}
+
+/// A set of bytes.
+struct ByteSet: Sendable {
+    static let word = ByteSet(ranges: "azAZ09__")
+    /// The character classes of the C locale.
+    static let classes = [
+        "alpha": "azAZ", "digit": "09", "alnum": "azAZ09", "upper": "AZ", "lower": "az", "xdigit": "09afAF",
+        "space": "\t\r  ", "blank": "\t\t  ", "punct": "!/:@[`{~", "print": " ~", "graph": "!~",
+        "cntrl": "\0\u{1F}\u{7F}\u{7F}",
+    ].mapValues { ByteSet(ranges: $0) }
+
+    private var words = SIMD4<UInt64>()
+
+    init() {}
+
+    init(_ range: ClosedRange<UInt8>) { for byte in range { words[Int(byte >> 6)] |= 1 << UInt64(byte & 63) } }
+
+    /// - Parameter ranges: the first and the last byte of each.
+    private init(ranges: String) {
+        let bytes = Array(ranges.utf8)
+        for index in stride(from: 0, to: bytes.count, by: 2) { add(ByteSet(bytes[index]...bytes[index + 1])) }
+    }
+
+    mutating func add(_ other: ByteSet) { words |= other.words }
+
+    func contains(_ byte: UInt8) -> Bool { words[Int(byte >> 6)] >> UInt64(byte & 63) & 1 == 1 }
+
+    var inverted: ByteSet {
+        var set = self
+        set.words = ~words
+        return set
+    }
+}

@@ -1,0 +1,33 @@
+/// Checks text from a client before a parser sees it, for markup that takes more than linear time or too much memory to parse.
+///
+/// One pass that needs no well-formed text: every `<` begins a tag, also inside a comment, because a parser may continue there after
+/// an error.
+func checkUntrustedMarkup(_ bytes: UnsafeRawBufferPointer) throws(XMLFailure) {
+    var (tags, attributes, namespaces, line) = (0, 0, 0, 1)
+    var isInTag = false
+    var quote: UInt8?
+    func check(_ count: Int, _ limit: Int, _ what: StaticString) throws(XMLFailure) {
+        if count > limit { throw XMLFailure(.limitExceeded, "more than the limit of \(limit) \(what)", line: line) }
+    }
+    var index = 0
+    while index < bytes.count {
+        let byte = bytes[index]
+        index += 1
+        if byte == 0x0A {
+            line += 1
+        } else if byte == UInt8(ascii: "<") {
+            (tags, attributes, isInTag, quote) = (tags + 1, 0, true, nil)
+            try check(tags, XMLLimits.untrustedTags, "tags in one document")
+        } else if quote != nil {
+            if byte == quote { quote = nil }
+        } else if !isInTag || byte == UInt8(ascii: ">") {
+            isInTag = false
+        } else if byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "'") {
+            (attributes, quote) = (attributes + 1, byte)
+            try check(attributes, XMLLimits.untrustedAttributes, "attributes in one element")
+        } else if byte == UInt8(ascii: "x"), bytes[index...].starts(with: "mlns".utf8) {
+            namespaces += 1
+            try check(namespaces, XMLLimits.untrustedAttributes, "namespace declarations in one document")
+        }
+    }
+}

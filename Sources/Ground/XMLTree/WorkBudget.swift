@@ -1,0 +1,32 @@
+/// A limit on the work that one request may cause, counted in steps.
+///
+/// A step is about as much work as looking at one element. Steps do not depend on a clock, so every node counts the same.
+package struct WorkBudget: Sendable {
+    /// For work that the daemon asks of itself.
+    package static let unlimited = WorkBudget(steps: .max)
+
+    private let limit: Int
+    private var used = 0
+
+    package init(steps: Int) { limit = steps }
+
+    /// - Throws: `XMLFailure` `.limitExceeded` once the steps spent so far exceed the limit.
+    package mutating func spend(_ steps: Int) throws(XMLFailure) {
+        guard steps <= limit - used else {
+            throw XMLFailure(
+                .limitExceeded,
+                "the request exceeds the work limit of \(limit) steps: use fewer edits or simpler XPath expressions")
+        }
+        used += steps
+    }
+
+    /// Runs `body` with what is left, but with at most `steps`, and charges what it spends.
+    mutating func lend<Result>(
+        atMost steps: Int, _ body: (inout WorkBudget) throws(XMLFailure) -> Result
+    ) throws(XMLFailure) -> Result {
+        guard steps < limit - used else { return try body(&self) }
+        var part = WorkBudget(steps: steps)
+        defer { used += part.used }
+        return try body(&part)
+    }
+}

@@ -1,0 +1,111 @@
+/// An element indexed for XPath 1.0 expressions. Keep it to evaluate several: indexing takes longer than most expressions do.
+///
+/// Expressions come from clients, so every step of an evaluation is charged to a `WorkBudget`. They do not see comments.
+package struct XPathDocument: Sendable {
+    /// The document node, an element, an attribute or an element's text. The order is document order.
+    struct Node: Comparable {
+        static let document = Node(element: -1)
+        static let textPart = Int32.max
+
+        /// The number in document order of the element that the node is or belongs to.
+        var element: Int32
+        /// 0 for the element itself, from 1 for its attributes, or `textPart`.
+        var part: Int32 = 0
+
+        static func < (left: Node, right: Node) -> Bool {
+            left.element != right.element ? left.element < right.element : left.part < right.part
+        }
+    }
+
+    struct Entry {
+        let element: XMLElement
+        let parent: Int32
+        /// Among the parent's children, omitted ones included.
+        let index: Int32
+        /// The number of the first element after this one and its descendants.
+        var end: Int32
+    }
+
+    /// The longest expression of a request, in bytes.
+    private static let lengthLimit = 4096
+    /// The most steps for one expression, whatever the request has left. This also bounds its memory.
+    private static let stepLimit = 50_000_000
+
+    /// The root of the document.
+    package let root: XMLElement
+    /// In document order.
+    private(set) var entries: [Entry] = []
+
+    /// - Parameter isOmitted: selects elements below the root that expressions must not see, with their descendants.
+    /// - Complexity: linear in the number of elements.
+    package init(_ root: XMLElement, omitting isOmitted: (XMLElement) -> Bool = { _ in false }) {
+        self.root = root
+        add(root, parent: -1, index: 0, isOmitted)
+    }
+
+    private mutating func add(_ element: XMLElement, parent: Int32, index: Int, _ isOmitted: (XMLElement) -> Bool) {
+        let number = entries.count
+        entries.append(Entry(element: element, parent: parent, index: Int32(index), end: 0))
+        for (index, child) in element.children.enumerated() where !isOmitted(child) {
+            add(child, parent: Int32(number), index: index, isOmitted)
+        }
+        entries[number].end = Int32(entries.count)
+    }
+
+    /// The steps to charge for indexing the document.
+    package var indexingSteps: Int { entries.count * 4 }
+
+    /// The elements that an expression selects, in document order. A selected attribute or text stands for its element, and the
+    /// document node for the root.
+    ///
+    /// - Throws: `XMLFailure` `.expression` when it is invalid or its result is no node set, `.limitExceeded` when it takes too many steps.
+    package func select(xpath: String, budget: inout WorkBudget) throws(XMLFailure) -> [XMLIndexPath] {
+        guard (1...Self.lengthLimit).contains(xpath.utf8.count) else {
+            throw XMLFailure(
+                .expression, "an XPath expression has 1 to \(Self.lengthLimit) bytes, this one \(xpath.utf8.count)")
+        }
+        guard let numbers = try numbers(selectedBy: xpath, &budget) else {
+            throw XMLFailure(.expression, "\"\(xpath)\" does not select elements")
+        }
+        try budget.spend(numbers.count * 8)
+        return numbers.map { number in
+            sequence(first: entries[number]) { $0.parent < 0 ? nil : entries[Int($0.parent)] }
+                .map { Int($0.index) }.dropLast().reversed()
+        }
+    }
+
+    /// - Returns: ascending; `nil` when the result is no node set.
+    fileprivate func numbers(selectedBy xpath: String, _ budget: inout WorkBudget) throws(XMLFailure) -> [Int]? {
+        try budget.spend(xpath.utf8.count * 16)
+        let expression = try XPathParser.parse(xpath)
+        let value = try budget.lend(atMost: Self.stepLimit) { (budget) throws(XMLFailure) in
+            var evaluator = XPathEvaluator(entries: entries, text: xpath, budget: budget)
+            defer { budget = evaluator.budget }
+            return try evaluator.value(of: expression, XPathEvaluator.Context(node: .document))
+        }
+        guard case .nodes(let nodes) = value else { return nil }
+        var numbers: [Int] = []
+        for number in nodes.map({ max(0, Int($0.element)) }) where number != numbers.last { numbers.append(number) }
+        return numbers
+    }
+}
+
+extension XMLElement {
+    /// As `XPathDocument.select(xpath:budget:)` with this element as the root, limited only as every single expression is.
+    package func select(xpath: String) throws(XMLFailure) -> [XMLIndexPath] {
+        var budget = WorkBudget.unlimited
+        return try XPathDocument(self).select(xpath: xpath, budget: &budget)
+    }
+
+    /// For each XPath expression the elements that it selects, as their numbers in document order; this element has 0.
+    ///
+    /// `nil` for an expression that cannot be evaluated. One whose result is no node set, such as a sum, selects nothing.
+    package func numbers(selectedBy expressions: [String]) -> [[Int]?] {
+        if expressions.isEmpty { return [] }
+        let document = XPathDocument(self)
+        return expressions.map { expression in
+            var budget = WorkBudget.unlimited
+            do { return try document.numbers(selectedBy: expression, &budget) ?? [] } catch { return nil }
+        }
+    }
+}

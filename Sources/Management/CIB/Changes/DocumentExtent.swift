@@ -1,0 +1,90 @@
+internal import XMLTree
+
+/// Measures a CIB as its readers see it: with a copy of the definition in place of every `id-ref`.
+///
+/// A few references that refer to each other would otherwise expand without end on every node.
+struct DocumentExtent {
+    private struct Extent {
+        var bytes: Int
+        /// Levels of elements, its own included.
+        var height = 1
+    }
+
+    private let root: XMLElement
+    private let expandsReferences: Bool
+    /// By id; collected at the first reference.
+    private var definitions: [String: XMLElement]?
+    private var extents: [String: Extent] = [:]
+
+    /// Checks what a client's edits made of a document. One that was beyond the limits before may still shrink.
+    ///
+    /// - Complexity: linear in the size of the document without its operation history.
+    /// - Throws: `.malformed` with the limit that is exceeded.
+    static func check(_ root: XMLElement, madeFrom before: XMLElement) throws(CIBFailure) {
+        do { _ = try size(of: root) } catch {
+            guard (try? size(of: before)) == nil, let old = try? size(of: before, expanding: false),
+                let new = try? size(of: root, expanding: false), new < old
+            else { throw error }
+        }
+    }
+
+    /// - Parameter expanding: `false` measures the text as it is, without limits.
+    static func size(of root: XMLElement, expanding: Bool = true) throws(CIBFailure) -> Int {
+        var measure = DocumentExtent(root: root, expandsReferences: expanding)
+        return try measure.extent(of: root, ancestors: 0).bytes
+    }
+
+    private init(root: XMLElement, expandsReferences: Bool) {
+        self.root = root
+        self.expandsReferences = expandsReferences
+    }
+
+    private mutating func extent(of element: XMLElement, ancestors: Int) throws(CIBFailure) -> Extent {
+        guard ancestors < CIBLimits.depth || !expandsReferences else { throw Self.tooDeep }
+        let margin = 2 * ancestors + 8
+        var result = Extent(bytes: 2 * (element.name.utf8.count + margin) + element.text.utf8.count)
+        for attribute in element.attributes {
+            result.bytes += attribute.name.utf8.count + attribute.value.utf8.count + 4
+        }
+        for comment in element.commentsBefore { result.bytes += comment.utf8.count + margin }
+        for comment in element.commentsAtEnd { result.bytes += comment.utf8.count + margin }
+        if expandsReferences, let id = element["id-ref"],
+            let definition = try extent(ofID: id, ancestors: ancestors + 1)
+        {
+            result = Extent(bytes: result.bytes + definition.bytes, height: definition.height + 1)
+        }
+        // The history is in `/cib/status/node_state/lrm`, where clients cannot add anything.
+        let holdsHistory = ancestors == 2 && element.name == "node_state"
+        for child in element.children where !holdsHistory || child.name != "lrm" {
+            let inner = try extent(of: child, ancestors: ancestors + 1)
+            result = Extent(bytes: result.bytes + inner.bytes, height: max(result.height, inner.height + 1))
+        }
+        guard result.bytes <= CIBLimits.size || !expandsReferences else {
+            throw CIBFailure(
+                .malformed, "the CIB would exceed its size limit of \(CIBLimits.size) bytes, with every id-ref expanded"
+            )
+        }
+        return result
+    }
+
+    private mutating func extent(ofID id: String, ancestors: Int) throws(CIBFailure) -> Extent? {
+        if definitions == nil {
+            var found: [String: XMLElement] = [:]
+            for section in root.children where section.name != "status" {
+                section.forEachDescendant { if let id = $0.id, found[id] == nil { found[id] = $0 } }
+            }
+            definitions = found
+        }
+        guard let definition = definitions?[id] else { return nil }
+        if extents[id] == nil {
+            let measured = try extent(of: definition, ancestors: ancestors)
+            extents[id] = measured
+        }
+        guard ancestors + (extents[id]?.height ?? 0) <= CIBLimits.depth else { throw Self.tooDeep }
+        return extents[id]
+    }
+
+    private static let tooDeep = CIBFailure(
+        .malformed,
+        CIBLimits.tooDeep.message + ", with every id-ref expanded; check for an id-ref that refers to itself")
+}

@@ -1,0 +1,61 @@
+import Agents
+import CIB
+import XMLTree
+
+/// The limits, in bytes, of requests and of what they can make every node remember outside the configuration.
+package enum RequestLimits {
+    /// A request that anybody may send who has any access rule. Larger ones need `ClientRequest.checkSize` first.
+    package static let smallRequest = 64 << 10
+    /// A request of a user whom access rules permit to write something.
+    static let restrictedRequest = 4 << 20
+    /// The name of a node, resource, device, attribute or set of attributes.
+    static let name = 1024
+    /// A secret's resource and parameter are file names, and the latter gets a suffix.
+    static let secretName = 250
+    /// The value of a node attribute or a secret.
+    static let value = 64 << 10
+    /// All transient attributes of one node in the CIB; likewise all private and dampened attributes of the cluster.
+    static let attributes = 8 << 20
+    /// What the name of a client program may take in the CIB.
+    static let clientName = 64
+
+    /// What one attribute counts towards a limit. The constant stands for its ids and for the memory around it.
+    static func size(ofAttribute name: String, _ value: String?) -> Int {
+        64 + name.utf8.count + (value?.utf8.count ?? 0)
+    }
+
+    /// - Throws: `.invalid` with the limit that is exceeded.
+    static func check(_ what: String, bytes: Int, limit: Int) throws(ClientFailure) {
+        guard bytes > limit else { return }
+        throw ClientFailure(.invalid, "\(what) would take \(bytes) bytes, over the limit of \(limit) bytes")
+    }
+
+    /// Checks the texts of a request that go into messages, logs or the memory of all nodes. Changes of the CIB have `CIBLimits`.
+    static func check(_ request: ClientRequest) throws(ClientFailure) {
+        let names: [String?]
+        switch request {
+        case .setAttribute(let change):
+            names = [change.node, change.name, change.set]
+            try check("the attribute's value", bytes: change.value?.utf8.count ?? 0, limit: value)
+        case .setSecret(let resource, let parameter, let secret):
+            for name in [resource, parameter] {
+                try check("a secret's name", bytes: name.utf8.count, limit: secretName)
+            }
+            return try check("the secret", bytes: secret?.utf8.count ?? 0, limit: value)
+        case .registerFencing(let element):
+            var budget = WorkBudget(steps: 1_000_000)
+            // It will be below cib, configuration and a section.
+            do { return try CIBLimits.check(element, ancestors: 3, &budget) } catch { throw ClientFailure(error) }
+        case .cleanup(let resource, let node), .refresh(let resource, let node): names = [resource, node]
+        case .reportFailure(let resource, let node): names = [resource, node]
+        case .checkDevice(let device, let target, let member): names = [device, target, member]
+        case .fence(let node, _, _, _, _), .confirmFenced(let node): names = [node]
+        case .forgetFencing(let node): names = [node]
+        case .status, .followEvents, .checkSize, .fencingHistory, .queryCIB, .fencingConfiguration, .awaitCIB,
+            .changeCIB,
+            .attributes, .shareSecrets, .changeFiles, .shutDown:
+            return
+        }
+        for text in names { try check("a name in the request", bytes: text?.utf8.count ?? 0, limit: name) }
+    }
+}

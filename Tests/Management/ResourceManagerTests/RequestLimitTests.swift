@@ -1,0 +1,77 @@
+import CIB
+import ClusterTypes
+import Fencing
+import ResourceManager
+import Testing
+import XMLTree
+
+/// What a client can make all nodes remember is limited, and a refused request stays on the node that was asked.
+@Suite struct RequestLimitTests {
+    private let cluster = TestCluster(2)
+    private let large = String(repeating: "x", count: 60_000)
+
+    init() {
+        for node in 1...2 { cluster.start(node) }
+        cluster.run(.seconds(2))
+    }
+
+    /// The message of a refusal, which must not have reached the other node.
+    private func refusal(_ request: ClientRequest) -> String? {
+        var sent = 0
+        cluster.observer = { if case .messaging = $0 { sent += 1 } }
+        let id = cluster.request(1, request)
+        cluster.run(.milliseconds(10))
+        guard case .refused(let failure) = cluster.response(1, id) else { return nil }
+        #expect(sent == 0)
+        return failure.message
+    }
+
+    private func attribute(_ name: String, _ value: String?, node: String = "n1", isPrivate: Bool = false)
+        -> ClientRequest
+    {
+        var change = NodeAttributeChange(node: node, name: name, value: value, lifetime: .reboot)
+        (change.isPrivate, change.mayBeForStranger) = (isPrivate, true)
+        return .setAttribute(change)
+    }
+
+    @Test func longNamesAndValuesAreRefused() {
+        for request in [
+            attribute(large, nil), attribute("a", large + large), .fence(node: large, action: .off),
+            .forgetFencing(node: large),
+            .setSecret(resource: "r", parameter: "p", value: large + large),
+            .setSecret(resource: large, parameter: "p", value: ""),
+        ] {
+            #expect(refusal(request)?.contains("over the limit") == true)
+        }
+    }
+
+    @Test(arguments: [("n1", true), ("n1", false), ("unknown", false)])
+    func attributesHaveATotalLimit(node: String, isPrivate: Bool) {
+        let message = (0..<200).lazy.compactMap {
+            refusal(attribute("a\($0)", large, node: node, isPrivate: isPrivate))
+        }.first { _ in true }
+        #expect(message?.contains("limit") == true)
+        #expect(refusal(attribute("a0", nil, node: node)) == nil)
+        #expect(refusal(attribute("b", "1", node: node, isPrivate: isPrivate)) == nil)
+    }
+
+    @Test func registeredDevicesHaveATotalLimit() {
+        let messages = (0..<18).map {
+            refusal(.registerFencing(.fenceDevice("f\($0)", agent: "a", parameters: [("p", large)])))
+        }
+        #expect(messages.first == .some(nil) && messages[17]?.contains("limit") == true)
+    }
+
+    @Test func aChangeIsRehearsedBeforeItIsSent() {
+        #expect(refusal(.changeCIB([.create(XMLElement("a"), in: .section(.resources))], expectedVersion: nil)) != nil)
+    }
+
+    @Test func aChangeMayBuildOnOneThatIsUnderWay() {
+        let ids = [
+            CIBOperation.create(XMLElement("cluster_property_set", ["id": "o"])),
+            .create(XMLElement("nvpair", ["id": "p", "name": "a", "value": "1"]), in: .xpath("//*[@id='o']")),
+        ].map { cluster.request(1, .changeCIB([$0], expectedVersion: nil)) }
+        cluster.run(.seconds(1))
+        #expect(ids.allSatisfy { if case .changed = cluster.response(1, $0) { true } else { false } })
+    }
+}
