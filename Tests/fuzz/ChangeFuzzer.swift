@@ -1,6 +1,6 @@
-import CIB
-import ClusterTypes
-import XMLTree
+internal import CIB
+internal import ClusterTypes
+internal import XMLTree
 
 /// A client's change of the CIB. The first line is the user; each other line is an edit: `OPERATION|SCOPE|XML`.
 ///

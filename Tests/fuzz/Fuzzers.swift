@@ -1,8 +1,8 @@
-import Glibc
-import HTTPMessages
-import JSONText
-import RegularExpressions
-import XMLTree
+internal import Glibc
+internal import HTTPMessages
+internal import JSONText
+internal import RegularExpressions
+internal import XMLTree
 
 /// By the name in the environment variable `FUZZER`. Besides the properties that each checks, none may trap or hang.
 private let fuzzers: [String: @Sendable ([UInt8]) -> Void] = [

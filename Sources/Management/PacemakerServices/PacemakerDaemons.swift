@@ -110,14 +110,15 @@ package struct PacemakerDaemons: Sendable {
         case .said(let content, let id, let number):
             guard let program = programs[id] else { break }
             let call = ProgramCall(program: program, content: content, node: program.remote ?? node, time: time)
-            proceed(Self.serve(call), call, number)
+            // What a remote node sends is parsed before it is known whose it is, so its size is checked only now.
+            let bytes = program.remote == nil ? 0 : content.compact().utf8.count
+            let step =
+                bytes > RequestLimits.smallRequest ? Self.checkSize(bytes) { Self.serve(call) } : Self.serve(call)
+            proceed(step, call, number)
         case .announced(let bytes, let id):
             guard let program = programs[id] else { break }
             let call = ProgramCall(program: program, content: XMLElement("announcement"), node: node, time: time)
-            let check = Step.ask(.checkSize(bytes: bytes)) { response in
-                if case .refused(let failure) = response { .disconnect(reason: failure.message) } else { .readOn }
-            }
-            proceed(check, call, nil)
+            proceed(Self.checkSize(bytes) { .readOn }, call, nil)
         case .disconnected(let id):
             if programs.removeValue(forKey: id)?.service == .executor { executor.programLeft(id) }
             computations = computations.prefix(1) + computations.dropFirst().filter { $0.call.program.id != id }
@@ -133,6 +134,12 @@ package struct PacemakerDaemons: Sendable {
         case .worked(.agentFinished(let run, let outcome)): executor.agentFinished(run, outcome)
         case .worked(.timerFired(let timer)): executor.timerFired(timer)
         case .worked(.scheduleComputed(let outcome)): conclude(outcome)
+        }
+    }
+
+    private static func checkSize(_ bytes: Int, then next: @escaping @Sendable () -> Step) -> Step {
+        .ask(.checkSize(bytes: bytes)) { response in
+            if case .refused(let failure) = response { .disconnect(reason: failure.message) } else { next() }
         }
     }
 

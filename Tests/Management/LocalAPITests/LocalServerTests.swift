@@ -143,9 +143,9 @@ private let status = NodeStatus(
     @Test func groupsAreLookedUpOnlyWhenTheyAreWanted() throws {
         let areWanted = Mutex(false)
         let asked = Mutex<[Bool]>([])
-        let server = try TestServer { _, identity in
-            asked.withLock { $0.append(identity.hasGroups) }
-            return areWanted.withLock { $0 } && !identity.hasGroups ? .groupsWanted : .done
+        let server = try TestServer { request, identity in
+            if request == .shutDown { asked.withLock { $0.append(identity.hasGroups) } }
+            return request == .shutDown && areWanted.withLock { $0 } && !identity.hasGroups ? .groupsWanted : .done
         }
         defer { server.stop() }
         let client = NodeClient(socketPath: server.path, clientName: "tester/1", timeout: .seconds(10), user: "guest")

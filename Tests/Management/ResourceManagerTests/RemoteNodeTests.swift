@@ -190,6 +190,8 @@ import XMLTree
         try cluster.configure(1, "<acl_target id='r1'><role id='sees'/></acl_target>", in: .accessRules)
         cluster.run(.milliseconds(100))
         #expect(codes() == ["0", "-13"])
+        let large = XMLElement("x", ["cib_op": "cib_query", "padding": String(repeating: "x", count: 1 << 17)])
+        #expect(ask(cluster, "cib_rw", large)?["lrmd_ipc_op"] == "destroy")
     }
 
     @Test func whatIsNotAnsweredIsEnded() throws {

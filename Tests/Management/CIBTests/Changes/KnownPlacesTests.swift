@@ -63,7 +63,9 @@ import XMLTree
         ]
         for expression in expressions {
             #expect(PatchPath(xpath: expression) != nil)
-            #expect(try root.paths(matching: expression) == root.select(xpath: expression), "\(expression)")
+            #expect(
+                try root.query(xpath: expression) == root.select(xpath: expression).map { root.element(at: $0) },
+                "\(expression)")
         }
         for expression in ["/", "//x", "/cib/", "/cib/*", "/cib/status | /cib", "/cib/x[1]", "/cib/@id", "cib", "/a:b"]
         {
