@@ -25,7 +25,8 @@ package enum CIBLimits {
     package static func check(_ element: XMLElement, ancestors: Int, _ budget: inout WorkBudget) throws(CIBFailure) {
         do throws(CIBFailure) {
             guard ancestors < depth else { throw tooDeep }
-            try budget.charge(16)
+            // This pays for validating it, too.
+            try budget.charge(200)
             try check(name: element.name)
             try check(attributeCount: element.attributes.count)
             for attribute in element.attributes { try check(attribute.name, attribute.value, &budget) }

@@ -75,6 +75,20 @@ import XMLTree
         #expect(try refusal([location(doubling.joined())])?.message.contains("size limit") == true)
     }
 
+    @Test func theValidatorGetsNestedRulesFlat() throws {
+        func location(_ innermost: String) -> XMLElement {
+            let rules = (0..<6).reduce(innermost) { "<rule id='r\($1)' score='1'>\($0)</rule>" }
+            return xml("<rsc_location id='l' rsc='a'>\(rules)</rsc_location>")
+        }
+        var valid = location("<expression id='e' attribute='a' operation='defined'/>")
+        #expect(try refusal([.create(valid)]) == nil)
+        #expect(try refusal([.create(location("<expression id='e' attribute='a'/>"))])?.elementID == "e")
+        #expect(try refusal([.create(location(""))])?.elementID == "r0")
+        valid.flattenRules()
+        #expect(valid.children[0].children.count == 5)
+        #expect(valid.children[0].children.flatMap(\.children).allSatisfy { $0.children.isEmpty })
+    }
+
     @Test func patternsAreLimited() throws {
         func location(_ pattern: String) -> CIBOperation {
             .create(xml("<rsc_location id='l' rsc-pattern='\(pattern)' node='n1' score='1'/>"))

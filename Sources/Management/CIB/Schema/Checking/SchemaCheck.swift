@@ -22,6 +22,7 @@ package struct SchemaCheck {
         }
         // Text means nothing in a CIB; the incumbents drop it when they read one.
         if checked.hasText { checked.removeText() }
+        if checked.hasDeepRules { checked.flattenRules() }
         self.checked = checked
         changedSections = before.flatMap { checked.sectionsChanged(since: $0) }
     }
