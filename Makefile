@@ -8,6 +8,7 @@ WATCHDOG_SEEDS ?= 40
 MESSAGING_SEEDS ?= 300
 DECODER_SEEDS ?= 500
 MINUTES ?= 5
+FUZZ_SECONDS ?= 5
 JOBS ?= $(shell nproc)
 
 # The products are linked statically: a node then needs no Swift installation, and need not look for libraries beside themselves. The
@@ -23,7 +24,7 @@ PAPER = --failures $(FAILURES)-paper --part paper
 NAMES = names
 INSTALLED = node $(NAMES)
 
-.PHONY: help demo test test-long beside compiler programs build bench chaos lab install uninstall package clean lint unit simulate agents integration live paper
+.PHONY: help demo test test-long beside compiler programs build bench chaos lab install uninstall package clean lint unit simulate fuzz agents integration live paper
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -54,10 +55,11 @@ test: ## check everything: unit tests, simulator seeds, agents, real pairs
 	@$(MAKE) --no-print-directory --jobs 3 --output-sync=target live paper beside || { cat $(FAILURES)-* 2>/dev/null; exit 1; }
 	@echo "make test: everything passed"
 
-test-long: ## run the long campaigns (about two hours): 5,000 seeds, 5,000 resources, an upgrade between builds, chaos
+test-long: ## run the long campaigns (some hours): 5,000 seeds, fuzzers, 5,000 resources, an upgrade between builds, chaos
 	@tools/packages test
 	@$(MAKE) --no-print-directory build
 	@$(MAKE) --no-print-directory simulate SEEDS=5000 DEVICE_SEEDS=1000 WATCHDOG_SEEDS=500 MESSAGING_SEEDS=2000 DECODER_SEEDS=3000
+	@$(MAKE) --no-print-directory fuzz FUZZ_SECONDS=600
 	@Tests/integration/run --part long
 	@$(MAKE) --no-print-directory chaos MINUTES=15
 	@Tests/chaos/run --minutes 5 --nodes 2 --resources 2000 --only power-cut,stop-node,kill-daemon
@@ -66,11 +68,11 @@ test-long: ## run the long campaigns (about two hours): 5,000 seeds, 5,000 resou
 # Real nodes mostly wait: the compiler gets the time that they leave.
 beside:
 	@$$(chrt --idle 0 echo chrt --idle 0 2>/dev/null) $(SWIFT) build --build-tests # some containers forbid it
-	@nice $(MAKE) --no-print-directory JOBS=1 unit simulate
+	@nice $(MAKE) --no-print-directory JOBS=1 unit simulate fuzz
 
 lint: ## check the format of the sources and the scripts
 	@$(SWIFT) format lint --strict --recursive --parallel Package.swift Sources Tests
-	@shellcheck -x tools/packages packaging/build packaging/install packaging/*-generator packaging/debian/*.p* Tests/integration/run Tests/integration/*.sh Tests/lab/machine Tests/lab/node Tests/lab/agents/* Tests/peers/*-suites Tests/peers/executor-suite
+	@shellcheck -x tools/packages packaging/build packaging/install packaging/*-generator packaging/debian/*.p* Tests/fuzz/run Tests/integration/run Tests/integration/*.sh Tests/lab/machine Tests/lab/node Tests/lab/agents/* Tests/peers/*-suites Tests/peers/executor-suite
 
 unit: ## run the unit tests
 	@$(SWIFT) test
@@ -89,6 +91,9 @@ simulate: ## run SEEDS simulated clusters (300), and those that once found somet
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope decoders --seeds 1..$(DECODER_SEEDS)
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope transport --seeds 1..$(DECODER_SEEDS)
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope tools --seeds 1..$(DECODER_SEEDS)
+
+fuzz: ## fuzz the parsers and changes of the CIB with libFuzzer, each for FUZZ_SECONDS (5); ONLY=NAME picks one
+	@nice Tests/fuzz/run $(FUZZ_SECONDS) $(ONLY)
 
 integration: ## run real daemons: failover, tutorial session, bad input, kills
 	@Tests/integration/run

@@ -44,6 +44,8 @@ package enum Sabotage: String, Sendable, CaseIterable {
     case hidePayloadLimit = "hide-payload-limit"
     /// The resource managers wait an hour for a silent member.
     case waitForSilentMember = "wait-for-silent-member"
+    /// The requests of a user whom access rules restrict are handed over as root's.
+    case trustUsers = "trust-users"
     /// One message is not handed to one resource manager.
     case deafenManager = "deafen-manager"
 }

@@ -77,6 +77,7 @@ import Testing
     @Test(arguments: [
         (Sabotage.fenceNothing, [Violation.Promise.oneActive, .fencingFirst]), (.forgetDocuments, [.durability]),
         (.deafenManager, [.equalReplicas, .convergence]), (.waitForDisk, [.recoveryWithoutDisk]),
+        (.trustUsers, [.harmlessUsers]),
     ])
     func aLieIsNoticed(lie: Sabotage, promises: [Violation.Promise]) {
         let isNoticed = (UInt64(1)...20).contains { seed in

@@ -59,6 +59,9 @@ struct OpenRequests: Sendable {
         if case .client? = changes.first(where: { $0.id == id })?.asker { true } else { false }
     }
 
+    /// Whether any change of this node is not acknowledged yet.
+    var hasOpenChanges: Bool { !changes.isEmpty }
+
     /// Whether the controller waits for changes of its own.
     var awaitsControllerChanges: Bool { changes.contains { $0.asker == .controller || $0.asker == .verdict } }
 

@@ -89,7 +89,7 @@ struct FreshMachine {
         let mode: mode_t = settings?.totem.crypto.key == nil ? 0o644 : 0o600
         var places = [(path: directory.configuration, content: Array(files.configuration.utf8), mode: mode)]
         if let key = files.key { places.append((directory.authKey, key, 0o400)) }
-        if let key = files.remoteKey { places.append((directory.remoteKeys[0], key, 0o400)) }
+        if let key = files.remoteKey { places.append((directory.remoteKey, key, 0o400)) }
         return places
     }
 }
