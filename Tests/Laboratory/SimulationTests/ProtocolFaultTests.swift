@@ -3,7 +3,9 @@ import Testing
 @testable import Simulation
 
 @Suite struct ProtocolFaultTests {
-    @Test(arguments: [(Sabotage.hidePayloadLimit, Violation.Promise.messagesFit), (.waitForSilentMember, .noMemberBlocks)])
+    @Test(arguments: [
+        (Sabotage.hidePayloadLimit, Violation.Promise.messagesFit), (.waitForSilentMember, .noMemberBlocks),
+    ])
     func theCheckerCanFail(sabotage: Sabotage, promise: Violation.Promise) {
         let seeds = (UInt64(1)...40).filter { seed in
             let faults = ProtocolFaults(seed: seed, isHard: true)

@@ -23,11 +23,12 @@ struct ProtocolFaults {
     var hangs: [Int: Instant] = [:]
 
     init(seed: UInt64, isHard: Bool) {
-        generator = SeededGenerator(seed: seed ^ 0x7072_6F74_6F)
+        var generator = SeededGenerator(seed: seed ^ 0x7072_6F74_6F)
         payloadLimit = isHard && generator.chance(0.25) ? 100 + generator.below(900) : MessageLimits.payload
         mixesVersions = isHard && generator.chance(0.3)
         hangsManagers = isHard && generator.chance(0.25)
         triesIncompatibleNode = isHard && generator.chance(0.15)
+        self.generator = generator
     }
 
     /// Adapts the settings of a daemon that is starting.
@@ -67,7 +68,8 @@ extension SimulatedCluster {
 
     func checkSize(of request: MessagingRequest, on node: Int) {
         guard case .multicast(_, let payload) = request, payload.count > protocolFaults.payloadLimit else { return }
-        let text = "\(nodes[node].id) multicasts \(payload.count) bytes, and the limit is \(protocolFaults.payloadLimit)"
+        let text =
+            "\(nodes[node].id) multicasts \(payload.count) bytes, and the limit is \(protocolFaults.payloadLimit)"
         violations.append(.init(.messagesFit, at: now, text))
     }
 
@@ -108,12 +110,16 @@ extension SimulatedCluster {
         protocolFaults.incompatibleNode = node
         stopCleanly(node, .zero)
         // Its daemon is started again and again, and must be turned away each time.
-        guard expect("an incompatible member is not turned away", until: { nodes[node].life > life + 1 }) else { return false }
+        guard expect("an incompatible member is not turned away", until: { nodes[node].life > life + 1 }) else {
+            return false
+        }
         for other in others { breakResource(other) }
         let hasRecovered = expect("resources are not recovered beside an incompatible member") {
             others.reduce(0) { $0 + nodes[$1].machine.active.count } == resourceCount
         }
-        guard hasRecovered, expect("an incompatible member stays", until: { nodes[node].manager == nil }) else { return false }
+        guard hasRecovered, expect("an incompatible member stays", until: { nodes[node].manager == nil }) else {
+            return false
+        }
         protocolFaults.incompatibleNode = nil
         return expect("a member with the right version again does not rejoin") { isSettled }
     }

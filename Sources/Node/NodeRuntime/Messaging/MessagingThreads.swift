@@ -44,7 +44,8 @@ final class MessagingThreads {
 
     /// Our own messaging, on its own thread.
     func startBuiltIn(
-        _ transport: TransportSettings, _ own: Mailbox<Node.Message>, deliver: @escaping @Sendable (MessagingEvent) -> Void,
+        _ transport: TransportSettings, _ own: Mailbox<Node.Message>,
+        deliver: @escaping @Sendable (MessagingEvent) -> Void,
         ringFormed: @escaping @Sendable (String, Duration) -> Void
     ) throws -> MessagingHandle {
         let ringDiskFiles = RingDisk(folder: settings.directory.ring)
