@@ -28,7 +28,7 @@ private func route(_ method: String, _ target: String, _ body: String = "") thro
         #expect(try route("POST", "/v1/nodes/a/fence?action=off") == .request(.fence(node: "a", action: .off)))
         #expect(
             try route("POST", "/v1/nodes/a/fence?timeout=3&delay=-1")
-                == .request(.fence(node: "a", action: .reboot, timeout: .seconds(3))))
+                == .request(.fence(node: "a", action: .reboot, timeout: .seconds(3), delay: nil)))
         #expect(
             try route("POST", "/v1/nodes/a/check-device?device=f&from=b")
                 == .request(.checkDevice("f", target: "a", from: "b")))
