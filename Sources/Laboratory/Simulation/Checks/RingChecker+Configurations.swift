@@ -116,10 +116,13 @@ extension RingChecker {
     ) {
         guard !tail.isEmpty, let order = rings[ring]?.order, position < order.count else { return }
         var next = position
+        // A node's heartbeats are all alike, so an earlier message with the same bytes may simply be an earlier one.
+        var matched: Set<Int> = []
         for message in tail {
             if let place = order[next...].firstIndex(of: message) {
+                matched.insert(place)
                 next = place + 1
-            } else if order[position..<next].contains(message) {
+            } else if (position..<next).contains(where: { order[$0] == message && !matched.contains($0) }) {
                 report(
                     .agreedOrder, at: time,
                     "the last messages of ring \(ring) came to \(node) in another order than elsewhere")

@@ -23,6 +23,8 @@ extension SimulatedCluster {
     func surviveFrozenDisk() -> Bool {
         var chance = SeededGenerator(seed: options.seed ^ 0x6672_6F7A_656E)
         guard options.sabotage == .waitForDisk || hardship.isPresent && chance.chance(0.15) else { return true }
+        // The episode relies on the fence device to switch the lost machine on again.
+        if options.hasWatchdogs { return true }
         let node = chance.below(nodes.count)
         // Simulated minutes are expensive, so most freezes last only as long as the checks.
         let thawTime = now + (chance.chance(0.1) ? .seconds(150) : .zero)

@@ -89,6 +89,8 @@ extension SimulatedCluster {
     /// Whether a change cannot be lost: everybody who could know better has been with the node for a while.
     private func mustLast(by node: Int) -> Bool {
         guard let view = quorumChecker.view(of: nodes[node].id), view.isQuorate else { return false }
+        // An answer does not wait long for a disk that hangs.
+        guard nodes.allSatisfy({ $0.diskHangsUntil < now + .seconds(-2) }) else { return false }
         // Who has a new disk counts only where nobody is missing.
         let remembering = nodes.count { view.members.contains($0.id) && $0.storedLineage.isRemembered }
         let isMajority = view.members.count == nodes.count || remembering * 2 > nodes.count
