@@ -42,7 +42,7 @@ private func fuzzHTTP(_ input: [UInt8]) {
 
 /// What is accepted can be written and read again.
 private func fuzzJSON(_ input: [UInt8]) {
-    guard let text = try? JSON(parsing: input, valueLimit: 1000).text else { return }
+    guard let text = try? JSON(parsingUntrusted: input, valueLimit: 1000).text else { return }
     require((try? JSON(parsing: text.utf8))?.text == text, "cannot read again: \(text)")
 }
 

@@ -1,3 +1,5 @@
+internal import ClusterTypes
+
 /// What a message of HTTP says before its body.
 package struct HTTPHead<Start: StartLine>: Sendable, Equatable {
     private struct Field: Sendable, Equatable {
@@ -35,7 +37,9 @@ package struct HTTPHead<Start: StartLine>: Sendable, Equatable {
             line[..<colon].allSatisfy(\.isTokenCharacter)
         else { throw .malformed("a field of the head is not like \"Name: value\"") }
         let name = String(decoding: line[..<colon], as: UTF8.self).lowercased()
-        fields.append(Field(name: name, value: String(decoding: line[(colon + 1)...].withoutBlanks, as: UTF8.self)))
+        let value = String(decoding: line[(colon + 1)...].withoutBlanks, as: UTF8.self)
+        if CombiningMarks.areExcessive(in: value) { throw .malformed(CombiningMarks.complaint) }
+        fields.append(Field(name: name, value: value))
     }
 
     /// How the body's end is found. Whatever two readers could understand in two ways is refused: RFC 9112, 6.3.

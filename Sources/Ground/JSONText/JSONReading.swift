@@ -1,3 +1,5 @@
+internal import ClusterTypes
+
 /// What is wrong with a piece of JSON, and where.
 package struct JSONFailure: Error, Sendable, Equatable, CustomStringConvertible {
     package var message: String
@@ -16,12 +18,18 @@ package enum JSONLimits {
 extension JSON {
     /// Reads one value and nothing else.
     ///
-    /// - Parameters:
-    ///   - text: UTF-8.
-    ///   - valueLimit: the most values in it, at any depth. A value takes much more memory than its text.
+    /// - Parameter text: UTF-8.
     /// - Throws: `JSONFailure` with the offset of what cannot be.
-    package init(parsing text: some Sequence<UInt8>, valueLimit: Int = .max) throws(JSONFailure) {
-        var reader = Reader(bytes: Array(text), valueLimit: valueLimit)
+    package init(parsing text: some Sequence<UInt8>) throws(JSONFailure) {
+        var reader = Reader(bytes: Array(text), valueLimit: .max, isTrusted: true)
+        self = try reader.readDocument()
+    }
+
+    /// The same for text from a client, which is also held to the limit of `CombiningMarks`.
+    ///
+    /// - Parameter valueLimit: the most values in it, at any depth. A value takes much more memory than its text.
+    package init(parsingUntrusted text: some Sequence<UInt8>, valueLimit: Int) throws(JSONFailure) {
+        var reader = Reader(bytes: Array(text), valueLimit: valueLimit, isTrusted: false)
         self = try reader.readDocument()
     }
 }
@@ -29,6 +37,7 @@ extension JSON {
 private struct Reader {
     let bytes: [UInt8]
     let valueLimit: Int
+    let isTrusted: Bool
     var position = 0
     var valueCount = 0
 
@@ -149,6 +158,9 @@ private struct Reader {
                 guard let string = String(validating: text, as: UTF8.self) else {
                     position = start
                     throw failure("a text is not UTF-8")
+                }
+                guard isTrusted || !CombiningMarks.areExcessive(in: string) else {
+                    throw failure(CombiningMarks.complaint)
                 }
                 return string
             case UInt8(ascii: "\\"): try readEscape(into: &text)

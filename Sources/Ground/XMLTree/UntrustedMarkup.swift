@@ -1,3 +1,5 @@
+internal import ClusterTypes
+
 /// Checks text from a client before a parser sees it, for markup that takes more than linear time or too much memory to parse.
 ///
 /// One pass that needs no well-formed text: every `<` begins a tag, also inside a comment, because a parser may continue there after
@@ -29,5 +31,19 @@ func checkUntrustedMarkup(_ bytes: UnsafeRawBufferPointer) throws(XMLFailure) {
             namespaces += 1
             try check(namespaces, XMLLimits.untrustedAttributes, "namespace declarations in one document")
         }
+    }
+}
+
+extension XMLElement {
+    /// After parsing, when character references have been replaced.
+    func checkCombiningMarks() throws(XMLFailure) {
+        let isExcessive = CombiningMarks.areExcessive
+        if isExcessive(name) || isExcessive(text)
+            || attributes.contains(where: { isExcessive($0.name) || isExcessive($0.value) })
+            || hasComments && comments.contains(where: isExcessive)
+        {
+            throw XMLFailure(.limitExceeded, CombiningMarks.complaint, line: Int(line))
+        }
+        for child in children { try child.checkCombiningMarks() }
     }
 }

@@ -14,7 +14,10 @@ extension XMLElement {
 
     /// Parses what a client or a remote node has sent, in linear time: UTF-8 only, no document type at all, and the limits of
     /// `XMLLimits` for untrusted text.
-    package init(parsingUntrusted text: [UInt8]) throws(XMLFailure) { self = try parseDocument(text, isTrusted: false) }
+    package init(parsingUntrusted text: [UInt8]) throws(XMLFailure) {
+        self = try parseDocument(text, isTrusted: false)
+        try checkCombiningMarks()
+    }
 }
 
 private func parseDocument(_ text: [UInt8], isTrusted: Bool) throws(XMLFailure) -> XMLElement {

@@ -10,7 +10,8 @@ struct OperationVerdict {
     init(_ status: ExecutionStatus, _ code: ResultCode, _ exitReason: String = "") {
         self.status = status
         self.code = code
-        self.exitReason = exitReason
+        // It goes into the CIB of every node, and may come from a remote node.
+        self.exitReason = String(decoding: exitReason.utf8.prefix(1000), as: UTF8.self)
     }
 
     /// - Parameter standard: what the agent follows, `service` resolved.

@@ -89,6 +89,8 @@ package struct RemoteConnection: Sendable {
     private var registered: [String: AgentReference] = [:]
     private var awaitsSuccessor = false
     private var hasSuccessor = false
+    /// The line on which the daemon last asked to shut down. It need not ask twice.
+    private var shutdownLine: RemoteLineID?
 
     /// - Parameters:
     ///   - node: the name of the remote node, and of the connection's resource.
@@ -303,7 +305,10 @@ package struct RemoteConnection: Sendable {
         case .clientCame:
             hasSuccessor = true
             return []
-        case .shutdownWanted: return [.shutdownWanted]
+        case .shutdownWanted:
+            guard shutdownLine != line else { return [] }
+            shutdownLine = line
+            return [.shutdownWanted]
         case .program(let element): return [.programAsked(element)]
         case .unknown: return []
         }

@@ -81,7 +81,7 @@ package struct RemoteFrameFailure: Error, Sendable, Equatable, CustomStringConve
 /// Puts messages together from the bytes of a connection; trusts none of them.
 package struct RemoteFrameReader: Sendable {
     /// Bytes of a message.
-    package static let limit = 64 << 20
+    package static let limit = 16 << 20
 
     package struct Payload: Sendable, Equatable {
         package var bytes: [UInt8]

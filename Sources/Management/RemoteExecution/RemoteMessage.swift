@@ -18,6 +18,9 @@ enum RemoteMessage: Equatable {
     case program(XMLElement)
     case unknown
 
+    /// Bytes of an agent's output that are kept: enough for any metadata.
+    private static let outputLimit = 1 << 20
+
     init(_ element: XMLElement) {
         func number(_ name: String) -> Int? { element[name].flatMap { Int($0) } }
         switch (element.name, element["lrmd_op"]) {
@@ -34,7 +37,9 @@ enum RemoteMessage: Equatable {
                 DelegatedOutcome(
                     status.flatMap { ExecutionStatus(rawValue: $0) } ?? .error,
                     code.map { ResultCode(rawValue: $0) } ?? .genericError,
-                    exitReason: element["lrmd_rsc_exit_reason"] ?? "", output: element["lrmd_rsc_output"] ?? ""))
+                    exitReason: element["lrmd_rsc_exit_reason"] ?? "",
+                    output: String(
+                        decoding: (element["lrmd_rsc_output"] ?? "").utf8.prefix(Self.outputLimit), as: UTF8.self)))
             return
         case ("lrmd_notify", "lrmd_rsc_new_client"):
             self = .clientCame

@@ -38,16 +38,14 @@ struct LineTraffic {
         return .done
     }
 
-    /// The messages that are complete with these bytes.
-    mutating func take(_ bytes: ArraySlice<UInt8>) throws(LineFailure) -> [XMLElement] {
-        reader.append(bytes)
-        var messages: [XMLElement] = []
+    mutating func append(received bytes: ArraySlice<UInt8>) { reader.append(bytes) }
+
+    /// The next message, if it has arrived completely. One at a time, because a few bytes can decompress into many megabytes.
+    mutating func nextReceived() throws(LineFailure) -> XMLElement? {
         do {
-            while let payload = try reader.next() {
-                let text = try payload.uncompressedLength.map { try decompressBZip2(payload.bytes, limit: $0) }
-                messages.append(try XMLElement(parsingUntrusted: text ?? payload.bytes))
-            }
-        } catch { throw LineFailure("the daemon there sends nonsense: \(error)") }
-        return messages
+            guard let payload = try reader.next() else { return nil }
+            let text = try payload.uncompressedLength.map { try decompressBZip2(payload.bytes, limit: $0) }
+            return try XMLElement(parsingUntrusted: text ?? payload.bytes)
+        } catch { throw LineFailure("the remote node sent a message that cannot be read: \(error)") }
     }
 }

@@ -20,6 +20,8 @@ package final class RemoteLines {
         var stage: Stage
         var descriptor: Int32 = -1
         var traffic = LineTraffic()
+        /// A message was delivered, and `handled` has not been called yet. Nothing is read meanwhile.
+        var isPaused = false
     }
 
     /// Names are looked up on a thread of their own: a name service may take its time.
@@ -44,7 +46,7 @@ package final class RemoteLines {
 
     /// - Parameters:
     ///   - lookUp: has `RemoteLines.answer` called on a thread that may wait, and its result given to `receive`.
-    ///   - deliver: gets what happens, in its order.
+    ///   - deliver: gets what happens, in its order. After `.received`, the line waits for `handled`.
     package init(
         loop: EventLoop, security: LineSecurity = LineSecurity(), readKey: @escaping () throws -> [UInt8],
         lookUp: @escaping (Lookup) -> Void, deliver: @escaping (RemoteLineEvent) -> Void
@@ -75,6 +77,14 @@ package final class RemoteLines {
             if case .open(let session) = lines[id]?.stage { session.sayGoodbye() }
             forget(id)
         }
+    }
+
+    /// The last message of a line has been dealt with. So a remote node cannot send faster than this node can work.
+    package func handled(_ id: RemoteLineID) {
+        guard case .open(let session) = lines[id]?.stage else { return }
+        lines[id]?.isPaused = false
+        read(id, session)
+        flush(id, session)
     }
 
     package static func answer(_ lookup: Lookup) -> Found {
@@ -147,27 +157,29 @@ package final class RemoteLines {
     }
 
     private func read(_ id: RemoteLineID, _ session: SecureSession) {
-        while lines[id] != nil {
+        while lines[id]?.isPaused == false {
+            do throws(LineFailure) {
+                if let message = try lines[id]?.traffic.nextReceived() {
+                    lines[id]?.isPaused = true
+                    return deliver(.received(id, message))
+                }
+            } catch { return end(id, error.description) }
             switch session.receive(into: &buffer) {
             case .nothing: return
             case .ended(let reason): return end(id, reason)
-            case .bytes(let count):
-                do throws(LineFailure) {
-                    for message in try lines[id]?.traffic.take(buffer[..<count]) ?? [] {
-                        deliver(.received(id, message))
-                    }
-                } catch { return end(id, error.description) }
+            case .bytes(let count): lines[id]?.traffic.append(received: buffer[..<count])
             }
         }
     }
 
     private func flush(_ id: RemoteLineID, _ session: SecureSession) {
-        guard lines[id] != nil else { return }
+        guard let isPaused = lines[id]?.isPaused else { return }
+        let reading: Readiness = isPaused ? [] : .readable
         do throws(LineFailure) {
             if case .waits(let readiness) = try lines[id]?.traffic.flush(session) {
-                watch(id, for: [.readable, readiness])
+                watch(id, for: reading.union(readiness))
             } else {
-                watch(id, for: .readable)
+                watch(id, for: reading)
             }
         } catch { end(id, error.description) }
     }

@@ -105,7 +105,7 @@ extension ResourceManagerNode {
             // What a schedule wants after a reload must not follow one that did not take place.
             status: result.needsRestart ? .cancelled : result.status, code: result.code,
             expectedCode: result.request.expectedCode,
-            exitReason: String(result.exitReason.prefix(1000)),
+            exitReason: result.exitReason,
             ignoresFailure: result.request["CRM_meta_on_fail"] == "ignore", isCancellation: false)
     }
 

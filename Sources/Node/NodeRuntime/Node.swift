@@ -156,8 +156,8 @@ final class Node {
         let keys = [variables.remoteKey, settings.directory.remoteKey].compactMap { $0 }
         let remotes = try RemoteNodeThreads(
             keys: keys,
-            security: LineSecurity(priorities: variables.securityPriorities, shortestPrime: variables.shortestPrime)
-        ) { manager.post(.remoteLine($0)) }
+            security: LineSecurity(priorities: variables.securityPriorities, shortestPrime: variables.shortestPrime),
+            manager: manager)
         threads += remotes.threads
         let remoteLines = remotes.mailbox
         let managerSettings = managerSettings()

@@ -23,9 +23,9 @@ import Testing
         Entry(fault: .leftoverAttributes, promise: .noEndByItself, seeds: 1...6, nodeCount: 3, scope: .cluster),
         Entry(fault: .emptyNodeLeads, promise: .failuresRemembered, seeds: 283...283, nodeCount: 3, scope: .cluster),
         Entry(fault: .departureCostsQuorum, promise: .honestAnswers, seeds: 4...8, nodeCount: 3, scope: .cluster),
-        Entry(fault: .countersDecide, promise: .durability, seeds: 232...232, nodeCount: 2, scope: .cluster),
+        Entry(fault: .countersDecide, promise: .durability, seeds: 169...169, nodeCount: 2, scope: .cluster),
         Entry(fault: .fencingGivesUp, promise: .fencingGoesOn, seeds: 77...77, nodeCount: 2, scope: .cluster),
-        Entry(fault: .successorFencesAgain, promise: .oneFencing, seeds: 66...67, nodeCount: 3, scope: .cluster),
+        Entry(fault: .successorFencesAgain, promise: .oneFencing, seeds: 24...24, nodeCount: 3, scope: .cluster),
         Entry(fault: .oldNewsEndsNode, promise: .noEndByItself, seeds: 165...171, nodeCount: 3, scope: .cluster),
         Entry(fault: .retransmissionStorm, promise: .noStorm, seeds: 3...10),
     ]

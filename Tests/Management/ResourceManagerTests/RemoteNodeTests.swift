@@ -114,8 +114,9 @@ import XMLTree
 
     @Test func aDaemonThatEndsIsRelievedFirst() throws {
         let cluster = try cluster()
-        cluster.tell(XMLElement("lrmd_ipc_proxy", ["lrmd_ipc_op": "shutdown_req"]), address)
+        for _ in 0..<3 { cluster.tell(XMLElement("lrmd_ipc_proxy", ["lrmd_ipc_op": "shutdown_req"]), address) }
         cluster.run(.seconds(3))
+        #expect(Array(cluster.nodes.map(\.reports).joined()).count { $0.contains("shuts down: its resources") } == 1)
         #expect(active(cluster).isEmpty)
         #expect(cluster.nodes.contains { $0.active == ["web"] })
         #expect(cluster.remotes[address]?.lines.isEmpty == true)

@@ -102,7 +102,7 @@ struct XPathEvaluator {
         case (.boolean, _) where isEquality, (_, .boolean) where isEquality:
             return (left.isTrue == right.isTrue) == (operation == .equal)
         case (.string(let one), .string(let other)) where isEquality:
-            let isSame = one.utf8.count == other.utf8.count && one.utf8.elementsEqual(other.utf8)
+            let isSame = Self.areSame(one, other)
             return isSame == (operation == .equal)
         default: break
         }
@@ -159,7 +159,7 @@ struct XPathEvaluator {
     private func passes(_ node: Node, _ step: XPathExpression.Step) -> Bool {
         let isPrincipal = step.axis == .attribute || node.part == 0 && node.element >= 0
         return switch step.test {
-        case .name(let wanted): isPrincipal && name(of: node) == wanted
+        case .name(let wanted): isPrincipal && Self.areSame(name(of: node), wanted)
         case .anyName: isPrincipal
         case .node: true
         case .text: node.part == Node.textPart
@@ -249,5 +249,12 @@ struct XPathEvaluator {
             visit(Node(element: number))
             number = end(of: number)
         }
+    }
+}
+
+extension XPathEvaluator {
+    /// XPath compares code points. `==` would normalise both texts, at a cost that the budget does not count.
+    fileprivate static func areSame(_ one: String, _ other: String) -> Bool {
+        one.utf8.count == other.utf8.count && one.utf8.elementsEqual(other.utf8)
     }
 }

@@ -17,7 +17,9 @@ extension SimulatedCluster {
     func strikeHard() {
         outcome.faultCount += 1
         if hardship.hangsDisks, diskTrouble.chance(0.4) { hangDisk(diskTrouble.below(nodes.count)) }
-        if let hang = protocolFaults.drawHang(nodeCount: nodes.count) { hangManager(hang.node, for: hang.duration) }
+        if let hang = protocolFaults.drawHang(nodeCount: nodes.count) {
+            hangManager(hang.node, for: min(hang.duration, .origin + faultTime - now))
+        }
         if adversary.chance(0.3) { breakResource(adversary.below(nodes.count)) }
         let node = adversary.below(nodes.count)
         // Nobody may take this for a failure.

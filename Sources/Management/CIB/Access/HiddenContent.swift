@@ -18,6 +18,7 @@ struct HiddenContent {
 
     private var elements: [(original: XMLElement, marked: [XMLElement.Attribute])] = []
     private var comments: [String] = []
+    private var digests: ParameterDigests?
     /// The document before the edits, without the hidden content.
     private var before: XMLElement
 
@@ -27,6 +28,7 @@ struct HiddenContent {
         if access.isWhole { return nil }
         before = root
         take(from: &root, access, keeping: Self.keptRootNames)
+        if ParameterDigests.areHidden(in: root, by: access) { digests = ParameterDigests(takenFrom: &root) }
         before = root
     }
 
@@ -51,9 +53,28 @@ struct HiddenContent {
     /// - Throws: `.forbidden` when they changed or restated a hidden element, or would let the user read it.
     func restore(in root: inout XMLElement, by rules: AccessRules) throws(CIBFailure) {
         guard Self.keepsMarks(before, root) else { throw .hiddenElement }
+        guard uses(in: root).isSubset(of: uses(in: before)) else { throw .hiddenElement }
+        digests?.restore(in: &root)
         let edited = root
         try restore(in: &root)
         guard staysHidden(edited, try rules.access(to: root)) else { throw .hiddenElement }
+    }
+
+    /// The elements whose effect can depend on a hidden value. With one of their own, users could read the value off the placement of
+    /// a resource.
+    private func uses(in root: XMLElement) -> Set<[XMLElement.Attribute]> {
+        let hidden = elements.map(\.original)
+        let ids = Set(hidden.compactMap(\.id))
+        let hidesValues = hidden.contains { $0.name == "nvpair" }
+        var found: Set<[XMLElement.Attribute]> = []
+        root.child("configuration")?.forEachDescendant { element in
+            if element["id-ref"].map(ids.contains) == true
+                || hidesValues && element["value-source"] ?? "literal" != "literal"
+            {
+                found.insert(element.attributes)
+            }
+        }
+        return found
     }
 
     /// Whether no hidden element was replaced by one that the user wrote.

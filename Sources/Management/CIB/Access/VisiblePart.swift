@@ -7,7 +7,10 @@ extension AccessRules {
     /// - Parameter root: the element `cib`.
     /// - Throws: `.forbidden` when nothing remains.
     package func visiblePart(of root: XMLElement) throws(CIBFailure) -> XMLElement {
-        try visibleAccess(to: root).visiblePart(of: root)
+        let access = try visibleAccess(to: root)
+        var part = access.visiblePart(of: root)
+        if ParameterDigests.areHidden(in: root, by: access) { ParameterDigests(takenFrom: &part) }
+        return part
     }
 
     /// - Throws: `.forbidden` when the user may read nothing.

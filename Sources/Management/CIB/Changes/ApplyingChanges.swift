@@ -67,7 +67,9 @@ extension CIBDocument {
         if trace.isLimited { try DocumentExtent.check(draft.root, madeFrom: root) }
         if trace.changedConfiguration || change.isFromClient && draft.outline != outline {
             draft.root.completeSections()
-            try draft.validate(changing: self)
+            try draft.validate(changing: self) { (part) throws(CIBFailure) in
+                if trace.isLimited { try CIBLimits.checkValidationWork(of: part, isRestricted: isRestricted) }
+            }
         }
         let summary = draft.finish(trace, before: version, origin: change.origin)
         self = draft

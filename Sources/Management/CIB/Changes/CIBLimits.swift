@@ -55,7 +55,8 @@ package enum CIBLimits {
     }
 
     static func check(text: String, _ budget: inout WorkBudget) throws(CIBFailure) {
-        try budget.charge(4)
+        // Text outside ASCII is normalised whenever it is compared.
+        try budget.charge(4 + (text.utf8Span.isKnownASCII ? 0 : 16 * text.utf8.count { $0 >= 0x80 }))
         guard text.utf8.count > valueLength else { return }
         throw CIBFailure(.malformed, "a value of \(text.utf8.count) bytes exceeds the limit of \(valueLength) bytes")
     }
@@ -69,6 +70,42 @@ package enum CIBLimits {
             throw CIBFailure(
                 .malformed, "\"\(name)\" cannot be a name in the CIB: use ASCII letters, digits, \"_\", \"-\" and \".\""
             )
+        }
+    }
+
+    /// Checks how long libxml2 will take to validate a part of the CIB: quadratic in the number of an element's children.
+    ///
+    /// The limit does not grow with the CIB, or a user could raise it step by step.
+    static func checkValidationWork(of element: XMLElement, isRestricted: Bool) throws(CIBFailure) {
+        var work = 0
+        var largest = element
+        element.forEachDescendant { element in
+            let count = element.children.count
+            work += count * count / (XMLElement.listSections.contains(element.name) ? 16 : 2)
+            if count > largest.children.count { largest = element }
+        }
+        guard work > (isRestricted ? 2_000_000 : 100_000_000) else { return }
+        throw CIBFailure(
+            .malformed,
+            "the change exceeds the work limit for validation: \(largest.name) would have \(largest.children.count) child elements. "
+                + "Split it into smaller parts", elementID: largest.id)
+    }
+
+    /// Checks the answer to a restricted user's query. Matches may contain each other, so it can be many times as large as the CIB.
+    package static func checkAnswer(_ matches: [XMLElement], from root: XMLElement) throws(CIBFailure) {
+        func size(of element: XMLElement) -> Int {
+            element.attributes.reduce(16 + element.text.utf8.count) { $0 + 16 + $1.value.utf8.count }
+                + element.children.reduce(0) { $0 + size(of: $1) }
+        }
+        guard matches.count > 1 else { return }
+        let limit = size(of: root) + valueLength
+        var total = 0
+        for match in matches {
+            total += size(of: match)
+            if total > limit {
+                throw CIBFailure(
+                    .malformed, "the answer would exceed the limit of \(limit) bytes: select fewer elements")
+            }
         }
     }
 

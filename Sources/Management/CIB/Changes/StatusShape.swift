@@ -7,7 +7,7 @@ enum StatusShape {
         "node_state": ["transient_attributes"],
         "transient_attributes": ["instance_attributes", "utilization"],
         "instance_attributes": ["nvpair"], "utilization": ["nvpair"],
-        "tickets": ["ticket_state"],
+        "tickets": ["ticket_state", "instance_attributes"],
     ]
 
     /// Checks what is new in an element of the status section, or in the section itself.

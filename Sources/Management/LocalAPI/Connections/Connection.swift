@@ -46,7 +46,7 @@ final class Connection {
     private var state = State.idle
     private var reader: HTTPReader<RequestLine>
     private var request: Request?
-    private var outgoing = OutgoingBytes()
+    private(set) var outgoing = OutgoingBytes()
     private var watched: Readiness?
     private var deadline: TimerID?
 
@@ -261,7 +261,9 @@ extension Connection {
     /// The answer of the resource manager.
     func answer(_ answer: Answer) {
         question = nil
-        send(answer)
+        let text =
+            "this user has over \(ConnectionTable.unreadLimit) bytes of unread answers; read them or close those connections"
+        send(table.mayQueue(answer.body.count, for: peer) ? answer : Answer(RouteFailure(503, "unavailable", text)))
         proceed()
     }
 

@@ -55,6 +55,15 @@ final class ConnectionTable {
         return peer.user == rights.clusterUser ? .cluster : .member
     }
 
+    /// Bytes of answers that an unprivileged user may leave unread before further large ones are refused.
+    static let unreadLimit = 32 << 20
+
+    func mayQueue(_ bytes: Int, for peer: PeerCredentials) -> Bool {
+        guard bytes > RequestLimits.smallRequest, rank(of: peer) == .member else { return true }
+        return connections.values.filter { $0.peer.user == peer.user }.reduce(0) { $0 + $1.outgoing.size }
+            < Self.unreadLimit
+    }
+
     /// Reads what a client has sent, as far as it fits into one piece.
     ///
     /// - Returns: as recv(2).

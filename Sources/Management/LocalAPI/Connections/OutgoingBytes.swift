@@ -12,6 +12,9 @@ struct OutgoingBytes {
     /// Pieces that are not gone yet, or not whole.
     var count: Int { pieces.count - sentPieces }
 
+    /// Bytes of those pieces.
+    var size: Int { pieces[sentPieces...].reduce(0) { $0 + $1.count } }
+
     mutating func append(_ piece: [UInt8]) { if !piece.isEmpty { pieces.append(piece) } }
 
     /// Sends what the client takes now.

@@ -1,3 +1,5 @@
+internal import ClusterTypes
+
 /// The target of a request: the segments of its path and the parameters of its query, decoded.
 struct RequestTarget: Equatable {
     var path: [String]
@@ -42,7 +44,7 @@ struct RequestTarget: Equatable {
             }
         }
         guard !bytes.contains(0) else { return nil }
-        return String(validating: bytes, as: UTF8.self)
+        return String(validating: bytes, as: UTF8.self).flatMap { CombiningMarks.areExcessive(in: $0) ? nil : $0 }
     }
 
     private static func digit(_ byte: UInt8) -> UInt8? {

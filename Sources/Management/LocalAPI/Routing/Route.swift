@@ -145,7 +145,7 @@ extension Route {
 extension JSON {
     /// Parses the body of a request. The limit leaves room for the most edits that one change may have.
     init(requestBody body: [UInt8]) throws(RouteFailure) {
-        do { try self.init(parsing: body, valueLimit: 8 * ChangeReading.operationLimit) } catch {
+        do { try self.init(parsingUntrusted: body, valueLimit: 8 * ChangeReading.operationLimit) } catch {
             throw .invalid("the body is not JSON: \(error)")
         }
     }

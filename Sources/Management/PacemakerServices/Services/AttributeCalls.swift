@@ -151,7 +151,7 @@ enum AttributeCalls {
         reply["attr_name"] = name
         // A node that never had it, or has it no longer, is named without a value. Programs show the last one first.
         for node in call["attr_host"].map({ [$0] }) ?? known.keys.sorted(by: >) {
-            let value = known[node, default: ""]
+            let value = known[NodeName(node).spelling(among: Array(known.keys)), default: ""]
             reply.children.append(XMLElement("node", ["attr_host": node, "attr_value": value.isEmpty ? nil : value]))
         }
         return reply

@@ -79,7 +79,9 @@ extension ResourceManagerNode {
             let root = try rules?.visiblePart(of: document.root) ?? document.root
             guard let xpath else { return [root] }
             let budget = rules == nil ? .unlimited : WorkBudget(forRequestOn: root, isRestricted: true)
-            return try root.query(xpath: xpath, budget: budget)
+            let matches = try root.query(xpath: xpath, budget: budget)
+            if rules != nil { try CIBLimits.checkAnswer(matches, from: root) }
+            return matches
         } catch { throw ClientFailure(error) }
     }
 

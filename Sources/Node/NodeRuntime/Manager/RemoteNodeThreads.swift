@@ -12,17 +12,24 @@ struct RemoteNodeThreads {
     let threads: [EventLoopThread]
     let mailbox: Mailbox<RemoteLineRequest>
 
-    /// - Parameter keys: the files that may hold the key that all share; the first that exists counts.
-    init(
-        keys: [String], security: LineSecurity, deliver: @escaping @Sendable (RemoteLineEvent) -> Void
-    ) throws(SystemCallFailure) {
+    /// - Parameters:
+    ///   - keys: the files that may hold the key that all share; the first that exists counts.
+    ///   - manager: gets what happens on the lines.
+    init(keys: [String], security: LineSecurity, manager: Mailbox<ManagerDriver.Message>) throws(SystemCallFailure) {
         let station = try Station<RemoteLineRequest>()
         mailbox = station.mailbox
         let names = try Station<RemoteLines.Lookup>()
         let lookups = names.mailbox
+        weak var pausedLines: RemoteLines?
+        let handled = station.loop.makeMailbox { (line: RemoteLineID) in pausedLines?.handled(line) }
         let lines = RemoteLines(
             loop: station.loop, security: security, readKey: { try Self.readKey(keys) },
-            lookUp: { lookups.post($0) }, deliver: deliver)
+            lookUp: { lookups.post($0) },
+            deliver: { event in
+                manager.post(.remoteLine(event))
+                if case .received(let line, _) = event { manager.post(.probed { handled.post(line) }) }
+            })
+        pausedLines = lines
         let found = station.loop.makeMailbox { (found: RemoteLines.Found) in lines.receive(found) }
         station.settle { lines.receive($0) }
         names.settle { found.post(RemoteLines.answer($0)) }

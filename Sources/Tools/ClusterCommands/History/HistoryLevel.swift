@@ -1,6 +1,7 @@
 internal import CIB
 internal import ClusterClient
 internal import ClusterConfiguration
+internal import ClusterTypes
 internal import Glibc
 internal import JSONText
 internal import ToolReports
@@ -129,9 +130,11 @@ extension TimelineEvent {
     /// Whether it is, or speaks of, one of these.
     fileprivate func names(oneOf words: Set<String>) -> Bool {
         guard case .object(let members) = fields else { return false }
+        let nodes = Set(words.map { NodeName($0) })
         return members.contains { member in
-            if let text = member.value.string { return words.contains(text) }
-            return member.value.array?.contains { words.contains($0.string ?? "") } ?? false
+            let texts = member.value.string.map { [$0] } ?? member.value.array?.compactMap(\.string) ?? []
+            let namesNodes = ["node", "target", "by", "members"].contains(member.name)
+            return texts.contains { words.contains($0) || namesNodes && nodes.contains(NodeName($0)) }
         }
     }
 }

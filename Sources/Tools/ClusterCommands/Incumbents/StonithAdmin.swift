@@ -179,7 +179,7 @@ private func listDevices(
         }
         list(device.targets ?? [], "fence targets", nil, "fence target")
     } else if let node = arguments.value("list") {
-        let able = devices.filter { $0.targets?.contains(node) ?? true }
+        let able = devices.filter { $0.targets?.contains(where: NodeName(node).matches) ?? true }
         list(able.map(\.id), "registered fence devices", "device", "fence device")
     } else {
         list(devices.map(\.id), "registered fence devices", "device", "fence device")

@@ -43,5 +43,5 @@ package struct WebRequest: Sendable {
     }
 
     /// The body as JSON, `nil` when it is none.
-    package var json: JSON? { try? JSON(parsing: body) }
+    package var json: JSON? { try? JSON(parsingUntrusted: body, valueLimit: 100_000) }
 }

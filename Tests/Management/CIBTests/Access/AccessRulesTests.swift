@@ -231,6 +231,33 @@ import XMLTree
         #expect(try attempt(.delete(xml("<nvpair value='\(value)'/>")), permissions).get().isEmpty)
     }
 
+    @Test func aRuleCannotCompareWithAHiddenValue() throws {
+        let text =
+            "<rsc_location id='l' rsc='a'><rule id='l-r' score='1'><expression id='l-e' attribute='site' operation='gte' "
+            + "value='passwd' value-source='param'/></rule></rsc_location>"
+        let permissions = "write xpath /cib|deny xpath //nvpair[@name='passwd']"
+        #expect(try attempt(.create(xml(text), in: .section(.constraints)), permissions) == .failure(.hiddenElement))
+        let copy = xml("<node id='1'><instance_attributes id='i'><nvpair id-ref='a-pw'/></instance_attributes></node>")
+        #expect(
+            try attempt(.modify(copy, in: .section(.nodes), allowsCreation: true), permissions)
+                == .failure(.hiddenElement))
+    }
+
+    @Test func digestsOfHiddenParametersAreHiddenAndKept() throws {
+        var document = try Self.document("write xpath /cib|deny xpath //nvpair[@name='passwd']")
+        let history = "<lrm_resource id='a'><lrm_rsc_op id='a_last_0' op-digest='abc' rc-code='0'/></lrm_resource>"
+        let state = xml("<node_state id='1'><lrm id='1'><lrm_resources>\(history)</lrm_resources></lrm></node_state>")
+        try document.apply(CIBChange([.create(state, in: .section(.status))], origin: testOrigin))
+        let user = AccessSubject(user: "u")
+        let visible = try #require(AccessRules(in: document, for: user)).visiblePart(of: document.root)
+        #expect(visible.firstDescendant(id: "a_last_0")?.attributes.map(\.name) == ["id", "rc-code"])
+        let guess = CIBOperation.deleteMatching(xpath: "//nvpair[@id='a-u'][//lrm_rsc_op[@op-digest='abc']]")
+        let edit = CIBOperation.modify(xml("<nvpair id='a-tr' value='Started'/>"))
+        try document.apply(CIBChange([guess, edit], subject: user, origin: testOrigin))
+        #expect(document.root.firstDescendant(id: "a-u") != nil)
+        #expect(document.status.children == [state])
+    }
+
     @Test func aHiddenValueSurvivesChangesAroundIt() throws {
         var document = try Self.document("write xpath /cib|deny xpath //primitive[@id='a']//nvpair[@name='passwd']")
         func apply(_ edit: CIBOperation) throws(CIBFailure) {

@@ -24,6 +24,33 @@ import XMLTree
         .patch(CIBPatch(changes: [.modify(path: path, [.init(name, value)])]))
     }
 
+    @Test func aRestrictedUserCannotMakeValidationSlow() throws {
+        let expressions = (0..<2100).map { xml("<expression id='e\($0)' attribute='a' operation='defined'/>") }
+        let rule = XMLElement("rule", ["id": "rule", "score": "1"], children: expressions)
+        let edit = CIBOperation.create(
+            XMLElement("rsc_location", ["id": "l", "rsc": "a"], children: [rule]), in: .section(.constraints))
+        let change = CIBChange([edit], isFromClient: true, subject: AccessSubject(user: "u"), origin: testOrigin)
+        let failure = #expect(throws: CIBFailure.self) { try document().rehearse(change) }
+        #expect(failure?.message.contains("work limit for validation") == true)
+    }
+
+    @Test func anAnswerIsNotManyTimesTheCIB() throws {
+        let root = XMLElement("cib", ["a": String(repeating: "x", count: 3 << 20)])
+        try CIBLimits.checkAnswer([root, root], from: root)
+        #expect(throws: CIBFailure.self) { try CIBLimits.checkAnswer([root, root, root], from: root) }
+    }
+
+    @Test(arguments: ["<a b='eMARKS'/>", "<a>eMARKS</a>"])
+    func longRunsOfCombiningMarksAreRefused(template: String) throws {
+        func parse(_ count: Int) throws -> XMLElement {
+            try XMLElement(
+                parsingUntrusted: Array(
+                    template.replacing("MARKS", with: String(repeating: "&#x301;", count: count)).utf8))
+        }
+        _ = try parse(CombiningMarks.limit)
+        #expect(throws: XMLFailure.self) { try parse(CombiningMarks.limit + 1) }
+    }
+
     @Test func depthCountsInTheResult() throws {
         let nested = (1..<40).reduce(XMLElement("a")) { inner, _ in XMLElement("a", children: [inner]) }
         let edits =

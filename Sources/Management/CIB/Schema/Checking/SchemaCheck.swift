@@ -8,7 +8,7 @@ package struct SchemaCheck {
 
     private let root: XMLElement
     /// The document without what is not checked.
-    private let checked: XMLElement
+    fileprivate let checked: XMLElement
     /// The sections to which a change came down; `nil` when the whole is to be judged.
     private let changedSections: [XMLElement]?
 
@@ -77,7 +77,7 @@ package struct SchemaCheck {
 
 extension XMLElement {
     /// Sections whose elements stand each for itself: what is said of one does not depend on its neighbours.
-    private static let listSections: Set<String> = [
+    static let listSections: Set<String> = [
         "nodes", "resources", "constraints", "tags", "alerts", "fencing-topology",
     ]
 
@@ -123,17 +123,21 @@ extension CIBDocument {
     /// Checks what a change made of a document: as `validate()`, but what the change left as it was does not stand in its way.
     ///
     /// - Complexity: the schema is asked about the changed elements only.
-    func validate(changing before: CIBDocument) throws(CIBFailure) {
+    ///
+    /// - Parameter admit: gets what the validator is about to be given, and may refuse it.
+    func validate(changing before: CIBDocument, admit: (XMLElement) throws(CIBFailure) -> Void) throws(CIBFailure) {
         if case .unknown(let name) = StatedSchema(root), before.schemaName != schemaName {
             throw CIBFailure(.unknownSchema, "the schema \"\(name)\" is not known here")
         }
         guard case .version(let version) = StatedSchema(root), before.schemaName == schemaName else {
+            try admit(SchemaCheck(root).checked)
             try validate()
             return
         }
         let index = ConfigurationIndex(configuration)
         // Whether an id may stand twice, the schema says: of the whole.
         let check = SchemaCheck(root, changing: index.duplicates.isEmpty ? before.root : nil)
+        try admit(check.checked)
         if let violation = check.violation(of: version) { throw violation }
         if let dangling = check.danglingReference(version, index) { throw dangling }
     }

@@ -35,7 +35,9 @@ extension ConfigurationDraft {
     package func object(_ id: String) -> ConfigurationObject? {
         // The crm shell writes it so, the document with a hyphen.
         let id = id == "fencing_topology" ? "fencing-topology" : id
-        return orderedObjects(of: configuration).first { $0.id == id || $0.element["uname"] == id }
+        let objects = orderedObjects(of: configuration)
+        return objects.first { $0.id == id || $0.element["uname"] == id }
+            ?? objects.first { NodeName(id).matches($0.element["uname"]) }
     }
 
     /// A resource, at any depth, or a template.
