@@ -284,7 +284,10 @@ final class SimulatedCluster {
     /// Keeps an event for later when the machine is paused, or its daemon sleeps.
     private func isPaused(_ node: Int, _ event: WorldEvent) -> Bool {
         if isAwake(node) { return false }
-        queue.push(event, at: max(nodes[node].pausedUntil, nodes[node].daemonSleepsUntil))
+        let end = max(nodes[node].pausedUntil, nodes[node].daemonSleepsUntil)
+        // The repair wakes every node, and its timers must fire then: without heartbeats it would be excluded.
+        let afterRepair = Instant.origin + faultTime + .nanoseconds(1)
+        queue.push(event, at: now < afterRepair ? min(end, afterRepair) : end)
         return true
     }
 
