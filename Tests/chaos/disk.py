@@ -62,14 +62,14 @@ class Disk:
         with self._freezing:
             if self._frozen is not None or self.has_failed:
                 return False
-            folder = os.open(self.place, os.O_RDONLY)
+            directory = os.open(self.place, os.O_RDONLY)
             # Without the disk, its place is a directory of this machine, whose file system must never be frozen.
-            system = os.fstatvfs(folder)
-            if os.fstat(folder).st_dev == os.stat(os.path.dirname(self.place)).st_dev or system.f_blocks * system.f_frsize > SIZE:
-                os.close(folder)
+            system = os.fstatvfs(directory)
+            if os.fstat(directory).st_dev == os.stat(os.path.dirname(self.place)).st_dev or system.f_blocks * system.f_frsize > SIZE:
+                os.close(directory)
                 return False
-            thawing.freeze(self.place, folder)
-            self._frozen = folder
+            thawing.freeze(self.place, directory)
+            self._frozen = directory
             return True
 
     def thaw(self):

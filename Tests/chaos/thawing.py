@@ -29,24 +29,24 @@ def start_guard():
 def _guard(connection):
     frozen = {}
     while True:
-        name, folders, _, _ = socket.recv_fds(connection, 4096, 1)
+        name, directories, _, _ = socket.recv_fds(connection, 4096, 1)
         if not name:
             break
-        if folders:
-            frozen[name] = folders[0]
+        if directories:
+            frozen[name] = directories[0]
         else:
             os.close(frozen.pop(name))
-    for folder in frozen.values():
+    for directory in frozen.values():
         with contextlib.suppress(OSError):
-            fcntl.ioctl(folder, FITHAW)
+            fcntl.ioctl(directory, FITHAW)
 
 
-def freeze(name, folder):
+def freeze(name, directory):
     """Freezes the file system of an open directory."""
-    socket.send_fds(GUARD[0], [name.encode()], [folder])
-    fcntl.ioctl(folder, FIFREEZE)
+    socket.send_fds(GUARD[0], [name.encode()], [directory])
+    fcntl.ioctl(directory, FIFREEZE)
 
 
-def thaw(name, folder):
-    fcntl.ioctl(folder, FITHAW)
+def thaw(name, directory):
+    fcntl.ioctl(directory, FITHAW)
     GUARD[0].send(name.encode())

@@ -43,8 +43,13 @@ struct OpenElements {
     /// Text ends where markup begins; white space alone is not kept.
     mutating func endText() {
         guard !text.isEmpty else { return }
-        let isBlank = text.allSatisfy { $0 == 0x20 || $0 == 0x0A || $0 == 0x09 || $0 == 0x0D }
+        let isBlank = text.allSatisfy(\.isXMLSpace)
         if !isBlank, !open.isEmpty { open[open.count - 1].text += String(decoding: text, as: UTF8.self) }
         text.removeAll(keepingCapacity: true)
     }
+}
+
+extension UInt8 {
+    /// White space as XML 1.0 and XPath define it.
+    var isXMLSpace: Bool { self == 0x20 || self == 0x09 || self == 0x0A || self == 0x0D }
 }

@@ -19,10 +19,10 @@ package final class SecretCache: Sendable {
         var writes = 0
     }
 
-    private let folder: SecretFolder
+    private let directory: SecretFolder
     private let state = Mutex(State())
 
-    package init(_ folder: SecretFolder) { self.folder = folder }
+    package init(_ directory: SecretFolder) { self.directory = directory }
 
     /// Puts a secret into effect. `isCopy`: as for `SecretFolder.store`.
     package func stage(_ secret: Secret, isCopy: Bool) {
@@ -40,14 +40,14 @@ package final class SecretCache: Sendable {
     package func flush(_ parameter: String, ofResource resource: String) throws(StoreFailure) {
         let key = [resource, parameter]
         guard var staged = state.withLock({ $0.staged[key] }) else { return }
-        if !staged.isCopy || !folder.supersedes(staged.secret) {
+        if !staged.isCopy || !directory.supersedes(staged.secret) {
             // From here on readers must not consult the files.
             state.withLock { state in
                 state.staged[key]?.isCopy = false
                 state.writes += 1
             }
             staged.isCopy = false
-            try folder.store(staged.secret, isCopy: false)
+            try directory.store(staged.secret, isCopy: false)
         }
         state.withLock { state in if state.staged[key] == staged { state.staged[key] = nil } }
     }
@@ -58,8 +58,8 @@ package final class SecretCache: Sendable {
             let (staged, writes) = state.withLock { ($0.staged[[resource, parameter]], $0.writes) }
             if let staged, !staged.isCopy { return staged.secret.value }
             let value =
-                if let staged, !folder.supersedes(staged.secret) { staged.secret.value } else {
-                    folder.value(of: parameter, ofResource: resource)
+                if let staged, !directory.supersedes(staged.secret) { staged.secret.value } else {
+                    directory.value(of: parameter, ofResource: resource)
                 }
             if state.withLock({ $0.writes }) == writes { return value }
         }
@@ -67,7 +67,7 @@ package final class SecretCache: Sendable {
 
     /// All secrets that are in effect, deleted ones too.
     package func all() -> [Secret] {
-        let staged = state.withLock { $0.staged }.filter { !$1.isCopy || !folder.supersedes($1.secret) }
-        return folder.all().filter { staged[[$0.resource, $0.parameter]] == nil } + staged.values.map(\.secret)
+        let staged = state.withLock { $0.staged }.filter { !$1.isCopy || !directory.supersedes($1.secret) }
+        return directory.all().filter { staged[[$0.resource, $0.parameter]] == nil } + staged.values.map(\.secret)
     }
 }

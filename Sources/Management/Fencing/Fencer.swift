@@ -236,7 +236,7 @@ extension Fencer {
     /// Whether something is under way to fence a node.
     package func isFencing(_ target: String) -> Bool { operations.contains { $0.request.target == target } }
 
-    /// The nodes that are being switched off or rebooted.
+    /// The nodes that are being powered off or rebooted.
     package var targets: [String] { operations.filter { $0.request.action != .on }.map(\.request.target) }
 
     /// Whether a resource is a fence device.

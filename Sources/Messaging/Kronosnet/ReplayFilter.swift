@@ -1,6 +1,6 @@
 internal import ClusterTypes
 
-/// Tells the data packets that a node sends now from recorded ones that somebody sends again in its name.
+/// Tells the data packets that a node sends now from recorded ones that an attacker sends again in its name.
 ///
 /// Kronosnet's numbers have 16 bits and start at 1 with every run of a daemon, so they cannot tell. Lockstep adds 16 bits, the
 /// lap, which starts at a random value and grows whenever the numbers wrap. A node states its lap in every pong. A pong cannot be

@@ -3,7 +3,7 @@ import Testing
 
 @testable import Kronosnet
 
-/// Somebody without the key records the packets of node 1 and sends them to node 2 later.
+/// An attacker without the key records the packets of node 1 and sends them to node 2 later.
 @Suite struct ReplayTests {
     private let source = SimulatedWire.remote(1, link: 0)
 

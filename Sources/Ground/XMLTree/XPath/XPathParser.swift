@@ -190,7 +190,6 @@ struct XPathParser {
 }
 
 extension UInt8 {
-    var isXMLSpace: Bool { self == 0x20 || self == 0x09 || self == 0x0A || self == 0x0D }
     var isDecimalDigit: Bool { self >= 0x30 && self <= 0x39 }
     fileprivate var startsName: Bool { (self | 0x20) >= 0x61 && (self | 0x20) <= 0x7A || self == 0x5F || self >= 0x80 }
 }

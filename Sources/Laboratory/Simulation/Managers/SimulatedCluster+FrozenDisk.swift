@@ -59,9 +59,7 @@ extension SimulatedCluster {
 
     /// Returns whether the condition came true within 15 s.
     private func wait(until condition: () -> Bool) -> Bool {
-        let deadline = now + .seconds(15)
-        while !condition(), now < deadline { advance(to: now + .milliseconds(100)) }
-        return condition()
+        advance(by: .milliseconds(100), atMost: .seconds(15), until: condition)
     }
 
     private func thaw() {

@@ -4,12 +4,20 @@ internal import LocalServices
 internal import Messaging
 
 extension SimulatedCluster {
+    /// Lets time pass in steps. Returns whether the condition came true within the limit.
+    @discardableResult
+    func advance(by step: Duration, atMost limit: Duration, until condition: () -> Bool) -> Bool {
+        let end = now + limit
+        while !condition(), now < end { advance(to: now + step) }
+        return condition()
+    }
+
     /// After the repair: agreement within the bound, then calm, then agreement still.
     func converge() {
         let start = now
         // A watchdog that is due may still reset a node.
         let bound = token * 12 + .seconds(2) + (watchdogTimes?.timeout ?? .zero) * 2
-        while !isAgreed, now - start < bound { advance(to: now + .milliseconds(20)) }
+        advance(by: .milliseconds(20), atMost: bound) { isAgreed }
         guard isAgreed else {
             violations.append(.init(.convergence, at: now, "\(bound) after the repair: \(disagreement)"))
             return

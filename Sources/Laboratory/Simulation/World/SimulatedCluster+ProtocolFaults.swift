@@ -125,9 +125,8 @@ extension SimulatedCluster {
     }
 
     private func expect(_ failure: String, until isDone: () -> Bool) -> Bool {
-        let end = now + .seconds(40)
-        while !isDone(), now < end { advance(to: now + .milliseconds(50)) }
-        if !isDone() { violations.append(.init(.noMemberBlocks, at: now, "\(failure): \(unsettled)")) }
-        return isDone()
+        if advance(by: .milliseconds(50), atMost: .seconds(40), until: isDone) { return true }
+        violations.append(.init(.noMemberBlocks, at: now, "\(failure): \(unsettled)"))
+        return false
     }
 }

@@ -31,10 +31,13 @@ extension CIBDocument {
 
     /// Tries a change that a client has caused on a copy, so that what is refused or too expensive stays on the node that was asked.
     ///
+    /// - Returns: the copy, with the change applied.
     /// - Throws: as `apply`; `.malformed` when a limit is exceeded.
-    package func rehearse(_ change: CIBChange) throws(CIBFailure) {
+    @discardableResult
+    package func rehearse(_ change: CIBChange) throws(CIBFailure) -> CIBDocument {
         var copy = self
         _ = try copy.apply(change, workFactor: 1)
+        return copy
     }
 
     private func checkVersion(for change: CIBChange) throws(CIBFailure) {

@@ -135,19 +135,24 @@ extension ResourceManagerNode {
     }
 
     /// Finds out whether a change would be made, before something follows from it that is no change of the document.
-    func rehearse(_ change: CIBChange) throws(ClientFailure) {
-        do { try document.rehearse(change) } catch { throw ClientFailure(error) }
+    @discardableResult
+    func rehearse(_ change: CIBChange) throws(ClientFailure) -> CIBDocument {
+        do { return try document.rehearse(change) } catch { throw ClientFailure(error) }
     }
 
     /// Keeps a change that would be refused from reaching the other members.
     ///
     /// While this node is joining, or earlier changes are under way, the change may fit the CIB that it will meet but not the present
     /// one. That of an unrestricted client is then left to the members, unless it exceeds a limit.
-    func rehearseBeforeSending(_ change: CIBChange) throws(ClientFailure) {
-        do { try rehearse(change) } catch {
+    ///
+    /// - Returns: the CIB with the change applied; `nil` when the change is left to the members.
+    @discardableResult
+    func rehearseBeforeSending(_ change: CIBChange) throws(ClientFailure) -> CIBDocument? {
+        do { return try rehearse(change) } catch {
             let isCurrent = replica.isSynchronised && !requests.hasOpenChanges
             let isRestricted = change.subject != nil && document.restrictsAccess
             if isCurrent || isRestricted || error.cause == .malformed { throw error }
+            return nil
         }
     }
 }

@@ -55,8 +55,7 @@ extension ResourceManagerNode {
             let change = CIBChange(
                 operations, expectedVersion: version, isFromClient: true, subject: subject(of: client),
                 origin: origin(of: client))
-            try rehearseBeforeSending(change)
-            try refuseUnsafeWatchdogTimeout(in: change)
+            if let changed = try rehearseBeforeSending(change) { try refuseUnsafeWatchdogTimeout(in: changed) }
             self.request(change, for: .client(id, request))
         case .cleanup(let resource, let node):
             try forget(resource: resource, node: node, onlyFailed: true, request, id: id, for: client)

@@ -35,11 +35,8 @@ extension ResourceManagerNode {
     /// Refuses a change that sets a timeout after which a lost node may still be running.
     ///
     /// A value that is already in the CIB does not block other changes; the longer wait applies to it.
-    func refuseUnsafeWatchdogTimeout(in change: CIBChange) throws(ClientFailure) {
+    func refuseUnsafeWatchdogTimeout(in changed: CIBDocument) throws(ClientFailure) {
         guard let limits = settings.watchdog else { return }
-        var changed = document
-        // A change that cannot be applied is refused for that reason later.
-        guard (try? changed.apply(change)) != nil else { return }
         let known = limits.unsafeSettings(in: document)
         guard let setting = limits.unsafeSettings(in: changed).first(where: { !known.contains($0) }) else { return }
         throw ClientFailure(

@@ -54,7 +54,7 @@ package enum FileAccess {
         let temporary = path + ".new"
         var old = stat()
         let exists = stat(path, &old) == 0
-        // Somebody may hold a leftover open.
+        // Another process may still have an old temporary file open.
         unlink(temporary)
         let descriptor = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
         if descriptor < 0 { throw .latest(temporary) }

@@ -212,7 +212,7 @@ private func serveVisitor(_ folder: InvitationFolder, _ session: Session) {
 /// - Throws: why it has not become a node.
 private func receive(_ line: SecureLine, _ session: Session, authorize: (String) throws -> Void) throws {
     let request = try JoinRequest(try line.receive(within: .seconds(30)))
-    // Somebody else may join, or leave, before this one is ready.
+    // Another machine may join, or leave, before this one is ready.
     let patience = Patience(.seconds(45))
     while !patience.isOver {
         let present = try PresentCluster(session)

@@ -192,7 +192,7 @@ func addByShell(_ host: String, _ session: Session) throws(CommandFailure) {
 /// What a command prints on another machine, as root; questions and errors of ssh come to this terminal.
 ///
 /// - Parameters:
-///   - isPatient: whether somebody may be asked for a password. Else a machine that does not let us in at once has not answered.
+///   - isPatient: whether the user may be asked for a password. Else a machine that does not let us in at once has not answered.
 ///   - input: a line for its standard input. It appears in no process's arguments.
 func shellOutput(
     on host: String, _ command: String, isPatient: Bool = true, input: String? = nil

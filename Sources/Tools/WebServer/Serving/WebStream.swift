@@ -4,7 +4,7 @@ internal import TLSSessions
 package final class WebStream {
     private let session: PatientSession
     private let isAllowed: () -> Bool
-    /// Whether somebody still listens, and still may.
+    /// Whether the client is still connected and still authorized.
     package private(set) var isOpen = true
 
     init(_ session: PatientSession, isAllowed: @escaping () -> Bool) {
