@@ -71,7 +71,7 @@ let package = Package(
                 library("LineEditing", ["LibraryLoading"]),
                 library("PasswordChecking", ["LibraryLoading"]),
                 library("EventLoop", ["CLinux", "ClusterTypes"]),
-                tests("EventLoop"),
+                tests("EventLoop", ["ClusterTypes"]),
                 library("NetworkAddresses", ["CLinux"]),
                 library("TLSSessions", ["EventLoop", "LibraryLoading"]),
                 library("LocalIPC", ["CLinux", "ClusterTypes", "EventLoop"]),
@@ -89,7 +89,7 @@ let package = Package(
                 library("ClusterConfiguration", ["ClusterTypes"]),
                 tests("ClusterConfiguration", ["ClusterTypes"]),
                 library("Totem", ["ClusterTypes"]),
-                tests("Totem", resources: ["Stories"]),
+                tests("Totem", ["ClusterTypes"], resources: ["Stories"]),
                 library("Kronosnet", ["ClusterConfiguration", "ClusterTypes"]),
                 tests("Kronosnet", ["ClusterConfiguration", "ClusterTypes"]),
                 library("Messaging", ["ClusterConfiguration", "ClusterTypes", "Totem"]),
@@ -129,13 +129,13 @@ let package = Package(
             "Management",
             [
                 library("TransitionGraph", ["ClusterTypes", "XMLTree"]),
-                tests("TransitionGraph"),
+                tests("TransitionGraph", ["XMLTree"]),
                 library("Agents", ["ClusterTypes", "XMLTree"]),
                 tests("Agents", ["ClusterTypes", "XMLTree"]),
                 library("CIB", ["ClusterTypes", "RegularExpressions", "Replication", "XMLTree"]),
-                tests("CIB"),
+                tests("CIB", ["ClusterTypes", "Replication", "XMLTree"]),
                 library("Scheduler", ["Agents", "ClusterTypes", "RegularExpressions", "TransitionGraph", "XMLTree"]),
-                tests("Scheduler", resources: ["Scenarios"]),
+                tests("Scheduler", ["ClusterTypes", "TransitionGraph", "XMLTree"], resources: ["Scenarios"]),
                 library(
                     "Explanation", ["Agents", "ClusterTypes", "JSONText", "Scheduler", "TransitionGraph", "XMLTree"]),
                 tests("Explanation", ["ClusterTypes", "JSONText", "Scheduler", "TransitionGraph", "XMLTree"]),
@@ -151,48 +151,59 @@ let package = Package(
                     ]),
                 library("Fencing", ["Agents", "ClusterTypes", "RegularExpressions", "XMLTree"]),
                 tests("Fencing", ["Agents", "ClusterTypes", "XMLTree"]),
+                library("APIMessages", ["CIB", "ClusterTypes", "Fencing", "JSONText", "XMLTree"]),
+                tests("APIMessages", ["CIB", "ClusterTypes", "Fencing", "JSONText", "XMLTree"]),
                 library(
                     "ResourceManager",
                     [
-                        "Agents", "CIB", "ClusterTypes", "Executor", "Fencing", "RemoteExecution", "Replication",
-                        "Scheduler", "TransitionGraph", "XMLTree",
+                        "Agents", "APIMessages", "CIB", "ClusterTypes", "Executor", "Fencing", "RemoteExecution",
+                        "Replication", "Scheduler", "TransitionGraph", "XMLTree",
                     ]),
                 tests(
-                    "ResourceManager", ["PacemakerServices", "RemoteExecution", "Scheduler"],
+                    "ResourceManager",
+                    [
+                        "Agents", "APIMessages", "CIB", "ClusterTypes", "Executor", "Fencing", "PacemakerServices",
+                        "RemoteExecution", "Replication", "Scheduler", "TransitionGraph", "XMLTree",
+                    ],
                     resources: ["Language/Documents", "Samples"]),
                 library("AgentRunner", ["Agents", "CLinux", "ClusterTypes", "EventLoop"]),
                 tests(
                     "AgentRunner", ["Agents", "CLinux", "ClusterTypes", "EventLoop", "Executor", "Fencing", "XMLTree"]),
                 library("ClusterStore", ["Agents", "CIB", "CLinux", "ClusterTypes", "XMLTree"]),
-                tests("ClusterStore", ["Agents"]),
-                library("ClientRights", ["Accounts", "CIB", "ResourceManager"]),
+                tests("ClusterStore", ["Agents", "CIB", "ClusterTypes", "XMLTree"]),
+                library("ClientRights", ["Accounts", "APIMessages", "CIB", "ResourceManager"]),
                 library(
                     "PacemakerServices",
                     [
-                        "Agents", "CIB", "ClusterTypes", "Executor", "Fencing", "RegularExpressions", "ResourceManager",
-                        "TransitionGraph", "XMLTree",
+                        "Agents", "APIMessages", "CIB", "ClusterTypes", "Executor", "Fencing", "RegularExpressions",
+                        "ResourceManager", "TransitionGraph", "XMLTree",
                     ]),
                 tests(
                     "PacemakerServices",
-                    ["Agents", "CIB", "ClusterTypes", "Executor", "Fencing", "ResourceManager", "XMLTree"]),
+                    [
+                        "Agents", "APIMessages", "CIB", "ClusterTypes", "Executor", "Fencing", "ResourceManager",
+                        "XMLTree",
+                    ]),
                 library(
                     "PacemakerIPC",
                     [
-                        "BZip2", "ClientRights", "ClusterTypes", "EventLoop", "Executor", "Fencing", "LocalIPC",
-                        "PacemakerServices",
-                        "ResourceManager", "XMLTree",
+                        "APIMessages", "BZip2", "ClientRights", "ClusterTypes", "EventLoop", "Executor", "Fencing",
+                        "LocalIPC", "PacemakerServices", "ResourceManager", "XMLTree",
                     ]),
                 tests("PacemakerIPC", ["BZip2", "ClusterTypes", "PacemakerServices", "XMLTree"]),
                 library(
                     "LocalAPI",
                     [
-                        "CIB", "ClientRights", "CLinux", "ClusterTypes", "EventLoop", "Fencing", "HTTPMessages",
-                        "JSONText", "LocalIPC", "ResourceManager", "XMLTree",
+                        "APIMessages", "CIB", "ClientRights", "CLinux", "ClusterTypes", "EventLoop", "Fencing",
+                        "HTTPMessages", "JSONText", "LocalIPC", "ResourceManager", "XMLTree",
                     ]),
                 tests(
                     "LocalAPI",
-                    ["CIB", "ClusterClient", "ClusterTypes", "Fencing", "JSONText", "ResourceManager", "XMLTree"]),
-                library("ClusterClient", ["Accounts", "CLinux", "ClusterTypes", "HTTPMessages", "JSONText"]),
+                    [
+                        "APIMessages", "CIB", "ClusterClient", "ClusterTypes", "Fencing", "JSONText", "ResourceManager",
+                        "XMLTree",
+                    ]),
+                library("ClusterClient", ["Accounts", "APIMessages", "HTTPMessages", "JSONText"]),
                 tests("ClusterClient", ["JSONText"]),
             ]),
         // One daemon out of both.
@@ -202,21 +213,18 @@ let package = Package(
                 library(
                     "NodeRuntime",
                     [
-                        "Accounts", "AgentRunner", "Agents", "BZip2", "CIB", "CLinux", "ClusterConfiguration",
-                        "ClusterStore",
-                        "ClusterTypes", "CorosyncClient", "CorosyncIPC", "CorosyncMessaging", "EventLoop", "Executor",
-                        "Fencing",
-                        "KronosnetTransport", "LibknetTransport", "LocalAPI", "LocalIPC", "LocalServices", "Messaging",
-                        "NetworkAddresses", "PacemakerIPC", "PacemakerServices", "RemoteExecution", "RemoteTransport",
-                        "Replication", "ResourceManager",
-                        "Scheduler", "TLSSessions", "Totem", "TransitionGraph", "XMLTree",
+                        "Accounts", "AgentRunner", "Agents", "APIMessages", "BZip2", "CIB", "CLinux",
+                        "ClusterConfiguration", "ClusterStore", "ClusterTypes", "CorosyncClient", "CorosyncIPC",
+                        "CorosyncMessaging", "EventLoop", "Executor", "Fencing", "KronosnetTransport",
+                        "LibknetTransport", "LocalAPI", "LocalIPC", "LocalServices", "Messaging", "NetworkAddresses",
+                        "PacemakerIPC", "PacemakerServices", "RemoteExecution", "RemoteTransport", "Replication",
+                        "ResourceManager", "Scheduler", "TLSSessions", "Totem", "TransitionGraph", "XMLTree",
                     ]),
                 tests(
                     "NodeRuntime",
                     [
-                        "Agents", "CLinux", "ClusterConfiguration", "ClusterStore", "EventLoop", "LocalIPC",
-                        "Messaging",
-                        "Totem",
+                        "Agents", "CLinux", "ClusterConfiguration", "ClusterStore", "ClusterTypes", "EventLoop",
+                        "LocalIPC", "Messaging", "ResourceManager", "Totem", "TransitionGraph", "XMLTree",
                     ]),
                 .executableTarget(name: "lockstepd", dependencies: ["NodeRuntime"], swiftSettings: strict),
             ]),
@@ -226,8 +234,6 @@ let package = Package(
             [
                 library("ToolReports", ["Agents", "ClusterTypes", "JSONText", "Scheduler", "XMLTree"]),
                 tests("ToolReports", ["XMLTree"]),
-                library("CheckCommands", ["BZip2", "CIB", "ClusterTypes", "Scheduler", "ToolReports", "XMLTree"]),
-                tests("CheckCommands", ["ClusterTypes"]),
                 library(
                     "SimulateCommand",
                     [
@@ -256,38 +262,81 @@ let package = Package(
                         "CLinux", "ClusterTypes", "HTTPMessages", "JSONText", "NetworkAddresses", "TLSSessions",
                     ],
                     resources: ["html", "css", "js"].map { .embedInCode("Page/page.\($0)") }, swiftSettings: strict),
-                tests("WebServer", ["JSONText"]),
+                tests("WebServer", ["HTTPMessages", "JSONText"]),
+                library("CommandLineSupport", ["CIB", "ClusterTypes", "ToolReports"]),
+                library(
+                    "ConfigurationLanguage", ["CIB", "ClusterTypes", "CommandLineSupport", "ToolReports", "XMLTree"]),
+                library(
+                    "ClusterSession",
+                    [
+                        "Agents", "APIMessages", "CIB", "CLinux", "ClusterClient", "ClusterConfiguration",
+                        "ClusterStore", "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage", "CorosyncClient",
+                        "CorosyncIPC", "Fencing", "JSONText", "LocalServices", "Scheduler", "Supervision",
+                        "ToolReports", "XMLTree",
+                    ]),
                 library(
                     "ClusterCommands",
                     [
-                        "Accounts", "Agents", "BZip2", "CIB", "CLinux", "ClusterClient", "ClusterConfiguration",
-                        "ClusterStore",
-                        "ClusterTypes", "CorosyncClient", "CorosyncIPC", "EventLoop", "Explanation", "Fencing",
-                        "JSONText", "LibraryLoading", "LineEditing", "LocalIPC",
-                        "LocalServices", "NetworkAddresses", "PasswordChecking", "ProcessSupervision",
-                        "RegularExpressions", "Scheduler", "SimulateCommand", "Supervision", "TLSSessions",
-                        "ToolReports",
-                        "VoteSimulation", "WebServer", "XMLTree",
+                        "Agents", "APIMessages", "BZip2", "CIB", "ClusterClient", "ClusterConfiguration",
+                        "ClusterSession", "ClusterStore", "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage",
+                        "CorosyncClient", "CorosyncIPC", "Explanation", "Fencing", "JSONText", "LocalServices",
+                        "NetworkAddresses", "ProcessSupervision", "RegularExpressions", "Scheduler", "SimulateCommand",
+                        "Supervision", "ToolReports", "VoteSimulation", "XMLTree",
                     ]),
                 tests(
                     "ClusterCommands",
                     [
-                        "Agents", "CIB", "ClusterClient", "ClusterConfiguration", "ClusterStore", "ClusterTypes",
-                        "JSONText", "NetworkAddresses", "Scheduler", "Supervision", "ToolReports", "XMLTree",
+                        "Agents", "APIMessages", "CIB", "ClusterClient", "ClusterConfiguration", "ClusterSession",
+                        "ClusterSetup", "ClusterShell", "ClusterStore", "ClusterTypes", "CommandLineSupport",
+                        "ConfigurationLanguage", "JSONText", "NetworkAddresses", "PacemakerTools", "Scheduler",
+                        "Supervision", "ToolReports", "WebConsole", "XMLTree",
                     ],
                     resources: ["Golden"]),
+                library(
+                    "PacemakerTools",
+                    [
+                        "Accounts", "Agents", "APIMessages", "BZip2", "CIB", "ClusterClient", "ClusterCommands",
+                        "ClusterConfiguration", "ClusterSession", "ClusterStore", "ClusterTypes", "CommandLineSupport",
+                        "ConfigurationLanguage", "Fencing", "RegularExpressions", "Scheduler", "ToolReports", "XMLTree",
+                    ]),
+                tests("PacemakerTools"),
+                library(
+                    "ClusterSetup",
+                    [
+                        "Agents", "APIMessages", "CIB", "CLinux", "ClusterCommands", "ClusterConfiguration",
+                        "ClusterSession", "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage", "Fencing",
+                        "JSONText", "LocalServices", "NetworkAddresses", "PacemakerTools", "Scheduler", "TLSSessions",
+                        "ToolReports", "XMLTree",
+                    ]),
+                library(
+                    "WebConsole",
+                    [
+                        "Accounts", "Agents", "APIMessages", "CIB", "CLinux", "ClusterClient", "ClusterCommands",
+                        "ClusterConfiguration", "ClusterSession", "ClusterSetup", "ClusterTypes", "CommandLineSupport",
+                        "ConfigurationLanguage", "EventLoop", "Explanation", "HTTPMessages", "JSONText", "LocalIPC",
+                        "NetworkAddresses", "PasswordChecking", "Scheduler", "TLSSessions", "ToolReports", "WebServer",
+                        "XMLTree",
+                    ]),
+                library(
+                    "ClusterShell",
+                    [
+                        "Accounts", "Agents", "APIMessages", "CIB", "ClusterClient", "ClusterCommands",
+                        "ClusterConfiguration", "ClusterSession", "ClusterSetup", "ClusterTypes", "CommandLineSupport",
+                        "ConfigurationLanguage", "LibraryLoading", "LineEditing", "PacemakerTools", "ToolReports",
+                        "WebConsole", "XMLTree",
+                    ]),
                 library("ConfigurationConversion", ["ClusterConfiguration", "XMLTree"]),
                 tests("ConfigurationConversion", ["ClusterConfiguration", "ClusterTypes"]),
                 library(
                     "Demonstration",
-                    ["AgentRunner", "ClusterClient", "ClusterConfiguration", "ClusterTypes", "JSONText"]),
+                    ["AgentRunner", "APIMessages", "ClusterClient", "ClusterConfiguration", "ClusterTypes", "JSONText"]),
                 tests("Demonstration", ["ClusterClient", "JSONText"]),
                 .executableTarget(
                     name: "lockstep",
                     dependencies: [
-                        "CheckCommands", "ClusterCommands", "ClusterConfiguration", "ClusterTypes",
-                        "ConfigurationConversion", "CorosyncIPC", "CorosyncTools", "Demonstration", "SimulateCommand",
-                        "ToolReports",
+                        "ClusterConfiguration", "ClusterSession", "ClusterShell", "ClusterTypes", "CommandLineSupport",
+                        "ConfigurationConversion", "CorosyncIPC", "CorosyncTools", "Demonstration", "PacemakerTools",
+                        "SimulateCommand", "ToolReports",
                     ],
                     swiftSettings: strict, linkerSettings: quickStart),
             ]),
@@ -298,11 +347,10 @@ let package = Package(
                 library(
                     "Simulation",
                     [
-                        "Agents", "CIB", "ClusterConfiguration", "ClusterTypes", "CorosyncClient", "Executor",
-                        "Fencing",
-                        "Kronosnet", "LocalServices", "Messaging", "PacketCryptography", "RemoteExecution",
-                        "Replication", "ResourceManager",
-                        "Scheduler", "Totem", "TransitionGraph", "XMLTree",
+                        "Agents", "APIMessages", "CIB", "ClusterConfiguration", "ClusterTypes", "CorosyncClient",
+                        "Executor", "Fencing", "Kronosnet", "LocalServices", "Messaging", "PacketCryptography",
+                        "RemoteExecution", "Replication", "ResourceManager", "Scheduler", "Totem", "TransitionGraph",
+                        "XMLTree",
                     ]),
                 tests("Simulation", ["ClusterTypes"]),
                 library("CIBGenerator", ["ClusterTypes", "Scheduler", "XMLTree"]),

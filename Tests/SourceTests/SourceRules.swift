@@ -5,7 +5,8 @@ import Testing
 @Suite struct SourceRules {
     /// Targets that are values: they may import each other and what is below them, never an edge or a system library.
     static let cores: Set<String> = [
-        "Agents", "CIB", "ClusterConfiguration", "ClusterTypes", "Executor", "Fencing", "HTTPMessages", "JSONText",
+        "Agents", "APIMessages", "CIB", "ClusterConfiguration", "ClusterTypes", "Executor", "Fencing", "HTTPMessages",
+        "JSONText",
         "Kronosnet", "LocalServices", "Messaging", "PacemakerServices", "RemoteExecution", "Replication",
         "ResourceManager", "Scheduler", "Supervision", "Totem",
         "TransitionGraph",

@@ -1,7 +1,8 @@
+package import APIMessages
 internal import Accounts
 package import CIB
 internal import Glibc
-package import ResourceManager
+internal import ResourceManager
 
 /// The user and group of the process at the other end of a Unix socket: `struct ucred` of unix(7).
 package struct PeerCredentials: Sendable, Equatable {

@@ -1,3 +1,4 @@
+package import APIMessages
 internal import EventLoop
 internal import Glibc
 package import ResourceManager

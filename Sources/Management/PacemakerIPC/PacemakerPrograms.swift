@@ -1,3 +1,4 @@
+package import APIMessages
 internal import ClientRights
 internal import ClusterTypes
 package import EventLoop

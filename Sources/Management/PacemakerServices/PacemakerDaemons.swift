@@ -1,3 +1,4 @@
+package import APIMessages
 internal import CIB
 package import ClusterTypes
 package import Executor

@@ -1,5 +1,6 @@
+package import APIMessages
 internal import ClusterTypes
-package import ResourceManager
+internal import ResourceManager
 package import XMLTree
 
 /// A connected program.

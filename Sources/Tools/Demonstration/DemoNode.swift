@@ -1,3 +1,4 @@
+internal import APIMessages
 internal import ClusterClient
 internal import ClusterConfiguration
 internal import Glibc
@@ -30,7 +31,7 @@ struct DemoNode: Sendable {
     /// Whether the node takes part in a quorate cluster.
     var isMember: Bool {
         guard let status = try? client.status() else { return false }
-        return status.phase == "member" && status.isQuorate
+        return status.phase == .member && status.isQuorate
     }
 
     func kill() { NodeProcesses.kill(root: root) }

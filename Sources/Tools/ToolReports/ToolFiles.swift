@@ -16,7 +16,7 @@ package struct FileFailure: Error, Equatable {
 }
 
 /// Reads a whole file, or standard input for `-`.
-package func readFile(_ path: String) throws(FileFailure) -> [UInt8] {
+@_disfavoredOverload package func readFile(_ path: String) throws(FileFailure) -> [UInt8] {
     let descriptor = path == "-" ? 0 : open(path, O_RDONLY | O_CLOEXEC)
     guard descriptor >= 0 else { throw FileFailure(path: path, code: errno) }
     defer { if descriptor != 0 { close(descriptor) } }
@@ -34,7 +34,7 @@ package func readFile(_ path: String) throws(FileFailure) -> [UInt8] {
 }
 
 /// Writes a whole file.
-package func writeFile(_ path: String, _ bytes: [UInt8]) throws(FileFailure) {
+@_disfavoredOverload package func writeFile(_ path: String, _ bytes: [UInt8]) throws(FileFailure) {
     let file = try OutputFile(path)
     try file.write(bytes)
 }

@@ -10,3 +10,6 @@ package enum ToolVersion {
     package static let features = ["cibsecrets", "corosync-ge-2", "monotonic", "remote", "systemd"]
     package static let text = "\(program) \(number)\nWritten by \(author)\n"
 }
+
+/// The program's version.
+package let lockstepVersion = "0.1.0"

@@ -1,12 +1,14 @@
-internal import CheckCommands
-internal import ClusterCommands
 internal import ClusterConfiguration
+internal import ClusterSession
+internal import ClusterShell
 internal import ClusterTypes
+internal import CommandLineSupport
 internal import ConfigurationConversion
 internal import CorosyncIPC
 internal import CorosyncTools
 internal import Demonstration
 internal import Glibc
+internal import PacemakerTools
 internal import SimulateCommand
 internal import ToolReports
 

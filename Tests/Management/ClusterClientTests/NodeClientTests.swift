@@ -21,8 +21,9 @@ private func client(_ daemon: FakeDaemon) -> NodeClient {
         let daemon = try #require(FakeDaemon(answering: answer(body)))
         let status = try client(daemon).status()
         #expect(daemon.finish().hasPrefix("GET /v1/status HTTP/1.1\r\nHost: localhost\r\nUser-Agent: test\r\n"))
-        #expect(status.members.map(\.name) == ["a", "b"] && status.controller == "a" && status.version == "0.5.3")
-        #expect(status.activity == .transition(id: 3, completed: 1, actions: 5) && !status.isIdle)
+        #expect(
+            status.members == ["a", "b"] && status.controller == "a" && status.documentVersion == CIBVersion("0.5.3"))
+        #expect(status.activity == .transition(id: 3, completed: 1, actions: 5))
     }
 
     @Test func sendsEditsAndReadsWhatCameOfThem() throws {
@@ -30,10 +31,11 @@ private func client(_ daemon: FakeDaemon) -> NodeClient {
             FakeDaemon(
                 answering: "HTTP/1.1 200 OK\r\nContent-Length: 3", "5\r\n\r\n{\"version\":\"0.6.0\",\"quorate\":false}")
         )
-        let answer = try client(daemon).change(
-            [.create("<node id=\"1\"/>", in: .section("nodes")), .deleteMatching(xpath: "//x", all: true)],
-            expectedVersion: "0.5.3")
-        #expect(answer == ChangeAnswer(version: "0.6.0", isLasting: false))
+        let operations: [CIBOperation] = [
+            .create(XMLElement("node", ["id": "1"]), in: .section(.nodes)), .deleteMatching(xpath: "//x", all: true),
+        ]
+        let answer = try client(daemon).send(.changeCIB(operations, expectedVersion: CIBVersion("0.5.3")))
+        #expect(answer == .changed(CIBVersion(adminEpoch: 0, epoch: 6, updates: 0), isLasting: false))
         let expected =
             #"{"expected_version":"0.5.3","operations":[{"op":"create","xml":"<node id=\"1\"/>","section":"nodes"},{"op":"delete","xpath":"//x","all":true}]}"#
         #expect(daemon.finish().hasSuffix("\r\n\r\n" + expected))
@@ -41,7 +43,7 @@ private func client(_ daemon: FakeDaemon) -> NodeClient {
 
     @Test func escapesWhatItPutsIntoTheTarget() throws {
         let daemon = try #require(FakeDaemon(answering: answer("<elements/>")))
-        #expect(try client(daemon).cib(xpath: "//a[@id='ä b']") == Array("<elements/>".utf8))
+        #expect(try client(daemon).xml(.queryCIB(xpath: "//a[@id='ä b']")) == Array("<elements/>".utf8))
         #expect(daemon.finish().hasPrefix("GET /v1/cib?xpath=%2F%2Fa%5B%40id%3D%27%C3%A4%20b%27%5D HTTP/1.1\r\n"))
     }
 
@@ -49,7 +51,9 @@ private func client(_ daemon: FakeDaemon) -> NodeClient {
         let body = #"{"error":{"code":"version-conflict","message":"the CIB is at 0.6.0"}}"#
         let daemon = try #require(FakeDaemon(answering: answer(body, status: "409 Conflict")))
         let client = client(daemon)
-        #expect(throws: RequestFailure(.versionConflict, "the CIB is at 0.6.0")) { try client.change([.bump]) }
+        #expect(throws: RequestFailure(.versionConflict, "the CIB is at 0.6.0")) {
+            try client.send(.changeCIB([.bump], expectedVersion: nil))
+        }
         _ = daemon.finish()
     }
 

@@ -1,3 +1,4 @@
+import APIMessages
 import Glibc
 import Testing
 

@@ -1,3 +1,4 @@
+import APIMessages
 import ClusterClient
 import ClusterTypes
 import Glibc
@@ -85,7 +86,7 @@ import Testing
         defer { close(slow) }
         let request = Array("GET /v1/cib HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n".utf8)
         #expect(send(slow, request, request.count, 0) == request.count)
-        for _ in 0..<10 { try server.client.shutDown() }
+        for _ in 0..<10 { try server.client.send(.shutDown) }
         var (count, buffer) = (0, [UInt8](repeating: 0, count: 1 << 20))
         while case let piece = recv(slow, &buffer, buffer.count, 0), piece > 0 { count += piece }
         #expect(count > 2 << 20)
@@ -105,7 +106,7 @@ import Testing
             server.server.publish(ClusterEvent(time: WallTime(seconds: 1), kind: .nodeLost(node: name)))
         }
         // Answered after all events were published, to a reader who has read none.
-        try server.client.shutDown()
+        try server.client.send(.shutDown)
         // The socket holds some; after those the connection ends.
         while recv(reader, &buffer, buffer.count, 0) > 0 {}
     }

@@ -1,3 +1,4 @@
+import APIMessages
 import CIB
 import ClusterClient
 import ClusterTypes
@@ -37,24 +38,20 @@ private let status = NodeStatus(
         }
         defer { server.stop() }
         let report = try server.client.status()
-        #expect(report.activity == .transition(id: 2, completed: 1, actions: 4) && report.version == "0.5.3")
-        #expect(report.pendingActions.map(\.operation) == ["web_start_0"] && report.controller == "a")
-        #expect(try XMLElement(parsing: server.client.cib()).name == "cib")
-        #expect(try XMLElement(parsing: server.client.cib(xpath: "//x")).children.map(\.id) == ["//x", "//x"])
-        let answer = try server.client.change([.bump])
-        #expect(answer.version == "0.6.0" && answer.isLasting)
-        #expect(throws: RequestFailure(.versionConflict, "the CIB is at 0.6.0")) { try server.client.change([.erase]) }
-        try server.client.cleanUp(resource: "web/ä", node: "a b")
-        try server.client.setAttribute(node: "a", name: "x", value: nil, untilReboot: true)
-        try server.client.fence(node: "b", action: "off")
-        try server.client.shutDown()
-        let last = asked.withLock { $0.suffix(4) }
         #expect(
-            Array(last) == [
-                .cleanup(resource: "web/ä", node: "a b"),
-                .setAttribute(NodeAttributeChange(node: "a", name: "x", value: nil, lifetime: .reboot)),
-                .fence(node: "b", action: .off), .shutDown,
-            ])
+            report.activity == .transition(id: 2, completed: 1, actions: 4)
+                && report.documentVersion == CIBVersion("0.5.3"))
+        #expect(report.pendingActions.map(\.operation) == ["web_start_0"] && report.controller == "a")
+        #expect(try XMLElement(parsing: server.client.xml()).name == "cib")
+        #expect(
+            try XMLElement(parsing: server.client.xml(.queryCIB(xpath: "//x"))).children.map(\.id) == ["//x", "//x"])
+        let answer = try server.client.send(.changeCIB([.bump], expectedVersion: nil))
+        #expect(answer == .changed(CIBVersion(adminEpoch: 0, epoch: 6, updates: 0), isLasting: true))
+        #expect(throws: RequestFailure(.versionConflict, "the CIB is at 0.6.0")) {
+            try server.client.send(.changeCIB([.erase], expectedVersion: nil))
+        }
+        let fence = ClientRequest.fence(node: "b", action: .off)
+        #expect(try server.client.send(fence) == .done && asked.withLock { $0.last } == fence)
     }
 
     /// A client that asks as soon as the socket is there is answered, however long the starting thread still waits.
@@ -149,9 +146,9 @@ private let status = NodeStatus(
         }
         defer { server.stop() }
         let client = NodeClient(socketPath: server.path, clientName: "tester/1", timeout: .seconds(10), user: "guest")
-        try client.shutDown()
+        try client.send(.shutDown)
         areWanted.withLock { $0 = true }
-        for _ in 0..<2 { try client.shutDown() }
+        for _ in 0..<2 { try client.send(.shutDown) }
         #expect(asked.withLock { $0 } == [false, false, true, true])
     }
 
@@ -166,7 +163,7 @@ private let status = NodeStatus(
             #expect(answer.isEmpty || answer.hasPrefix("HTTP/1.1 4") || answer.hasPrefix("HTTP/1.0 4"))
         }
         #expect(server.exchange(Array("garbage\r\n\r\n".utf8)).contains(" 400 "))
-        try server.client.shutDown()
+        try server.client.send(.shutDown)
     }
 
     @Test func aBodyIsBounded() throws {
@@ -187,7 +184,7 @@ private let status = NodeStatus(
         close(descriptor)
         server.server.respond(RequestID(1), .done)
         server.server.respond(RequestID(99), .done)
-        try server.client.shutDown()
+        try server.client.send(.shutDown)
     }
 
     @Test func tooManyConnectionsAreClosed() throws {
@@ -195,7 +192,7 @@ private let status = NodeStatus(
         let held = [server.connected(), server.connected()].compactMap { $0 }
         defer { server.stop() }
         #expect(held.count == 2)
-        #expect(throws: RequestFailure.self) { try server.client.shutDown() }
+        #expect(throws: RequestFailure.self) { try server.client.send(.shutDown) }
         for descriptor in held { close(descriptor) }
     }
 

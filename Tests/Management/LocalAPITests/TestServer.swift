@@ -1,3 +1,4 @@
+import APIMessages
 import ClusterClient
 import Glibc
 import ResourceManager

@@ -1,3 +1,4 @@
+import APIMessages
 import Agents
 import ClusterTypes
 import Executor

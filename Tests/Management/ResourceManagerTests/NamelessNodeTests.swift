@@ -17,8 +17,8 @@ import XMLTree
         cluster.start(2)
         cluster.run(.seconds(2))
         #expect(names(cluster) == ["n1", "n2"])
-        #expect(cluster[1].status.members.map(\.name) == ["n1", "n2"])
-        #expect(cluster[2].status.members.map(\.name) == ["n1", "n2"])
+        #expect(cluster[1].status.members == ["n1", "n2"])
+        #expect(cluster[2].status.members == ["n1", "n2"])
     }
 
     @Test func andTheClusterRemembersIt() {

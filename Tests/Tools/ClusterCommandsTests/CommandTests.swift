@@ -1,10 +1,11 @@
+import APIMessages
 import CIB
 import ClusterClient
 import Testing
 import ToolReports
 import XMLTree
 
-@testable import ClusterCommands
+@testable import ClusterShell
 
 /// Command lines as people type them, against a cluster in memory.
 @Suite struct CommandTests {
@@ -199,7 +200,7 @@ import XMLTree
 
     @Test func actionsReachTheCluster() throws {
         let cluster = try TestCluster(pair)
-        cluster.activities = [ClusterActivity(node: "n1", members: ["n1"])]
+        cluster.activities = [NodeStatus(node: "n1", members: ["n1"])]
         for line in [
             "resource cleanup", "resource refresh a n1", "node fence n2", "node clearstate n2",
             "node standby n2 reboot", "stop-node",
@@ -215,13 +216,13 @@ import XMLTree
 
     @Test func waitingShowsWhatHappens() throws {
         let cluster = try TestCluster(pair)
-        let busy = ClusterActivity(
+        let busy = NodeStatus(
             node: "n1", work: .transition(id: 4, completed: 1, actions: 3),
             pendingActions: [
                 .init(operation: "a_stop_0", node: "n1"), .init(operation: "d_monitor_0", node: "n2"),
                 .init(operation: "b_stop_0", node: "n1"),
             ])
-        cluster.activities = [busy, busy, ClusterActivity(node: "n1")]
+        cluster.activities = [busy, busy, NodeStatus(node: "n1")]
         let outcome = try run("resource stop g --wait", on: cluster, isTerminal: true)
         #expect(outcome.status == 0)
         #expect(outcome.errors.contains("1 of 3 actions done, now stopping a and b on n1, checking d on n2"))

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import ClusterCommands
+@testable import ClusterSetup
 
 @Suite struct ConfigurationComparisonTests {
     private func shared(_ token: Int, _ nodes: [String], log: String = "yes") -> SharedConfiguration {

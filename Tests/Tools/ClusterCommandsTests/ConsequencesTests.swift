@@ -1,10 +1,11 @@
+import APIMessages
 import CIB
 import Foundation
 import Testing
 import ToolReports
 import XMLTree
 
-@testable import ClusterCommands
+@testable import CommandLineSupport
 
 /// What people hear before services stop, move or restart. In this cluster everything runs on `n1`, and `n2` is free.
 @Suite struct ConsequencesTests {
@@ -194,7 +195,7 @@ import XMLTree
 
     @Test func anInterruptedRestartStartsAgain() throws {
         let cluster = try TestCluster(["primitive a ocf:heartbeat:Dummy"])
-        cluster.activities = [ClusterActivity(node: "n1", work: .computing)]
+        cluster.activities = [NodeStatus(node: "n1", work: .computing)]
         var held = 0
         let interruptions = Interruptions(
             hold: { held += 1 }, isWaiting: { held == 1 && cluster.changes.count == 1 }, release: { held -= 1 })

@@ -4,8 +4,6 @@ import Testing
 import ToolReports
 import XMLTree
 
-@testable import ClusterCommands
-
 /// Commands as people of the crm shell know them; what they write and print was compared with crmsh 4.4.1.
 @Suite struct CrmshCommandTests {
     let pair = [

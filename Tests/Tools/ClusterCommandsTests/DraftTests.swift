@@ -2,7 +2,8 @@ import CIB
 import Testing
 import XMLTree
 
-@testable import ClusterCommands
+@testable import CommandLineSupport
+@testable import ConfigurationLanguage
 
 @Suite struct DraftTests {
     @Test func deletingTakesReferencesAlong() throws {

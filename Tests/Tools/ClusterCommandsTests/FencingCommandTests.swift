@@ -1,8 +1,9 @@
+import APIMessages
 import ClusterTypes
 import Testing
 import ToolReports
 
-@testable import ClusterCommands
+@testable import ClusterSession
 
 @Suite struct FencingCommandTests {
     private let pair = [
@@ -44,7 +45,8 @@ import ToolReports
     @Test func nobodyIsSentToTryWhatIsBeingTried() throws {
         let cluster = try TestCluster(pair)
         #expect(try run("fencing status", on: cluster).errors.contains("was never tried"))
-        cluster.activities = [ClusterActivity(node: "n1", members: ["n1"], fencing: ["n2 is being fenced"])]
+        let fencing = FencingProgress(target: "n2", action: .reboot, state: .calling(device: "bmc", by: "n1"))
+        cluster.activities = [NodeStatus(node: "n1", members: ["n1"], fencing: [fencing])]
         #expect(try !run("fencing status", on: cluster).errors.contains("was never tried"))
     }
 
@@ -92,7 +94,7 @@ import ToolReports
     func proof() throws {
         let cluster = try TestCluster(pair)
         let (both, one) = (
-            ClusterActivity(node: "n1", members: ["n1", "n2"]), ClusterActivity(node: "n1", members: ["n1"])
+            NodeStatus(node: "n1", members: ["n1", "n2"]), NodeStatus(node: "n1", members: ["n1"])
         )
         cluster.wasGone = false
         #expect(try run("fencing test --for-real n2", on: cluster).errors.contains("With --yes it goes on."))
@@ -112,7 +114,7 @@ import ToolReports
         let cluster = try TestCluster(pair)
         cluster.wasGone = false
         cluster.activities = [
-            ClusterActivity(node: "n1", members: ["n1", "n2"]), ClusterActivity(node: "n1", members: ["n1"]),
+            NodeStatus(node: "n1", members: ["n1", "n2"]), NodeStatus(node: "n1", members: ["n1"]),
         ]
         let outcome = try run("fencing test --for-real n2 --yes --return 1", on: cluster)
         #expect(outcome.status == ExitCode.failure.rawValue && outcome.errors.contains("but n2 still ran then"))
@@ -129,7 +131,7 @@ import ToolReports
 
     @Test func whatMustNotBeTriedIsRefused() throws {
         let cluster = try TestCluster(pair)
-        cluster.activities = [ClusterActivity(node: "n1", members: ["n1"])]
+        cluster.activities = [NodeStatus(node: "n1", members: ["n1"])]
         #expect(try run("fencing test --for-real n1 --yes", on: cluster).errors.contains("no other node is there"))
         #expect(try run("fencing test --for-real --yes", on: cluster).errors.contains("which node?"))
         #expect(cluster.calls.isEmpty)

@@ -5,8 +5,6 @@ import Foundation
 import Testing
 import XMLTree
 
-@testable import ClusterCommands
-
 /// What `crm status` says while all runs, of what would go wrong.
 @Suite final class ForebodingTests {
     private let root = FileManager.default.temporaryDirectory.path + "/lockstep-foreboding-\(UUID())"

@@ -1,7 +1,7 @@
 import ClusterTypes
 import Testing
 
-@testable import ClusterCommands
+@testable import ClusterShell
 
 @Suite struct HelpTests {
     @Test func overviewAndTopics() throws {

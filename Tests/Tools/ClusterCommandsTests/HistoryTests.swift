@@ -10,6 +10,7 @@ import ToolReports
 import XMLTree
 
 @testable import ClusterCommands
+@testable import CommandLineSupport
 
 @Suite struct HistoryTests {
     /// What a node's timeline says, each line with its time in seconds after 1,000.

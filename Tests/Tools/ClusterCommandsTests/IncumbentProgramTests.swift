@@ -1,3 +1,4 @@
+import APIMessages
 import Agents
 import CIB
 import ClusterTypes
@@ -5,7 +6,8 @@ import Testing
 import ToolReports
 import XMLTree
 
-@testable import ClusterCommands
+@testable import ConfigurationLanguage
+@testable import PacemakerTools
 
 /// Pacemaker's programs as agents and scripts call them; what they print and return is what Pacemaker 2.1.5 does.
 @Suite struct IncumbentProgramTests {
@@ -250,7 +252,7 @@ import XMLTree
 
     @Test func aControllerSaysWhatItDoes() throws {
         let cluster = try world()
-        cluster.activities = [ClusterActivity(node: "n1", members: ["n1", "n2"], controller: "n2")]
+        cluster.activities = [NodeStatus(node: "n1", members: ["n1", "n2"], controller: "n2")]
         for (line, output) in [
             ("crmadmin -D", "Designated Controller is: n2\n"), ("crmadmin -q -S n2", "S_IDLE\n"),
             ("crmadmin -S n1", "Controller on n1 in state S_NOT_DC: ok\n"),

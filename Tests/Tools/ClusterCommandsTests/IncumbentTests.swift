@@ -3,8 +3,6 @@ import Foundation
 import Testing
 import XMLTree
 
-@testable import ClusterCommands
-
 /// The programs that ours must agree with, where they are installed.
 @Suite(.serialized) struct IncumbentTests {
     /// The same lines give the same XML as the crm shell makes of them, ids included.

@@ -2,7 +2,9 @@ import ClusterTypes
 import Foundation
 import Testing
 
-@testable import ClusterCommands
+@testable import ClusterSession
+@testable import ClusterShell
+@testable import CommandLineSupport
 
 /// What the shell gives its line editor; keys are pressed in `Tests/integration/line-editing.sh`.
 @Suite struct InteractiveShellTests {
@@ -39,7 +41,7 @@ import Testing
             programName: "crm", console: console,
             facilities: Facilities(
                 connect: { _ in cluster }, agents: { _ in TestAgents() }, now: { .init(seconds: 0) }, pause: { _ in },
-                hostName: "n1"))
+                hostName: "n1"), dispatcher: CommandTable())
         #expect(runCommandLine([], session) == 0)
         #expect(offered == [["stop-node"], ["stop"], [], ["stop", "stop-node"], ["stop"], ["web"]])
     }

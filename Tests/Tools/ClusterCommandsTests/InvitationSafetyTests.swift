@@ -3,7 +3,10 @@ import Glibc
 import Testing
 import ToolReports
 
-@testable import ClusterCommands
+@testable import ClusterSession
+@testable import ClusterSetup
+@testable import ClusterShell
+@testable import CommandLineSupport
 
 @Suite final class InvitationSafetyTests {
     private let path: String
@@ -58,7 +61,7 @@ import ToolReports
             facilities: Facilities(
                 connect: { _ throws(CommandFailure) in throw CommandFailure(.disconnected, "no daemon") },
                 agents: { MachineAgents.ofThisMachine(root: $0) }, now: { .init(seconds: 0) }, pause: { _ in },
-                hostName: "beta"))
+                hostName: "beta"), dispatcher: CommandTable())
         session.options.root = path
         let text = """
             totem {\n version: 2\n cluster_name: c\n crypto_cipher: aes256\n crypto_hash: sha256

@@ -5,7 +5,8 @@ import NetworkAddresses
 import Testing
 import ToolReports
 
-@testable import ClusterCommands
+@testable import ClusterSetup
+@testable import CommandLineSupport
 
 /// What a machine needs to become a node, and how a cluster decides about it.
 @Suite struct JoiningTests {

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import ClusterCommands
+@testable import ClusterShell
 
 /// The pages that an installation gets.
 @Suite struct ManualPageTests {

@@ -4,6 +4,7 @@ import ToolReports
 import XMLTree
 
 @testable import ClusterCommands
+@testable import ClusterSession
 
 @Suite struct MessagingTests {
     private var snapshot: MessagingSnapshot {

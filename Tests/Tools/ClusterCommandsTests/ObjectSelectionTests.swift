@@ -2,6 +2,7 @@ import Foundation
 import Testing
 
 @testable import ClusterCommands
+@testable import ConfigurationLanguage
 
 /// Which objects `configure show`, `edit` and `filter` take, and what `show xml` makes of them.
 @Suite struct ObjectSelectionTests {

@@ -1,14 +1,15 @@
+import APIMessages
 import CIB
 import ClusterTypes
 import Testing
 import ToolReports
 import XMLTree
 
-@testable import ClusterCommands
+@testable import ClusterSession
 
 @Suite struct ObstacleTests {
     /// What `crm status` says on top.
-    private func attention(_ configuration: [String], _ activity: ClusterActivity) throws -> String {
+    private func attention(_ configuration: [String], _ activity: NodeStatus) throws -> String {
         let cluster = try TestCluster(configuration)
         cluster.activities = [activity]
         let text = try run("status", on: cluster).output
@@ -16,7 +17,7 @@ import XMLTree
         return String(text.dropFirst("Attention:\n".count).prefix { $0 != "\n" })
     }
 
-    private let pair = ClusterActivity(node: "n1", members: ["n1", "n2"])
+    private let pair = NodeStatus(node: "n1", members: ["n1", "n2"])
 
     @Test func nothingStartsWithoutAFenceDevice() throws {
         #expect(
@@ -26,7 +27,7 @@ import XMLTree
     }
 
     @Test func aNodeThatWaitsForTheOtherSaysWhatEndsThat() throws {
-        let alone = ClusterActivity(node: "n1", members: ["n1"], isQuorate: false, isWaitingForAll: true)
+        let alone = NodeStatus(node: "n1", members: ["n1"], isQuorate: false, isWaitingForAll: true)
         #expect(
             try attention(["property stonith-enabled=false"], alone)
                 == "  * n1 waits to see n2 once, and starts nothing before. Only if n2 is surely off: crm node clearstate n2"
@@ -34,7 +35,7 @@ import XMLTree
     }
 
     @Test func anotherKeyIsNamed() throws {
-        let other = ClusterActivity(
+        let other = NodeStatus(
             node: "n1", members: ["n1"], isQuorate: false, isWaitingForAll: true, unreadableNodes: ["n2"])
         let text = try attention(["property stonith-enabled=false"], other)
         #expect(text.hasPrefix("  * n2 sends, but with another key: /etc/corosync/authkey must be the same"))
@@ -84,7 +85,7 @@ import XMLTree
     }
 
     @Test func lostQuorumIsNamed() throws {
-        let alone = ClusterActivity(node: "n1", members: ["n1"], isQuorate: false)
+        let alone = NodeStatus(node: "n1", members: ["n1"], isQuorate: false)
         #expect(
             try attention(["property stonith-enabled=false"], alone).hasPrefix("  * There is no quorum without n2,"))
         #expect(try attention(["property stonith-enabled=false no-quorum-policy=ignore"], alone).isEmpty)
@@ -102,7 +103,7 @@ import XMLTree
 
     @Test func aNodeThatNoDeviceSwitchesOffHoldsUpItsServices() throws {
         let cluster = try TestCluster(["primitive f stonith:fence_test params ip=10.0.0.9"])
-        cluster.activities = [ClusterActivity(node: "n1", members: ["n1"])]
+        cluster.activities = [NodeStatus(node: "n1", members: ["n1"])]
         let lost = try XMLElement(
             parsing: #"<node_state id="2" uname="n2" in_ccm="false" crmd="offline" join="down" expected="member"/>"#)
         _ = try cluster.change([.create(lost, in: .section(.status))], expecting: nil)
@@ -114,10 +115,10 @@ import XMLTree
     @Test("what a joining node knows is old, and not shown")
     func joining() throws {
         let cluster = try TestCluster()
-        cluster.activities = [ClusterActivity(node: "n1", work: .joining)]
+        cluster.activities = [NodeStatus(node: "n1", phase: .joining)]
         #expect(try run("status", on: cluster).output == "Attention:\n  * n1 is joining the cluster\n")
         // The document is from before this start: not even the node that answers counts as there.
-        cluster.activities = [ClusterActivity(node: "n1", members: ["n1"], work: .computing)]
+        cluster.activities = [NodeStatus(node: "n1", members: ["n1"], work: .computing)]
         #expect(try run("status", on: cluster).output == "Attention:\n  * n1 is joining the cluster\n")
     }
 
@@ -146,7 +147,7 @@ import XMLTree
     @Test("who vouches for a node ends the waiting for it, too")
     func clearing() throws {
         let cluster = try TestCluster()
-        cluster.activities = [ClusterActivity(node: "n1", members: ["n1"], isWaitingForAll: true)]
+        cluster.activities = [NodeStatus(node: "n1", members: ["n1"], isWaitingForAll: true)]
         #expect(try run("node clearstate n2", on: cluster).status == 0)
         #expect(cluster.calls == ["end waiting", "confirm n2"])
     }

@@ -2,7 +2,8 @@ import Testing
 import ToolReports
 import XMLTree
 
-@testable import ClusterCommands
+@testable import CommandLineSupport
+@testable import ConfigurationLanguage
 
 /// What single configuration lines become, before ids are made.
 @Suite struct ParsingTests {

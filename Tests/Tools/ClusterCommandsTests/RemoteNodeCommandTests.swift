@@ -3,8 +3,6 @@ import Testing
 import ToolReports
 import XMLTree
 
-@testable import ClusterCommands
-
 /// Remote nodes and guests are nodes to whoever types their names, though no entry of `nodes` tells of them.
 @Suite struct RemoteNodeCommandTests {
     private let lines = [

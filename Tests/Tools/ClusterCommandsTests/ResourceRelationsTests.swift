@@ -1,8 +1,6 @@
 import CIB
 import Testing
 
-@testable import ClusterCommands
-
 /// `crm_resource --constraints` says what Pacemaker 2.1.5 says of the same configuration.
 @Suite struct ResourceRelationsTests {
     private static let configuration = """

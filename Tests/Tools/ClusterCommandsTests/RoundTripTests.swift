@@ -2,7 +2,8 @@ import CIB
 import Testing
 import XMLTree
 
-@testable import ClusterCommands
+@testable import CommandLineSupport
+@testable import ConfigurationLanguage
 
 let wholeConfiguration = """
     primitive vip ocf:heartbeat:IPaddr2 params ip=10.0.0.10 cidr_netmask=24 op monitor interval=10s timeout=20s meta target-role=Started

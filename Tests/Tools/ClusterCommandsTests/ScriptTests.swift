@@ -2,7 +2,7 @@ import ClusterTypes
 import Testing
 import ToolReports
 
-@testable import ClusterCommands
+@testable import ClusterSetup
 
 /// What crmsh 4.4.1 writes for the same lines: `crm script verify`.
 @Suite struct ScriptTests {

@@ -4,8 +4,6 @@ import Testing
 import ToolReports
 import XMLTree
 
-@testable import ClusterCommands
-
 /// Parameters whose values nodes keep beside the CIB, as people set and remove them.
 @Suite struct SecretCommandTests {
     private func cluster(_ parameters: String) throws -> TestCluster {

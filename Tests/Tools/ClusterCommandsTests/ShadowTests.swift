@@ -4,8 +4,6 @@ import Testing
 import ToolReports
 import XMLTree
 
-@testable import ClusterCommands
-
 /// Changes on a copy of the configuration, and on a CIB in a file.
 @Suite struct ShadowTests {
     private let option = #"name="no-quorum-policy""#

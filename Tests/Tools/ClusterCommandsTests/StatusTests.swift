@@ -8,6 +8,8 @@ import ToolReports
 import XMLTree
 
 @testable import ClusterCommands
+@testable import ClusterSession
+@testable import CommandLineSupport
 
 @Suite struct StatusTests {
     static let up = #"in_ccm="true" crmd="online" join="member" expected="member""#

@@ -1,7 +1,7 @@
 import Glibc
 import Testing
 
-@testable import ClusterCommands
+@testable import CommandLineSupport
 
 /// Writing to a terminal or pipe that nobody reads any more.
 @Suite struct StreamTests {

@@ -4,6 +4,8 @@ import Supervision
 import Testing
 
 @testable import ClusterCommands
+@testable import ClusterSession
+@testable import CommandLineSupport
 
 @Suite struct SuperviseCommandTests {
     private func settings(_ words: String...) throws -> SupervisionSettings {

@@ -5,6 +5,7 @@ import Testing
 import XMLTree
 
 @testable import ClusterCommands
+@testable import ClusterSession
 
 @Suite struct SurvivalTests {
     /// A pair with a service that prefers n1.

@@ -6,7 +6,10 @@ import Testing
 import ToolReports
 import XMLTree
 
-@testable import ClusterCommands
+@testable import ClusterSession
+@testable import ClusterShell
+@testable import CommandLineSupport
+@testable import WebConsole
 
 @Suite struct WebTests {
     private func testSession(on connection: any ClusterConnection) -> Session {
@@ -14,7 +17,7 @@ import XMLTree
             programName: "crm", console: Console { _, _ in },
             facilities: Facilities(
                 connect: { _ in connection }, agents: { _ in TestAgents() }, now: { WallTime(seconds: 1_000_000_000) },
-                pause: { _ in }, hostName: "n1"))
+                pause: { _ in }, hostName: "n1"), dispatcher: CommandTable())
     }
 
     @Test func figuresAreWrittenAsBothFormatsReadThem() {

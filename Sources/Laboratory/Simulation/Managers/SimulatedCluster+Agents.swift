@@ -1,3 +1,4 @@
+internal import APIMessages
 internal import Agents
 internal import ClusterTypes
 internal import ResourceManager
@@ -98,7 +99,7 @@ extension SimulatedCluster {
 
     /// Whether a node has another one among its members.
     private func counts(_ other: Int, asMemberOn node: Int) -> Bool {
-        nodes[node].manager?.core.status.members.contains { $0.id == nodes[other].id } ?? false
+        nodes[node].manager?.core.status.memberNodes.contains { $0.id == nodes[other].id } ?? false
     }
 
     /// - Parameter sight: what the node knew of the victim when it called the device.

@@ -1,3 +1,5 @@
+internal import APIMessages
+
 /// What an answer of HTTP says before its body.
 struct ResponseHead {
     private var status: Int

@@ -1,3 +1,4 @@
+internal import APIMessages
 internal import CIB
 internal import CLinux
 internal import ClientRights

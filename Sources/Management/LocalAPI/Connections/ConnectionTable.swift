@@ -1,3 +1,4 @@
+internal import APIMessages
 internal import CLinux
 internal import ClientRights
 internal import EventLoop

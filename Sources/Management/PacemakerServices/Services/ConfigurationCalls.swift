@@ -1,3 +1,4 @@
+internal import APIMessages
 import CIB
 import ClusterTypes
 import ResourceManager
@@ -36,7 +37,7 @@ enum ConfigurationCalls {
         case "cib_upgrade": return upgrade(call)
         case "cib_ismaster":
             return .ask(.status) { response in
-                guard case .status(let status) = response, status.controller == status.node.name else {
+                guard case .status(let status) = response, status.controller == status.node else {
                     return reply(call, ReplyCode.notPermitted)
                 }
                 return reply(call, ReplyCode.ok)

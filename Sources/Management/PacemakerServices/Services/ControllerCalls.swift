@@ -1,3 +1,4 @@
+internal import APIMessages
 import CIB
 import ClusterTypes
 import ResourceManager
@@ -63,9 +64,10 @@ enum ControllerCalls {
                         ]))
             }
             if isOwn, let remote = call.program.remote { return answer(remote, remote, isMember: true) }
-            if isOwn { return answer(status.node.id.description, status.node.name, isMember: status.phase != .joining) }
-            if let member = status.members.first(where: { $0.id.description == id || NodeName($0.name).matches(name) })
-            {
+            if isOwn { return answer(status.localNode.id.description, status.node, isMember: status.phase != .joining) }
+            if let member = status.memberNodes.first(where: {
+                $0.id.description == id || NodeName($0.name).matches(name)
+            }) {
                 return answer(member.id.description, member.name, isMember: true)
             }
             return .ask(.queryCIB(xpath: nil)) { response in
@@ -79,7 +81,7 @@ enum ControllerCalls {
         .ask(.status) { response in
             guard case .status(let status) = response else { return .end }
             return .ask(.queryCIB(xpath: nil)) { response in
-                var nodes = status.members.map { member in
+                var nodes = status.memberNodes.map { member in
                     XMLElement("node", ["id": member.id.description, "uname": member.name, "in_ccm": "member"])
                 }
                 for node in knownNodes(response) where node["type"] != "remote" {
@@ -102,8 +104,10 @@ enum ControllerCalls {
         .ask(.status) { response in
             guard case .status(let status) = response else { return .end }
             let isForDesignated = call["crm_sys_to"] == "dc"
-            let asked = isForDesignated ? status.controller : call["crm_host_to"] ?? status.node.name
-            guard let asked, status.members.contains(where: { NodeName(asked).matches($0.name) }) else { return .end }
+            let asked = isForDesignated ? status.controller : call["crm_host_to"] ?? status.node
+            guard let asked, status.memberNodes.contains(where: { NodeName(asked).matches($0.name) }) else {
+                return .end
+            }
             let system = isForDesignated ? "dc" : "crmd"
             return reply(
                 call, from: system, node: asked,

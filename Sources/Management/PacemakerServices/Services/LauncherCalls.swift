@@ -1,3 +1,4 @@
+internal import APIMessages
 import ClusterTypes
 import ResourceManager
 import XMLTree

@@ -1,3 +1,4 @@
+internal import APIMessages
 import Agents
 import CIB
 import ClusterTypes

@@ -1,3 +1,4 @@
+internal import APIMessages
 import ClusterTypes
 
 // What all members have alike in their files, and change while they run: who the nodes are and where, the cluster's name, its key.

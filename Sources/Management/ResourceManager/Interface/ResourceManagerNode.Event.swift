@@ -1,3 +1,4 @@
+package import APIMessages
 package import Agents
 package import CIB
 package import ClusterTypes

@@ -1,3 +1,4 @@
+internal import APIMessages
 import ClusterTypes
 
 // How changes of held attributes, and the attributes themselves, travel.

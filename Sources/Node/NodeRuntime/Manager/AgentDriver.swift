@@ -1,3 +1,4 @@
+internal import APIMessages
 internal import AgentRunner
 internal import Agents
 internal import ClusterStore

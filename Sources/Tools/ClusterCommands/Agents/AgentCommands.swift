@@ -1,11 +1,14 @@
-internal import Agents
+package import Agents
 internal import CIB
+package import ClusterSession
 internal import ClusterTypes
+package import CommandLineSupport
+internal import ConfigurationLanguage
 internal import ToolReports
 internal import XMLTree
 
 /// `ra …`: which agents there are, and what they say about themselves.
-let agentLevel = CommandLevel(
+package let agentLevel = CommandLevel(
     "ra", ["resource-agents"], "Resource agents of this machine",
     [
         Command("classes", "List classes of agents, and providers of ocf agents") { session, _ in
@@ -56,7 +59,7 @@ let agentLevel = CommandLevel(
     ])
 
 /// Reads `ocf:heartbeat:IPaddr2`, `systemd:nginx` or `IPaddr2`.
-func findAgent(_ words: [String], _ session: Session) throws(CommandFailure) -> AgentReference {
+package func findAgent(_ words: [String], _ session: Session) throws(CommandFailure) -> AgentReference {
     guard let first = words.first else { throw .usage("ra info: of which agent?") }
     var parts = first.split(separator: ":", maxSplits: 2).map(String.init)
     if parts.count == 1, words.count > 1 { parts = words.dropFirst() + [first] }
@@ -117,7 +120,7 @@ extension String {
 }
 
 /// Prints names in columns on a terminal, and a name a line elsewhere.
-func printColumns(_ names: [String], _ console: Console) {
+package func printColumns(_ names: [String], _ console: Console) {
     let width = (names.map(\.count).max() ?? 0) + 2
     let columns = console.isTerminal ? max(1, console.width / max(1, width)) : 1
     for start in stride(from: 0, to: names.count, by: columns) {

@@ -1,11 +1,11 @@
-internal import CIB
-internal import XMLTree
+package import CIB
+package import XMLTree
 
 /// A CIB marked with what a user may do in it, as `cibadmin --show-access` prints it.
 ///
 /// - Source: cibadmin(8); what it prints is as Pacemaker 2.1.5 prints it.
-struct AccessPicture {
-    enum Form: String {
+package struct AccessPicture {
+    package enum Form: String {
         /// Elements get a prefix where access changes.
         case namespace
         /// A line stands before them.
@@ -17,9 +17,9 @@ struct AccessPicture {
     private let form: Form
     /// The first in a document names the spaces of its prefixes.
     private var spaces: XMLElement?
-    private(set) var text = ""
+    package private(set) var text = ""
 
-    init(_ element: XMLElement, _ access: AccessTree, form: Form) {
+    package init(_ element: XMLElement, _ access: AccessTree, form: Form) {
         self.form = form
         if form == .namespace {
             var spaces = XMLElement("")

@@ -1,9 +1,12 @@
-internal import CIB
+package import CIB
+package import ClusterSession
+package import CommandLineSupport
+internal import ConfigurationLanguage
 internal import ToolReports
 internal import XMLTree
 
 /// `cib …`: the document itself, as XML.
-let cibLevel = CommandLevel(
+package let cibLevel = CommandLevel(
     "cib", [], "The cluster's document: query, change, or try changes on a copy",
     shadowCommands + [
         Command(
@@ -139,7 +142,7 @@ private func deleteFromCIB(_ session: Session, _ arguments: Arguments) throws {
     try change(session, arguments) { element, scope, _ in .delete(element, in: scope) }
 }
 
-func readDocument(_ path: String) throws(CommandFailure) -> CIBDocument {
+package func readDocument(_ path: String) throws(CommandFailure) -> CIBDocument {
     let bytes = try readFile(path)
     do { return try CIBDocument(parsing: bytes) } catch { throw CommandFailure(.dataError, "\(path): \(error)") }
 }

@@ -1,5 +1,8 @@
 internal import CIB
 internal import ClusterClient
+internal import ClusterSession
+internal import CommandLineSupport
+internal import ConfigurationLanguage
 internal import ToolReports
 internal import XMLTree
 

@@ -2,6 +2,9 @@ internal import BZip2
 internal import CIB
 internal import ClusterClient
 internal import ClusterConfiguration
+internal import ClusterSession
+internal import CommandLineSupport
+internal import ConfigurationLanguage
 internal import ToolReports
 internal import XMLTree
 

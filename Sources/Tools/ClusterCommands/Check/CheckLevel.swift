@@ -1,12 +1,14 @@
 internal import ClusterConfiguration
+package import ClusterSession
 internal import ClusterTypes
+internal import CommandLineSupport
 internal import Fencing
 internal import JSONText
 internal import Scheduler
 internal import ToolReports
 
 /// `check …`: whether all is well, and would be.
-let checkLevel = CommandLevel(
+package let checkLevel = CommandLevel(
     "check", [], "Whether the services would survive the loss of a machine, a link or a fence device",
     [
         Command(

@@ -1,4 +1,5 @@
 internal import ClusterConfiguration
+internal import ClusterSession
 internal import ClusterTypes
 internal import CorosyncClient
 internal import CorosyncIPC

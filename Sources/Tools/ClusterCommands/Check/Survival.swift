@@ -1,5 +1,7 @@
 internal import Agents
 internal import ClusterConfiguration
+internal import ClusterSession
+internal import CommandLineSupport
 internal import Explanation
 internal import Fencing
 internal import Scheduler

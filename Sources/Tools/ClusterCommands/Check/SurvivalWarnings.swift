@@ -1,3 +1,5 @@
+internal import ClusterSession
+internal import CommandLineSupport
 internal import Scheduler
 
 extension Session {

@@ -3,9 +3,9 @@ internal import ClusterTypes
 internal import VoteSimulation
 
 /// What the members of one part of a cluster may do when they no longer hear the others.
-struct Votes: Equatable {
+package struct Votes: Equatable {
     /// Whether they may act for the cluster.
-    var isQuorate = true
+    package var isQuorate = true
     /// Whether they have more than half of all votes, so that no others can be quorate.
     var isMajority = true
 }
@@ -14,7 +14,7 @@ extension ClusterSettings {
     /// The votes of some nodes that lose all other members at once, by the rules of corosync.conf.
     ///
     /// - Parameter rivals: the other parts that go on; with a quorum device, only one part has its votes.
-    func votes(of part: [String], among members: [String], against rivals: [[String]] = []) -> Votes {
+    package func votes(of part: [String], among members: [String], against rivals: [[String]] = []) -> Votes {
         var simulation = VoteSimulation(self)
         for node in nodes where !members.contains(node.name) { _ = try? simulation.stop(node.id) }
         for node in nodes where members.contains(node.name) && !part.contains(node.name) {

@@ -1,11 +1,14 @@
+internal import APIMessages
+package import ClusterSession
 internal import ClusterTypes
+internal import CommandLineSupport
 internal import Explanation
 internal import JSONText
 internal import Scheduler
 internal import ToolReports
 
 /// `explain`: why a resource is where it is, why not elsewhere, what would change that.
-let explainCommand = Command(
+package let explainCommand = Command(
     "explain", ["why"], "Say why a resource runs where it does, and what would change that",
     usage: ["", "RESOURCE [--on NODE] [--why-not NODE]"],
     details: """

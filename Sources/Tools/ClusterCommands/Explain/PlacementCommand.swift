@@ -1,10 +1,12 @@
+package import ClusterSession
+internal import CommandLineSupport
 internal import Explanation
 internal import JSONText
 internal import Scheduler
 internal import ToolReports
 
 /// `placement`: resources × nodes with scores.
-let placementCommand = Command(
+package let placementCommand = Command(
     "placement", ["scores"], "Show what each node is worth to each resource, and which one it gets",
     usage: ["[RESOURCE] [--output-as FORMAT]"],
     details: """
@@ -38,7 +40,7 @@ private func showPlacement(_ session: Session, _ arguments: Arguments) throws {
 }
 
 /// `picture`: the transition graph as SVG.
-let pictureCommand = Command(
+package let pictureCommand = Command(
     "picture", "Draw what the cluster is about to do: the transition graph as SVG, or for Graphviz",
     usage: ["FILE.svg|FILE.dot [-x FILE|--transition N]"],
     details: """

@@ -1,41 +1,12 @@
 internal import CIB
 internal import ClusterClient
 internal import ClusterConfiguration
+internal import ClusterSession
 internal import ClusterStore
+internal import CommandLineSupport
+internal import ConfigurationLanguage
 internal import ToolReports
 internal import XMLTree
-
-/// A change of the configuration that this node still knows, from the copies of the CIB on its disk.
-struct ConfigurationChange {
-    /// The number of the copy that it led to.
-    var number: Int
-    var old: CIBDocument
-    var new: CIBDocument
-    /// When the two copies were written, in seconds since 1970.
-    var times: (old: Double, new: Double)
-
-    /// All that is known, the oldest first.
-    static func all(root: String?) throws(CommandFailure) -> [ConfigurationChange] {
-        let folder = NodeDirectory(root: root).cib
-        let store = DocumentStore(directory: folder)
-        var changes: [ConfigurationChange] = []
-        var last: (document: CIBDocument, time: Double)?
-        for number in store.copies {
-            guard let document = store.copy(number), let time = store.timeOfCopy(number) else { continue }
-            if let last, last.document.configuration != document.configuration {
-                changes.append(
-                    ConfigurationChange(number: number, old: last.document, new: document, times: (last.time, time)))
-            }
-            last = (document, time)
-        }
-        guard last != nil else {
-            throw CommandFailure(
-                .noInput, "\(folder): no copy of the configuration can be read there",
-                advice: "Only root may read them.")
-        }
-        return changes
-    }
-}
 
 func showChangesOfConfiguration(_ session: Session, _ arguments: Arguments) throws {
     let changes = try ConfigurationChange.all(root: session.root)

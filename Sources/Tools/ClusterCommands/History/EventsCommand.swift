@@ -1,9 +1,11 @@
 internal import ClusterClient
+package import ClusterSession
+internal import CommandLineSupport
 internal import JSONText
 internal import ToolReports
 
 /// `events`: the timeline as it happens.
-let eventsCommand = Command(
+package let eventsCommand = Command(
     "events", ["timeline"], "Follow the timeline: who failed, who was fenced, what was started",
     details: "With --since it begins with what this node has kept; with --until that is all.",
     options: periodOptions + [

@@ -1,14 +1,16 @@
 internal import CIB
 internal import ClusterClient
 internal import ClusterConfiguration
+package import ClusterSession
 internal import ClusterTypes
+internal import CommandLineSupport
 internal import Glibc
 internal import JSONText
 internal import ToolReports
 internal import XMLTree
 
 /// `history …`: what happened to the cluster, and what it decided.
-let historyLevel = CommandLevel(
+package let historyLevel = CommandLevel(
     "history", [], "What happened: events, outages, changes of the configuration, past transitions",
     [
         Command(
@@ -61,14 +63,14 @@ let historyLevel = CommandLevel(
             guard let number = arguments.word(0) else {
                 throw CommandFailure.usage("history transition: which number?")
             }
-            try runWords(["explain", "--transition", number], session)
+            try session.run(["explain", "--transition", number])
         },
         Command("graph", "Draw a transition", usage: ["NUMBER FILE.svg"], words: [.anything, .file]) {
             session, arguments in
             guard let number = arguments.word(0), let path = arguments.word(1) else {
                 throw CommandFailure.usage("history graph: expected NUMBER FILE.svg")
             }
-            try runWords(["picture", path, "--transition", number], session)
+            try session.run(["picture", path, "--transition", number])
         },
     ],
     elsewhere: [
@@ -140,7 +142,7 @@ extension TimelineEvent {
 }
 
 /// Commands without a noun that people of the crm shell may look for, and what to type instead.
-let elsewhere = [
+package let elsewhere = [
     "options":
         "Editor and pager are those of EDITOR and PAGER; colours: --colour WHEN; waiting: --wait with a command.",
     "template":

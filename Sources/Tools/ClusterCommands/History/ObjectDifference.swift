@@ -1,4 +1,6 @@
 internal import CIB
+internal import CommandLineSupport
+internal import ConfigurationLanguage
 
 /// What is not the same in two configurations, as lines for a person: of an object that both have, only what differs.
 struct ObjectDifference {

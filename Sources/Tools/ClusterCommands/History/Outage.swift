@@ -1,5 +1,5 @@
 /// A time in which no node ran a service, and what it was spent on.
-struct Outage: Equatable {
+package struct Outage: Equatable {
     enum Cause: Equatable {
         case nodeLost(String)
         /// A monitor found that it no longer ran, or not rightly.
@@ -9,7 +9,7 @@ struct Outage: Equatable {
     }
 
     /// Something that had to be there before the next thing could begin.
-    enum Milestone: Equatable {
+    package enum Milestone: Equatable {
         case noticed
         /// Only where the loss has cost the quorum.
         case quorate
@@ -20,20 +20,20 @@ struct Outage: Equatable {
     }
 
     /// The time from the milestone before to this one.
-    struct Span: Equatable {
-        var milestone: Milestone
-        var seconds: Double
+    package struct Span: Equatable {
+        package var milestone: Milestone
+        package var seconds: Double
     }
 
-    var resource: String
+    package var resource: String
     var cause: Cause
     /// Seconds since 1970; of a death, the moment when its node was last heard.
-    var begin: Double
+    package var begin: Double
     /// They add up to all of it.
-    var spans: [Span] = []
-    var isOver = false
+    package var spans: [Span] = []
+    package var isOver = false
 
-    var seconds: Double { spans.reduce(0) { $0 + $1.seconds } }
+    package var seconds: Double { spans.reduce(0) { $0 + $1.seconds } }
 
     /// Adds what lies between the last milestone and this one.
     mutating func reach(_ milestone: Milestone, at time: Double) {

@@ -1,11 +1,11 @@
-internal import ClusterClient
+package import ClusterClient
 internal import JSONText
 
 /// Follows a timeline and finds the times in which nobody ran a service.
 ///
 /// Of a resource that can be promoted, the service is what its promoted instance does. A resource counts from when the timeline first
 /// says that it runs.
-struct OutageReader {
+package struct OutageReader {
     private struct Service {
         var active: Set<String> = []
         var promoted: Set<String> = []
@@ -19,12 +19,14 @@ struct OutageReader {
     }
 
     /// In the order of their beginnings.
-    private(set) var outages: [Outage] = []
+    package private(set) var outages: [Outage] = []
     private var services: [String: Service] = [:]
     /// When the ring before the present one last worked.
     private var lastRing: (formed: Double, worked: Double)?
 
-    mutating func note(_ event: TimelineEvent) {
+    package init() {}
+
+    package mutating func note(_ event: TimelineEvent) {
         func field(_ name: String) -> String { event.fields[name]?.string ?? "" }
         switch event.name {
         case "daemon-started": forget()

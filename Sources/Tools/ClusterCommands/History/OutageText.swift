@@ -2,7 +2,7 @@ internal import ToolReports
 
 extension Outage {
     /// For people: how long and why, then what the time was spent on, a line each.
-    func text(now: Double) -> String {
+    package func text(now: Double) -> String {
         let length = isOver ? "for \(Self.seconds(seconds))" : "since then (\(Self.seconds(now - begin)))"
         var text = "\(TimeText.local.local(Int64(begin))): \(resource) did not run \(length), because \(reason)\n"
         for span in spans where span.seconds >= 0.0005 {
@@ -14,7 +14,7 @@ extension Outage {
         return text
     }
 
-    var reason: String {
+    package var reason: String {
         switch cause {
         case .nodeLost(let node): "\(node) was lost"
         case .failed(let node): "it failed on \(node)"
@@ -22,7 +22,7 @@ extension Outage {
         }
     }
 
-    static func words(_ milestone: Milestone) -> String {
+    package static func words(_ milestone: Milestone) -> String {
         switch milestone {
         case .noticed: "that was noticed"
         case .quorate: "there was quorum again"

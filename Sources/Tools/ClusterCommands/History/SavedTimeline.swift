@@ -1,6 +1,7 @@
 internal import ClusterClient
 internal import ClusterConfiguration
 internal import ClusterTypes
+internal import CommandLineSupport
 internal import Glibc
 internal import ToolReports
 

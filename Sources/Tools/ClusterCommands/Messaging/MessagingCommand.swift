@@ -1,4 +1,6 @@
 internal import ClusterConfiguration
+package import ClusterSession
+package import CommandLineSupport
 internal import CorosyncClient
 internal import CorosyncIPC
 internal import JSONText
@@ -7,7 +9,7 @@ internal import ToolReports
 internal import XMLTree
 
 /// `messaging`: links, ring, quorum, groups, map and statistics of a node.
-let messagingCommand = Command(
+package let messagingCommand = Command(
     "messaging", ["ring"], "Show links, ring, quorum, process groups, and the figures behind them",
     usage: ["", "--map[=PREFIX]", "--statistics[=PREFIX]"],
     details: """
@@ -51,13 +53,13 @@ let messagingCommand = Command(
 }
 
 /// Asks the daemon of the node in a directory, or of this machine.
-func observeMessaging(root: String?) throws(CommandFailure) -> MessagingSnapshot {
+package func observeMessaging(root: String?) throws(CommandFailure) -> MessagingSnapshot {
     var observation = MessagingObservation(root: root)
     do { return try observation.snapshot() } catch { throw CommandFailure(messaging: error, root: root) }
 }
 
 /// Has that daemon have quorum although it has not seen all nodes since it started.
-func endWaitingForAll(root: String?) throws(CommandFailure) {
+package func endWaitingForAll(root: String?) throws(CommandFailure) {
     let place = root.map { ServicePlace.folder(NodeDirectory(root: $0).run) } ?? .machine
     do { try MapClient(at: place).set("quorum.cancel_wait_for_all", .uint8(1)) } catch {
         throw CommandFailure(messaging: error, root: root)

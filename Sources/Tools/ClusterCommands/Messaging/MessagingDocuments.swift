@@ -1,9 +1,10 @@
-internal import JSONText
-internal import XMLTree
+internal import ClusterSession
+package import JSONText
+package import XMLTree
 
 extension MessagingSnapshot {
     /// Everything, as one JSON object.
-    var json: JSON {
+    package var json: JSON {
         .object([
             "cluster": .string(clusterName), "transport": .string(transport), "encrypted": .bool(isEncrypted),
             "node": .integer(Int64(localNode)),
@@ -24,7 +25,7 @@ extension MessagingSnapshot {
     }
 
     /// Everything, as one XML element with attributes.
-    func xml(request: String) -> XMLElement {
+    package func xml(request: String) -> XMLElement {
         var root = XMLElement("pacemaker-result", ["api-version": "2.25", "request": request])
         var messaging = XMLElement(
             "messaging",

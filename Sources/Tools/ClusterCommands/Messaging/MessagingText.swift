@@ -1,3 +1,5 @@
+internal import ClusterSession
+internal import CommandLineSupport
 internal import Explanation
 
 /// The messaging of a node on one page, for people.

@@ -1,10 +1,15 @@
+internal import APIMessages
 internal import CIB
+package import ClusterSession
+package import CommandLineSupport
+internal import ConfigurationLanguage
+internal import Fencing
 internal import Scheduler
 internal import ToolReports
 internal import XMLTree
 
 /// `node …`: the machines of the cluster.
-let nodeLevel = CommandLevel(
+package let nodeLevel = CommandLevel(
     "node", ["nodes"], "Nodes: standby, online, maintenance, fence",
     [
         Command("list", ["status"], "List the nodes with their state") { session, _ in
@@ -77,8 +82,8 @@ private func showNodes(_ session: Session, _ arguments: Arguments) throws {
 
 private func setStandby(_ isStandby: Bool, _ session: Session, _ arguments: Arguments) throws {
     var names = arguments.words
-    var lifetime = AttributeLifetime.forever
-    if let last = names.last, let given = AttributeLifetime(rawValue: last) {
+    var lifetime = NodeAttributeChange.Lifetime.forever
+    if let last = names.last, let given = NodeAttributeChange.Lifetime(rawValue: last) {
         lifetime = given
         names.removeLast()
     }
@@ -130,12 +135,12 @@ private func fenceNode(_ session: Session, _ arguments: Arguments) throws {
     let draft = try session.currentDraft()
     let name = try draft.requireNode(word)["uname"] ?? word
     let action = arguments.word(1) ?? draft.clusterOption("stonith-action") ?? "reboot"
-    guard ["reboot", "off", "on"].contains(action) else {
+    guard let known = FencingAction(rawValue: action) else {
         throw CommandFailure.usage("node fence: action \"\(action)\", expected reboot or off")
     }
     try session.requireCluster(for: "fencing")
     try confirm(session, "Fencing \(name) ends everything that runs there.")
-    try session.connection().fence(node: name, action: action)
+    try session.connection().perform(.fence(node: name, action: known))
     session.console.note("\(name) is fenced (\(action))")
 }
 
@@ -152,13 +157,7 @@ private func clearNode(_ session: Session, _ arguments: Arguments) throws {
     try confirm(session, "If \(name) is not really off, its resources will run twice.")
     // A node that has yet to see the others has no quorum, and would go on waiting.
     if activity?.isWaitingForAll == true { try session.facilities.endWaiting(session.root) }
-    try session.connection().confirmFenced(node: name)
-}
-
-/// Asks on a terminal, unless forced; elsewhere goes on.
-func confirm(_ session: Session, _ warning: String) throws {
-    guard session.console.isTerminal, !session.options.forces else { return }
-    guard session.console.confirms(warning + " Go on?") else { throw CommandFailure(.failure, "nothing was done") }
+    try session.connection().perform(.confirmFenced(node: name))
 }
 
 private func nodeValueCommand(_ name: String, _ setName: String, _ what: String) -> Command {
@@ -225,7 +224,7 @@ extension ConfigurationDraft {
 }
 
 /// Takes a node that is gone for good out of the configuration and the status.
-func removeNode(_ name: String, _ session: Session, isForced: Bool) throws(CommandFailure) {
+package func removeNode(_ name: String, _ session: Session, isForced: Bool) throws(CommandFailure) {
     let document = try session.connection().document()
     let element = try ConfigurationDraft(document).requireNode(name)
     let condition = try session.status(of: document).nodes.first { $0.id == element.id }

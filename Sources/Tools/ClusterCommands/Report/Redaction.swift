@@ -5,7 +5,7 @@ internal import RegularExpressions
 internal import XMLTree
 
 /// Removes passwords and keys from what goes into a report: by the name that they have, and by value wherever else they appear.
-final class Redaction {
+package final class Redaction {
     private static let mask = "******"
     private static let sensitiveWords = ["pass", "pwd", "secret", "key", "token", "community", "credential", "psk"]
 
@@ -23,7 +23,7 @@ final class Redaction {
     }
 
     /// Whether a parameter is called like a password or key, in any case and anywhere in its name.
-    static func isSensitive(_ name: some StringProtocol) -> Bool {
+    package static func isSensitive(_ name: some StringProtocol) -> Bool {
         name.lowercased().withCString { name in sensitiveWords.contains { strstr(name, $0) != nil } }
     }
 
@@ -63,7 +63,7 @@ final class Redaction {
     }
 
     /// A corosync.conf without its keys, commented-out ones included. Its `token` settings are timeouts, and stay.
-    func configuration(_ text: String) -> String {
+    package func configuration(_ text: String) -> String {
         text.split(separator: "\n", omittingEmptySubsequences: false).map { line in
             guard let colon = line.firstIndex(of: ":") else { return String(line) }
             let name = line[..<colon].filter { !$0.isWhitespace && $0 != "#" }.lowercased()
@@ -73,7 +73,7 @@ final class Redaction {
     }
 
     /// A log or a command's output. Where a hidden value begins, the rest of the line goes: its end cannot be known.
-    func text(_ text: String) -> String {
+    package func text(_ text: String) -> String {
         let lines = Array(conceal(text).utf8).split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
         let cut = lines.map { line in
             line.indices.first { startsSecret(after: $0, in: line) }.map { line[...$0] + Self.mask.utf8 } ?? line

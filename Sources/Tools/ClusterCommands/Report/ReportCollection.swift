@@ -1,6 +1,8 @@
 internal import CIB
 internal import ClusterConfiguration
+internal import ClusterSession
 internal import ClusterStore
+internal import CommandLineSupport
 internal import Glibc
 internal import RegularExpressions
 internal import ToolReports

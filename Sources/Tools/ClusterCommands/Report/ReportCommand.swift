@@ -1,9 +1,11 @@
+package import ClusterSession
 internal import ClusterTypes
+internal import CommandLineSupport
 internal import Glibc
 internal import ToolReports
 
 /// `report`: everything that somebody needs who is to find out what went wrong, from all nodes, in one file.
-let reportCommand = Command(
+package let reportCommand = Command(
     "report", "Pack logs, status, configuration and timeline of all nodes for support, without passwords",
     usage: ["[--from TIME] [--to TIME] [DEST]"],
     details: """
@@ -16,7 +18,7 @@ let reportCommand = Command(
 /// `crm_report`: the same in the incumbents' words.
 ///
 /// - Source: crm_report(8) of Pacemaker 2.1.5.
-let crmReportProgram = Command(
+package let crmReportProgram = Command(
     "crm_report", "Create archive of everything needed when reporting cluster problems",
     usage: ["-f TIME [-t TIME] [DEST]"],
     options: reportOptions + [

@@ -1,4 +1,7 @@
+internal import APIMessages
+internal import ClusterSession
 internal import ClusterTypes
+internal import CommandLineSupport
 internal import Glibc
 internal import RegularExpressions
 internal import ToolReports

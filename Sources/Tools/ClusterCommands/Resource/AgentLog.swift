@@ -1,6 +1,9 @@
 internal import Agents
 internal import ClusterConfiguration
+internal import ClusterSession
 internal import ClusterTypes
+internal import CommandLineSupport
+internal import ConfigurationLanguage
 internal import ToolReports
 internal import XMLTree
 
@@ -62,8 +65,4 @@ extension Session {
         return journal.text
     }
 
-    /// Where the daemon of this node writes its log.
-    var logFile: String {
-        (try? PresentCluster(self))?.settings.logging.logFile ?? NodeDirectory(root: root).logFile
-    }
 }

@@ -1,4 +1,8 @@
+internal import APIMessages
+internal import ClusterSession
 internal import ClusterTypes
+internal import CommandLineSupport
+internal import ConfigurationLanguage
 internal import XMLTree
 
 /// `resource failcount RESOURCE show|set|delete NODE [VALUE [OPERATION [SECONDS]]]`.

@@ -1,3 +1,5 @@
+internal import CommandLineSupport
+internal import ConfigurationLanguage
 internal import XMLTree
 
 extension ConfigurationDraft {

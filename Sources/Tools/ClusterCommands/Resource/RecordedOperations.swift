@@ -1,8 +1,11 @@
 internal import Agents
 internal import CIB
+internal import ClusterSession
+internal import CommandLineSupport
+internal import ConfigurationLanguage
 internal import Scheduler
 internal import ToolReports
-internal import XMLTree
+package import XMLTree
 
 /// `resource operations`: what ran last on each node, as crm_resource(8) lists it.
 func listOperations(_ session: Session, _ arguments: Arguments) throws {
@@ -27,7 +30,7 @@ func listOperations(_ session: Session, _ arguments: Arguments) throws {
 
 extension ResourceCondition {
     /// `web	(ocf:heartbeat:apache):	 Started`.
-    var heading: String {
+    package var heading: String {
         var agent = ""
         if case .primitive(let name) = kind {
             agent = [name.standard, name.provider, name.type].compactMap { $0 }.joined(separator: ":")
@@ -40,7 +43,7 @@ extension XMLElement {
     /// What an `lrm_resource` tells of operations, the oldest first.
     ///
     /// - Parameter sinceStart: only those that count since the resource was started: none when it was stopped after that.
-    func recordedOperations(sinceStart: Bool) -> [XMLElement] {
+    package func recordedOperations(sinceStart: Bool) -> [XMLElement] {
         let all = children("lrm_rsc_op").sorted { $0.call < $1.call }
         if !sinceStart { return all }
         let stop = all.lastIndex { $0["operation"] == "stop" && $0["op-status"] == "0" } ?? -1
@@ -58,7 +61,7 @@ extension XMLElement {
     var call: Int { self["call-id"].flatMap { Int($0) } ?? 0 }
 
     /// What an `lrm_rsc_op` says of an operation: `web_start_0 (node=n1, call=5, rc=0, …): complete`.
-    func operationText(on node: String) -> String {
+    package func operationText(on node: String) -> String {
         var parts = ["node=\(node)", "call=\(self["call-id"] ?? "")", "rc=\(self["rc-code"] ?? "")"]
         if let time = self["last-rc-change"].flatMap({ Int64($0) }) {
             parts.append("last-rc-change='\(TimeText.local.local(time))'")

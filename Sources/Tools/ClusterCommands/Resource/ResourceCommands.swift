@@ -1,11 +1,14 @@
+package import ClusterSession
 internal import ClusterTypes
+internal import CommandLineSupport
+internal import ConfigurationLanguage
 internal import Explanation
 internal import Scheduler
 internal import ToolReports
 internal import XMLTree
 
 /// `resource …`: what runs where, and changing it.
-let resourceLevel = CommandLevel(
+package let resourceLevel = CommandLevel(
     "resource", ["rsc"], "Resources: start, stop, move, clean up",
     [
         Command(
@@ -204,7 +207,7 @@ private func restartResources(_ session: Session, _ arguments: Arguments) throws
 ///
 /// - Parameter wantedAsBefore: `target-role` is then configured as it was, and not as `Started`. That is one change, because each has
 ///   the cluster decide anew where everything belongs.
-func restartResources(_ ids: [String], _ session: Session, wantedAsBefore: Bool) throws {
+package func restartResources(_ ids: [String], _ session: Session, wantedAsBefore: Bool) throws {
     let before = session.options.waits
     guard try session.connection().isLive else {
         throw CommandFailure(.unavailable, "a restart needs a running cluster, and this is a file")
@@ -306,7 +309,7 @@ private func forgetHistory(_ kind: HistoryKind, _ session: Session, _ words: [St
 /// Forgets failures, or all history, of one resource or all, on one node or all, and waits until the cluster has looked again.
 ///
 /// - Parameter isAlone: only of the resource itself, and not of the whole group or clone that it is in.
-func forgetHistory(
+package func forgetHistory(
     _ kind: HistoryKind, _ session: Session, resource: String?, node: String?, isAlone: Bool
 ) throws {
     let draft = try session.currentDraft()
@@ -321,7 +324,7 @@ func forgetHistory(
     }
     let node = try node.flatMap { (node) throws(CommandFailure) in try draft.requireNode(node)["uname"] }
     try session.announceForgiveness(of: resource, on: node, draft)
-    try session.connection().forget(kind, resource: resource, node: node)
+    try session.connection().perform(kind.request(resource: resource, node: node))
     if session.options.waits {
         try session.settle()
     } else if try session.connection().isLive {

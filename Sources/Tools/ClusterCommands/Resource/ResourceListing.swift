@@ -1,4 +1,7 @@
-internal import Scheduler
+internal import ClusterSession
+internal import CommandLineSupport
+internal import ConfigurationLanguage
+package import Scheduler
 internal import ToolReports
 internal import XMLTree
 
@@ -30,13 +33,13 @@ func locateResources(_ session: Session, _ arguments: Arguments) throws {
 }
 
 extension ClusterStatus {
-    struct OccupiedPlace: Hashable {
-        var node: String
-        var isPromoted: Bool
+    package struct OccupiedPlace: Hashable {
+        package var node: String
+        package var isPromoted: Bool
     }
 
     /// Where a resource is active, whatever is in it; of a bundle the nodes that its containers are on.
-    func places(of name: String) -> [OccupiedPlace] {
+    package func places(of name: String) -> [OccupiedPlace] {
         var places: [OccupiedPlace] = []
         for resource in resources(named: name) {
             var instances = resource.instances
@@ -52,7 +55,7 @@ extension ClusterStatus {
     /// The nodes that a resource leaves when it moves: a clone that is promoted somewhere is there, wherever else it runs.
     ///
     /// - Parameter isPromoted: only promoted instances are meant, even if there are none.
-    func seats(of name: String, isPromoted: Bool) -> [String] {
+    package func seats(of name: String, isPromoted: Bool) -> [String] {
         let places = places(of: name)
         let promoted = places.filter(\.isPromoted)
         return (promoted.isEmpty && !isPromoted ? places : promoted).map(\.node).uniqued
@@ -72,23 +75,6 @@ func showConstraints(_ session: Session, _ arguments: Arguments) throws {
                 || (part.name == "resource_ref" && part.id == id)
         }
         if isAbout { session.console.print(text.render(element)) }
-    }
-}
-
-struct NameValue: Sendable, Equatable {
-    var name: String
-    var value: String
-    /// Of the element that says so.
-    var id: String?
-    /// The id of the set that it is in, where that matters.
-    var set: String?
-}
-
-extension Sequence where Element: Hashable {
-    /// The elements without repetitions, in their order.
-    var uniqued: [Element] {
-        var seen: Set<Element> = []
-        return filter { seen.insert($0).inserted }
     }
 }
 
@@ -175,15 +161,6 @@ func runValueCommand(
         }
         session.console.print(wording.shown(pair))
     default: throw CommandFailure.usage(expected)
-    }
-}
-
-extension XMLElement {
-    /// Names and values in the sets of one kind, those without rules.
-    func values(in setName: String) -> [NameValue] {
-        children(setName).flatMap { set in
-            set.children("nvpair").map { NameValue(name: $0["name"] ?? "", value: $0["value"] ?? "", id: $0.id) }
-        }
     }
 }
 

@@ -1,5 +1,8 @@
 internal import CIB
+package import ClusterSession
 internal import ClusterTypes
+package import CommandLineSupport
+internal import ConfigurationLanguage
 internal import Scheduler
 internal import ToolReports
 internal import XMLTree
@@ -36,7 +39,7 @@ private struct MoveRequest {
     }
 }
 
-func moveResource(_ session: Session, _ arguments: Arguments) throws {
+package func moveResource(_ session: Session, _ arguments: Arguments) throws {
     let request = try MoveRequest(session, arguments)
     guard let node = request.node else { return try ban(request, session) }
     let status = try session.status(of: session.currentDraft().base)
@@ -69,7 +72,7 @@ extension NodeCondition {
     }
 }
 
-func banResource(_ session: Session, _ arguments: Arguments) throws {
+package func banResource(_ session: Session, _ arguments: Arguments) throws {
     try ban(MoveRequest(session, arguments), session)
 }
 
@@ -101,7 +104,7 @@ private func ban(_ request: MoveRequest, _ session: Session) throws {
     )
 }
 
-func clearResource(_ session: Session, _ arguments: Arguments) throws {
+package func clearResource(_ session: Session, _ arguments: Arguments) throws {
     guard let id = arguments.word(0) else { throw CommandFailure.usage("resource clear: which resource?") }
     _ = try session.currentDraft().requireResource(id)
     let node = arguments.word(1)
@@ -118,7 +121,7 @@ func clearResource(_ session: Session, _ arguments: Arguments) throws {
 }
 
 /// Restarts what a clone or bundle has on one node: kept off it for a moment, it stops there, and elsewhere it runs on.
-func restartInstance(of id: String, on node: String, _ session: Session) throws {
+package func restartInstance(of id: String, on node: String, _ session: Session) throws {
     let (before, place) = (session.options.waits, Arguments(words: [id, node]))
     session.options.waits = true
     session.facilities.interruptions.hold()

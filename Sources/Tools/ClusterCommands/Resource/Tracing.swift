@@ -1,7 +1,10 @@
 internal import Agents
+internal import ClusterSession
 internal import ClusterTypes
+package import CommandLineSupport
+internal import ConfigurationLanguage
 internal import ToolReports
-internal import XMLTree
+package import XMLTree
 
 /// What is traced: which operations of a resource, and where to.
 struct TraceRequest {
@@ -62,7 +65,7 @@ func untraceResource(_ session: Session, _ arguments: Arguments) throws {
 private let traceParameters: Set<String> = ["trace_ra", "trace_dir"]
 
 extension ConfigurationDraft {
-    func requirePrimitive(_ id: String) throws(CommandFailure) -> XMLElement {
+    package func requirePrimitive(_ id: String) throws(CommandFailure) -> XMLElement {
         let element = try requireResource(id)
         guard element.name == "primitive" else {
             throw CommandFailure(.configuration, "\"\(id)\" is a \(element.name), expected a primitive")

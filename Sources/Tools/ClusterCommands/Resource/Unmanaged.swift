@@ -1,4 +1,7 @@
+internal import ClusterSession
 internal import ClusterTypes
+internal import CommandLineSupport
+internal import ConfigurationLanguage
 internal import Scheduler
 internal import ToolReports
 

@@ -1,7 +1,9 @@
 internal import CIB
 internal import ClusterConfiguration
+internal import ClusterSession
 internal import ClusterStore
 internal import ClusterTypes
+internal import CommandLineSupport
 internal import Scheduler
 internal import XMLTree
 

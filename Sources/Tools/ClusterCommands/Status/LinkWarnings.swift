@@ -1,6 +1,9 @@
+internal import APIMessages
 internal import ClusterConfiguration
+internal import ClusterSession
 internal import ClusterStore
 internal import ClusterTypes
+internal import CommandLineSupport
 internal import CorosyncClient
 internal import CorosyncIPC
 internal import Glibc
@@ -29,7 +32,7 @@ struct LinkCondition: Equatable {
 
 extension Session {
     /// The links that are down while others keep the cluster together. Only root may ask the messaging layer about them.
-    func linkWarnings(_ activity: ClusterActivity) -> [String] {
+    func linkWarnings(_ activity: NodeStatus) -> [String] {
         guard root != nil || geteuid() == 0, let settings = try? PresentCluster(self).settings,
             settings.links.count > 1, let own = settings.node(named: activity.node),
             let client = try? AdministrationClient(at: servicePlace),

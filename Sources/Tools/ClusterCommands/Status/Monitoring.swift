@@ -1,7 +1,9 @@
+package import ClusterSession
 internal import ClusterTypes
+package import CommandLineSupport
 
 /// One run of `crm_mon`: where its answers go, how often it asks again, and what it runs when something happened.
-struct Monitoring {
+package struct Monitoring {
     private let session: Session
     private var request: StatusRequest
     /// `nil` for the standard output.
@@ -12,7 +14,7 @@ struct Monitoring {
     private let pidFile: String
     private let agent: OperationAgent?
 
-    init(_ session: Session, _ arguments: Arguments, _ request: StatusRequest) throws(CommandFailure) {
+    package init(_ session: Session, _ arguments: Arguments, _ request: StatusRequest) throws(CommandFailure) {
         self.session = session
         self.request = request
         let place = arguments.value("as-html") ?? arguments.value("output-to")
@@ -40,7 +42,7 @@ struct Monitoring {
         if !isOnce, file != nil { self.request.refreshSeconds = max(1, interval.components.seconds) }
     }
 
-    func run() throws {
+    package func run() throws {
         if isOnce { return try deliver(request.answer(session)) }
         guard isDaemon else { return try follow() }
         guard BackgroundProcess.isThisOne(session.environment) else {

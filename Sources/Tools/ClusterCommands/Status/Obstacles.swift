@@ -1,21 +1,24 @@
+package import APIMessages
 internal import Agents
 internal import ClusterClient
 internal import ClusterConfiguration
+internal import ClusterSession
 internal import ClusterStore
 internal import ClusterTypes
+internal import CommandLineSupport
 internal import Fencing
-internal import Scheduler
+package import Scheduler
 internal import ToolReports
 
 extension Session {
     /// All that a status says above the rest: what is wrong now, else what will be on a bad day; and what people may have forgotten.
-    func attention(_ present: PresentState, _ activity: ClusterActivity) throws(CommandFailure) -> [String] {
+    func attention(_ present: PresentState, _ activity: NodeStatus) throws(CommandFailure) -> [String] {
         var lines = obstacles(present.status, activity)
         if lines.isEmpty {
             if let advice = try advice(on: present.fencing(), present.status) { lines.append(advice) }
             if activity.isSettled { lines += survivalWarnings(present) }
         }
-        lines += activity.failingDisks.map { disk in
+        lines += activity.diskFailures.map { disk in
             "\(disk.node) cannot write the CIB to disk (\(disk.reason)). Recovery continues, but configuration changes may be "
                 + "lost if the nodes restart. On \(disk.node), check the disk: df \(NodeDirectory(root: root).cib)"
         }
@@ -41,7 +44,7 @@ extension Session {
     }
 
     /// What keeps the whole cluster from its work, and what to type: a sentence or two each.
-    func obstacles(_ status: ClusterStatus, _ activity: ClusterActivity?) -> [String] {
+    package func obstacles(_ status: ClusterStatus, _ activity: NodeStatus?) -> [String] {
         guard let activity else { return [] }
         // Advice about fencing and quorum would be wrong, or dangerous, while another cluster manager is running.
         guard activity.pacemakerNodes.isEmpty else { return obstacles(among: status.nodes, activity) }
@@ -59,7 +62,7 @@ extension Session {
     }
 
     /// Why nodes are not together: what no schedule can know.
-    func obstacles(among nodes: [NodeCondition], _ activity: ClusterActivity) -> [String] {
+    package func obstacles(among nodes: [NodeCondition], _ activity: NodeStatus) -> [String] {
         if !activity.pacemakerNodes.isEmpty { return [pacemakerWarning(activity.pacemakerNodes)] }
         var obstacles = activity.excludedNodes.sorted { $0.key < $1.key }.map(\.value) + otherKeys(activity)
         if activity.isJoining(nodes) { return ["\(activity.node) is joining the cluster"] + obstacles }
@@ -97,7 +100,7 @@ extension Session {
     }
 
     /// That the members do not agree on the time; `nil` when they do.
-    func clockWarning(_ activity: ClusterActivity) -> String? {
+    package func clockWarning(_ activity: NodeStatus) -> String? {
         let clocks = activity.wrongClocks
         guard !clocks.isEmpty else { return nil }
         return
@@ -106,7 +109,7 @@ extension Session {
     }
 
     /// That too few are together, where nothing else says why.
-    private func lostQuorum(_ status: ClusterStatus, _ activity: ClusterActivity) -> [String] {
+    private func lostQuorum(_ status: ClusterStatus, _ activity: NodeStatus) -> [String] {
         let missing = status.nodes.filter { $0.kind == .member && !activity.members.contains($0.name) }.map(\.name)
         guard !activity.isQuorate, status.summary.options.quorumPolicy != "ignore", !missing.isEmpty else { return [] }
         return [
@@ -138,7 +141,7 @@ extension Session {
     }
 
     /// Who cannot be understood, and what mends that.
-    func otherKeys(_ activity: ClusterActivity) -> [String] {
+    func otherKeys(_ activity: NodeStatus) -> [String] {
         activity.unreadableNodes.map { name in
             "\(name) sends, but with another key: \(NodeDirectory(root: root).authKey) must be the same on all nodes. Copy it from "
                 + "one to the others, and type there: \(programName) corosync reload"
@@ -146,7 +149,7 @@ extension Session {
     }
 }
 
-extension ClusterActivity {
+extension NodeStatus {
     /// Whose clock differs from that of the node that answered; or that this one does from all others. Who is not named may agree with
     /// it, or have said nothing yet.
     fileprivate var wrongClocks: [String] {
@@ -166,6 +169,6 @@ extension ClusterActivity {
     /// node counts as there.
     func isJoining(_ nodes: [NodeCondition]) -> Bool {
         let isWrittenDown = nodes.contains { $0.name == node && $0.isOnline }
-        return work == .joining || nodes.isEmpty || work == .computing && !isWrittenDown
+        return phase == .joining || nodes.isEmpty || phase == .member && activity == .computing && !isWrittenDown
     }
 }

@@ -1,5 +1,7 @@
 internal import Agents
 internal import CIB
+internal import ClusterSession
+internal import CommandLineSupport
 internal import Glibc
 internal import ToolReports
 internal import XMLTree

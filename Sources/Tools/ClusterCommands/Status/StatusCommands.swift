@@ -1,7 +1,10 @@
+package import ClusterSession
+internal import CommandLineSupport
+internal import Scheduler
 internal import ToolReports
 
 /// `status`: nodes, resources, failures.
-let statusCommand = Command(
+package let statusCommand = Command(
     "status", ["st"], "Show the state of nodes and resources", usage: ["[SECTION …]"],
     details: """
         Shows nodes, resources and failed actions as crm_mon does, and what the
@@ -59,6 +62,26 @@ private func watchStatus(_ session: Session, _ request: StatusRequest) throws {
 }
 
 /// `verify`: what is wrong with the configuration.
-let verifyCommand = Command("verify", "Check the configuration") { session, _ in
+package let verifyCommand = Command("verify", "Check the configuration") { session, _ in
     try verify(session, try session.currentDraft())
+}
+
+/// The line of a Nagios plug-in.
+package func showSimpleStatus(_ session: Session) throws {
+    let status = try session.status()
+    func count(_ number: Int, _ what: String) -> String { "\(number) \(what)\(number == 1 ? "" : "s")" }
+    let offline = status.nodes.filter { !$0.isOnline }.map { "offline node: \($0.name)" }
+    guard offline.isEmpty, status.controller != nil else {
+        let problems =
+            (status.controller == nil ? ["No DC"] : []) + (offline.isEmpty ? [] : [offline.joined(separator: " ")])
+        session.console.print("CLUSTER WARN: " + problems.joined(separator: ", "))
+        throw ProgramEnd(status: ExitCode.failure.rawValue)
+    }
+    let standby = status.nodes.count(where: \.isStandby)
+    let maintained = status.nodes.count { !$0.isStandby && $0.isInMaintenance }
+    session.console.print(
+        "CLUSTER OK: \(count(status.nodes.count - standby - maintained, "node")) online"
+            + (standby > 0 ? ", " + count(standby, "standby node") : "")
+            + (maintained > 0 ? ", " + count(maintained, "maintenance node") : "")
+            + ", \(count(status.summary.instanceCount, "resource instance")) configured")
 }

@@ -1,9 +1,10 @@
-internal import ToolReports
+package import CommandLineSupport
+package import ToolReports
 
 /// What `status` and `crm_mon` have in common: the choice of what is shown.
 ///
 /// - Source: crm_mon(8).
-let statusViewOptions: [CommandOption] = [
+package let statusViewOptions: [CommandOption] = [
     CommandOption("include", "I", value: "SECTIONS", "Show these sections, too; \"list\" names them"),
     CommandOption("exclude", "U", value: "SECTIONS", "Leave these sections out"),
     CommandOption("node", value: "NODE", "Of nodes only this one, or those with this tag"),
@@ -28,7 +29,7 @@ extension StatusView {
     /// Applies the options in the order in which they were given.
     ///
     /// - Parameter everything: what `all` stands for.
-    mutating func apply(
+    package mutating func apply(
         _ arguments: Arguments, usual: StatusSections, everything: StatusSections
     ) throws(CommandFailure) {
         for (option, value) in arguments.values {

@@ -1,38 +1,45 @@
+internal import APIMessages
+package import ClusterSession
 internal import ClusterTypes
+package import CommandLineSupport
 internal import JSONText
 internal import Scheduler
-internal import ToolReports
-internal import XMLTree
+package import ToolReports
+package import XMLTree
 
 /// The forms in which a status is written.
-enum StatusFormat: String {
+package enum StatusFormat: String {
     case text, xml, html, json, none
 
     /// What is shown without being asked for.
-    var usualSections: StatusSections { self == .xml ? .all : .usual }
+    package var usualSections: StatusSections { self == .xml ? .all : .usual }
 
     /// What `all` stands for. The options are no news for people.
-    var allSections: StatusSections { self == .text ? StatusSections.all.subtracting(.options) : .all }
+    package var allSections: StatusSections { self == .text ? StatusSections.all.subtracting(.options) : .all }
 }
 
 /// A question about the state of the cluster, which can be asked again.
-struct StatusRequest {
+package struct StatusRequest {
     var view: StatusView
     var format: StatusFormat
     /// As documents repeat it.
-    var commandLine: [String]
+    package var commandLine: [String]
     /// What documents are called instead of `pacemaker-result`.
-    var root: XMLElement?
+    package var root: XMLElement?
     /// How often browsers ask for a page again, in seconds; `nil` for never.
     var refreshSeconds: Int64?
     /// What a page is called, and the address of its stylesheet.
-    var title = "Cluster Status"
-    var stylesheet: String?
+    package var title = "Cluster Status"
+    package var stylesheet: String?
     /// Whether documents begin with the daemon that answers, as those of `crm_mon`.
-    var namesDaemon = false
+    package var namesDaemon = false
+
+    package init(view: StatusView, format: StatusFormat, commandLine: [String]) {
+        (self.view, self.format, self.commandLine) = (view, format, commandLine)
+    }
 
     /// The status as it is now, as text in the format.
-    func answer(_ session: Session) throws(CommandFailure) -> String {
+    package func answer(_ session: Session) throws(CommandFailure) -> String {
         let now = session.facilities.now()
         let document = try session.connection().document()
         let present = try session.presentState(
@@ -45,7 +52,7 @@ struct StatusRequest {
         if format == .json { return json(status, activity, obstacles, now.seconds) }
         // Programs have these as fields.
         if speaksPlainly, let activity, !activity.isJoining(status.nodes) {
-            obstacles = activity.fencing + obstacles + session.failureLines(status)
+            obstacles = activity.fencing.map(\.text) + obstacles + session.failureLines(status)
         }
         let form: ToolOutput.Form =
             switch format {
@@ -87,9 +94,9 @@ struct StatusRequest {
     }
 
     /// Answers now and whenever the answer has become another one, until the cluster can no longer be asked.
-    func follow(_ session: Session, every interval: Duration, _ receive: (String) throws -> Void) throws {
+    package func follow(_ session: Session, every interval: Duration, _ receive: (String) throws -> Void) throws {
         var last = ""
-        var seen: ClusterActivity?
+        var seen: NodeStatus?
         while true {
             // What the cluster is doing is a short answer, and has the version of the document.
             let activity = try session.connection().activity()
@@ -107,7 +114,7 @@ struct StatusRequest {
         }
     }
 
-    private func json(_ status: ClusterStatus, _ activity: ClusterActivity?, _ obstacles: [String], _ now: Int64)
+    private func json(_ status: ClusterStatus, _ activity: NodeStatus?, _ obstacles: [String], _ now: Int64)
         -> String
     {
         var members = status.json(now: now).compactMap { name, value in value.map { JSON.Member(name, $0) } }
@@ -141,4 +148,10 @@ struct StatusRequest {
         if view.nodes == ["*"] { view.nodes = nil }
         return view
     }
+}
+
+/// What documents of the incumbents say of their first daemon, which runs when ours answers. `time`: seconds since 1970.
+package func daemonElement(at time: Int64) -> XMLElement {
+    XMLElement(
+        "pacemakerd", ["sys_from": "pacemakerd", "state": "running", "last_updated": TimeText.local.zoned(time)])
 }

@@ -1,12 +1,14 @@
 internal import ClusterConfiguration
+package import ClusterSession
 internal import ClusterTypes
+internal import CommandLineSupport
 internal import CorosyncIPC
 internal import Glibc
 internal import ProcessSupervision
 package import Supervision
 
 /// `supervise -- COMMAND`: what the library sam gives to programs written for it, for any command.
-let superviseCommand = Command(
+package let superviseCommand = Command(
     "supervise", "Run a command, check its health, start it again when it fails",
     usage: ["[OPTIONS] -- COMMAND [ARGUMENT …]"],
     details: """
@@ -45,15 +47,7 @@ let superviseCommand = Command(
     throw ProgramEnd(status: session.facilities.supervise(order))
 }
 
-/// A command to be supervised.
-package struct SupervisionOrder: Sendable, Equatable {
-    package var command: [String]
-    package var settings: SupervisionSettings
-    /// The directory of the node whose daemon is told, `nil` for the system's places.
-    package var root: String?
-}
-
-func superviseOnThisMachine(_ order: SupervisionOrder, _ environment: [String: String]) -> Int32 {
+package func superviseOnThisMachine(_ order: SupervisionOrder, _ environment: [String: String]) -> Int32 {
     ProcessSupervisor.run(
         order.command, order.settings, environment: environment,
         place: order.root.map { .folder(NodeDirectory(root: $0).run) } ?? .machine,

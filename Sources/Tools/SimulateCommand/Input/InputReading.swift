@@ -89,7 +89,7 @@ private func readLive() throws(InputFailure) -> [UInt8] {
     let root = getenv("LOCKSTEP_ROOT").map { String(cString: $0) }
     let client = NodeClient(socketPath: NodeDirectory(root: root).socket, clientName: "crm_simulate")
     do throws(RequestFailure) {
-        return try client.cib()
+        return try client.xml()
     } catch {
         throw InputFailure(
             message: "CIB query failed: \(error)",

@@ -1,3 +1,4 @@
+import APIMessages
 import Agents
 import CIB
 import ClusterClient
@@ -5,7 +6,10 @@ import ClusterTypes
 import ToolReports
 import XMLTree
 
-@testable import ClusterCommands
+@testable import ClusterSession
+@testable import ClusterShell
+@testable import CommandLineSupport
+@testable import ConfigurationLanguage
 
 /// A cluster in memory: applies changes as a node does, and does what the test says.
 final class TestCluster: ClusterConnection {
@@ -14,7 +18,7 @@ final class TestCluster: ClusterConnection {
     /// Changes that are refused as outdated before one is accepted; somebody else's edit comes with each.
     var conflicts: [CIBOperation] = []
     /// Answers to `activity`, the last one repeats.
-    var activities: [ClusterActivity] = [ClusterActivity(node: "n1", members: ["n1", "n2"])]
+    var activities: [NodeStatus] = [NodeStatus(node: "n1", members: ["n1", "n2"])]
     var calls: [String] = []
     /// Fence devices that do not answer.
     var deafDevices: Set<String> = []
@@ -60,22 +64,29 @@ final class TestCluster: ClusterConnection {
         return stored.version
     }
 
-    func activity() -> ClusterActivity? {
+    func activity() -> NodeStatus? {
         guard isLive else { return nil }
         return activities.count > 1 ? activities.removeFirst() : activities.first
     }
 
-    func forget(_ history: HistoryKind, resource: String?, node: String?) {
-        calls.append("\(history.rawValue) \(resource ?? "all") on \(node ?? "all")")
-    }
-
-    func reportFailure(resource: String, node: String) { calls.append("fail \(resource) on \(node)") }
-
-    func fence(node: String, action: String, isTrial: Bool, timeout: Duration?, delay: Duration?) {
-        calls.append("fence \(node) \(action)\(isTrial ? " on trial" : "")")
-    }
-    func checkDevice(_ device: String, of node: String, from member: String) throws(CommandFailure) {
-        if deafDevices.contains(device) { throw CommandFailure(.failure, "no answer") }
+    func perform(_ request: ClientRequest) throws(CommandFailure) {
+        switch request {
+        case .cleanup(let resource, let node): calls.append("cleanup \(resource ?? "all") on \(node ?? "all")")
+        case .refresh(let resource, let node): calls.append("refresh \(resource ?? "all") on \(node ?? "all")")
+        case .reportFailure(let resource, let node): calls.append("fail \(resource) on \(node)")
+        case .fence(let node, let action, let isTrial, _, _):
+            calls.append("fence \(node) \(action)\(isTrial ? " on trial" : "")")
+        case .checkDevice(let device, _, _):
+            if deafDevices.contains(device) { throw CommandFailure(.failure, "no answer") }
+        case .registerFencing(let element): calls.append("register \(element.compact())")
+        case .forgetFencing(let node): calls.append("forget fencing of \(node ?? "all")")
+        case .confirmFenced(let node): calls.append("confirm \(node)")
+        case .setAttribute(let change): record(change)
+        case .setSecret(let resource, let parameter, let value):
+            calls.append("secret \(parameter) of \(resource): \(value ?? "none")")
+        case .shutDown: calls.append("shutdown")
+        default: throw CommandFailure(.unavailable, "the test cluster does not support \(request)")
+        }
     }
 
     func fencing() -> [FencingEvent] {
@@ -91,31 +102,33 @@ final class TestCluster: ClusterConnection {
         ]
     }
 
-    func registerFencing(_ element: XMLElement) { calls.append("register \(element.compact())") }
-    func forgetFencing(node: String?) { calls.append("forget fencing of \(node ?? "all")") }
-
-    func confirmFenced(node: String) { calls.append("confirm \(node)") }
-
-    func setAttribute(
-        node: String, name: String, value: String?, lifetime: AttributeLifetime, manner: AttributeManner
-    ) {
-        var words = ["\(node) \(name)=\(value ?? "nothing") \(lifetime.rawValue)"]
-        if manner.part != .value { words.append(manner.part.rawValue) }
-        if let delay = manner.delay { words.append("after \(delay)") }
-        if manner.mayBeForStranger { words.append("for a stranger") }
-        if manner.isPrivate { words.append("private") }
-        if let set = manner.set { words.append("in \(set)") }
+    private func record(_ change: NodeAttributeChange) {
+        var words = ["\(change.node) \(change.name)=\(change.value ?? "nothing") \(change.lifetime.rawValue)"]
+        if change.part != .value { words.append(change.part.rawValue) }
+        if let delay = change.delay { words.append("after \(delay)") }
+        if change.mayBeForStranger { words.append("for a stranger") }
+        if change.isPrivate { words.append("private") }
+        if let set = change.set { words.append("in \(set)") }
         calls.append(words.joined(separator: " "))
     }
 
-    func setSecret(resource: String, parameter: String, value: String?) {
-        calls.append("secret \(parameter) of \(resource): \(value ?? "none")")
-    }
-
-    func shutDown() { calls.append("shutdown") }
-
     func followEvents(_ receive: (String) -> Bool) {
         _ = receive(#"{"time":0.25,"event":"node-lost","node":"n2"}"#)
+    }
+}
+
+extension NodeStatus {
+    /// The status of a quorate, idle member, unless the arguments say otherwise.
+    init(
+        node: String, members: [String] = [], isQuorate: Bool = true, isWaitingForAll: Bool = false,
+        unreadableNodes: [String] = [], controller: String? = nil, phase: Phase = .member, work: Activity = .idle,
+        pendingActions: [PendingAction] = [], fencing: [FencingProgress] = []
+    ) {
+        func named(_ name: String) -> NamedNode { NamedNode(id: NodeID(UInt32(name.dropFirst()) ?? 1), name: name) }
+        self.init(
+            node: named(node), phase: phase, members: members.map(named), isQuorate: isQuorate,
+            isWaitingForAll: isWaitingForAll, unreadableNodes: unreadableNodes, controller: controller, activity: work,
+            pendingActions: pendingActions, fencing: fencing)
     }
 }
 
@@ -210,7 +223,8 @@ func run(
                 let origin = CIBOrigin(node: "n1", client: "test", user: "root", seconds: 0)
                 return FileConnection(path: path, origin: origin)
             }, agents: { _ in TestAgents() }, now: { WallTime(seconds: 1_000_000_000) }, pause: { _ in },
-            hostName: "n1", endWaiting: { _ in cluster.calls.append("end waiting") }, interruptions: interruptions))
+            hostName: "n1", endWaiting: { _ in cluster.calls.append("end waiting") }, interruptions: interruptions),
+        dispatcher: CommandTable())
     let words = try splitLines(line).first?.words ?? []
     outcome.status = runCommandLine(words, session)
     return outcome

@@ -1,0 +1,67 @@
+internal import ClusterTypes
+internal import JSONText
+
+/// Reads and writes the bodies of requests that change corosync.conf or the cluster key on every node.
+enum ClusterFileBody {
+    enum NodeChange: String { case add, remove, addresses }
+
+    static func change(
+        _ body: [UInt8], _ kind: NodeChange, node name: String
+    ) throws(RouteFailure) -> ClusterFileChange {
+        let json = try JSON(requestBody: body)
+        guard case .integer(let number) = json["id"], let id = UInt32(exactly: number), id > 0 else {
+            throw .invalid("\"id\": expected a number from 1 to \(UInt32.max)")
+        }
+        let node = NamedNode(id: NodeID(id), name: name)
+        let basis = try basis(json)
+        if kind == .remove { return ClusterFileChange(.remove(node), basis: basis) }
+        let addresses = json["addresses"]?.array?.compactMap(\.string) ?? []
+        guard !addresses.isEmpty, addresses.allSatisfy(isWord), isWord(name) else {
+            throw .invalid("\"addresses\": expected a list of addresses, and a name without spaces")
+        }
+        return ClusterFileChange(
+            kind == .add ? .add(node, addresses: addresses) : .setAddresses(node, addresses), basis: basis)
+    }
+
+    /// - Parameter part: `name` or `key`.
+    static func change(_ body: [UInt8], ofCluster part: String) throws(RouteFailure) -> ClusterFileChange {
+        let json = try JSON(requestBody: body)
+        switch part {
+        case "name":
+            guard let name = json["name"]?.string, isWord(name) else { throw .invalid("\"name\": expected a word") }
+            return ClusterFileChange(.setName(name), basis: try basis(json))
+        case "key":
+            guard let key = json["key"]?.string.flatMap(HexText.bytes), (128...4096).contains(key.count) else {
+                throw .invalid("\"key\": expected 128 to 4096 bytes in hexadecimal digits")
+            }
+            return ClusterFileChange(.setKey(key), basis: try basis(json))
+        default: throw .invalid("there is no \"\(part)\" of the cluster: expected name or key")
+        }
+    }
+
+    /// Returns the last segment of the request's path, and its body.
+    static func request(for change: ClusterFileChange) -> (verb: String, body: JSON) {
+        let (verb, name, value): (String, String, JSON?) =
+            switch change.step {
+            case .add(_, let addresses): ("add", "addresses", .array(addresses.map(JSON.string)))
+            case .remove: ("remove", "", nil)
+            case .setAddresses(_, let addresses): ("addresses", "addresses", .array(addresses.map(JSON.string)))
+            case .setName(let name): ("name", "name", .string(name))
+            case .setKey(let key): ("key", "key", .string(HexText.text(key)))
+            }
+        let id = change.node.map { JSON.integer(Int64($0.id.rawValue)) }
+        return (verb, .object(["basis": .string(String(change.basis, radix: 16)), "id": id, name: value]))
+    }
+
+    private static func basis(_ json: JSON) throws(RouteFailure) -> UInt64 {
+        guard let basis = json["basis"]?.string.flatMap({ UInt64($0, radix: 16) }) else {
+            throw .invalid("\"basis\": expected the digest of the present node list")
+        }
+        return basis
+    }
+
+    /// What stands in corosync.conf as one value.
+    private static func isWord(_ text: String) -> Bool {
+        !text.isEmpty && !text.contains { $0.isWhitespace || $0 == "{" || $0 == "}" || $0 == "#" }
+    }
+}

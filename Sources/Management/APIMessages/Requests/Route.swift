@@ -1,0 +1,150 @@
+internal import ClusterTypes
+internal import Fencing
+internal import JSONText
+
+/// What a request of the local API asks for.
+package enum Route: Sendable, Equatable {
+    /// The resource manager answers.
+    case request(ClientRequest)
+    /// The connection becomes a reader of the event stream.
+    case events
+}
+
+/// Why a request is not even tried.
+package struct RouteFailure: Error, Sendable, Equatable {
+    /// The status code of HTTP.
+    package var status: Int
+    /// The machine-readable reason, as in `error.code` of the answer.
+    package var code: String
+    package var message: String
+
+    package init(_ status: Int, _ code: String, _ message: String) {
+        self.status = status
+        self.code = code
+        self.message = message
+    }
+
+    static func invalid(_ message: String) -> RouteFailure { RouteFailure(422, "invalid", message) }
+}
+
+extension Route {
+    /// Finds what a request asks for.
+    ///
+    /// - Parameters:
+    ///   - method: of HTTP, upper case.
+    ///   - target: path and query as they came, percent-encoded.
+    ///   - body: empty when there is none.
+    /// - Throws: `RouteFailure` 400 (target), 404 (no such place), 405 (method), 422 (parameters or body).
+    package init(method: String, target: String, body: [UInt8]) throws(RouteFailure) {
+        let target = try RequestTarget(target)
+        guard target.path.first == "v1" else { throw Self.unknownPlace(target) }
+        let place = target.path.dropFirst()
+        let candidates: [String: () throws(RouteFailure) -> Route]
+        switch (place.count, place.first) {
+        case (1, "status"): candidates = ["GET": { () throws(RouteFailure) in .request(.status) }]
+        case (1, "fencing"): candidates = ["GET": { () throws(RouteFailure) in .request(.fencingHistory) }]
+        case (1, "attributes"): candidates = ["GET": { () throws(RouteFailure) in .request(.attributes) }]
+        case (2, "fencing") where place.last == "forget":
+            candidates = ["POST": { () throws(RouteFailure) in .request(.forgetFencing(node: target.query["node"])) }]
+        case (2, "fencing") where place.last == "configuration":
+            candidates = ["GET": { () throws(RouteFailure) in .request(.fencingConfiguration) }]
+        case (2, "fencing") where place.last == "register":
+            candidates = ["POST": { () throws(RouteFailure) in .request(try CIBChangeBody.readRegistration(body)) }]
+        case (1, "events"): candidates = ["GET": { () throws(RouteFailure) in .events }]
+        case (1, "cib"):
+            candidates = ["GET": { () throws(RouteFailure) in .request(.queryCIB(xpath: target.query["xpath"])) }]
+        case (2, "cib") where place.last == "changes":
+            candidates = ["POST": { () throws(RouteFailure) in .request(try CIBChangeBody.read(body)) }]
+        case (1, "secrets"):
+            candidates = ["POST": { () throws(RouteFailure) in .request(try AttributeBody.readSecret(body)) }]
+        case (2, "secrets") where place.last == "share":
+            candidates = ["POST": { () throws(RouteFailure) in .request(.shareSecrets) }]
+        case (1, "shutdown"): candidates = ["POST": { () throws(RouteFailure) in .request(.shutDown) }]
+        case (2, "resources"), (3, "resources"):
+            candidates = [
+                "POST": { () throws(RouteFailure) in
+                    try Self.changingHistory(place.last ?? "", place.count == 3 ? place.dropFirst().first : nil, target)
+                }
+            ]
+        case (2, "cluster"):
+            candidates = [
+                "POST": { () throws(RouteFailure) in
+                    .request(.changeFiles(try ClusterFileBody.change(body, ofCluster: place.last ?? "")))
+                }
+            ]
+        case (3, "nodes"):
+            candidates = [
+                "POST": { () throws(RouteFailure) in
+                    try Self.node(place.dropFirst().first ?? "", place.last ?? "", target, body)
+                }
+            ]
+        default: throw Self.unknownPlace(target)
+        }
+        guard let route = candidates[method] else {
+            let allowed = candidates.keys.sorted().joined(separator: ", ")
+            throw RouteFailure(405, "invalid", "\(method) is not possible here, only \(allowed)")
+        }
+        self = try route()
+    }
+
+    private static func unknownPlace(_ target: RequestTarget) -> RouteFailure {
+        RouteFailure(404, "not-found", "there is no /\(target.path.joined(separator: "/")) in the local API")
+    }
+
+    private static func changingHistory(
+        _ verb: String, _ resource: String?, _ target: RequestTarget
+    ) throws(RouteFailure) -> Route {
+        switch verb {
+        case "cleanup": return .request(.cleanup(resource: resource, node: target.query["node"]))
+        case "refresh": return .request(.refresh(resource: resource, node: target.query["node"]))
+        case "fail":
+            guard let resource, let node = target.query["node"] else {
+                throw .invalid("expected a resource and a node: /v1/resources/NAME/fail?node=NODE")
+            }
+            return .request(.reportFailure(resource: resource, node: node))
+        default: throw unknownPlace(target)
+        }
+    }
+
+    private static func node(
+        _ name: String, _ verb: String, _ target: RequestTarget, _ body: [UInt8]
+    ) throws(RouteFailure) -> Route {
+        switch verb {
+        case "fence":
+            let word = target.query["action"] ?? "reboot"
+            guard let action = FencingAction(rawValue: word) else {
+                throw .invalid("action \"\(word)\": expected reboot, off or on")
+            }
+            func seconds(_ name: String) throws(RouteFailure) -> String? {
+                if let text = target.query[name], Int64(text) == nil {
+                    throw .invalid("\(name) \"\(text)\": expected seconds")
+                }
+                return target.query[name]
+            }
+            return .request(
+                .fence(
+                    node: name, action: action, isTrial: target.query["trial"] == "true",
+                    timeout: FencingRequest.time(seconds: try seconds("timeout")),
+                    delay: FencingRequest.delay(seconds: try seconds("delay"))))
+        case "check-device":
+            guard let device = target.query["device"], let member = target.query["from"] else {
+                throw .invalid("expected device and from, the member that asks it")
+            }
+            return .request(.checkDevice(device, target: name, from: member))
+        case "confirm-fenced": return .request(.confirmFenced(node: name))
+        case "attributes": return .request(.setAttribute(try AttributeBody.read(body, node: name)))
+        default:
+            guard let kind = ClusterFileBody.NodeChange(rawValue: verb) else { throw unknownPlace(target) }
+            return .request(.changeFiles(try ClusterFileBody.change(body, kind, node: name)))
+        }
+    }
+}
+
+extension JSON {
+    /// Parses the body of a request. The limit leaves room for the most edits that one change may have.
+    init(requestBody body: [UInt8]) throws(RouteFailure) {
+        do { try self.init(parsingUntrusted: body, valueLimit: 8 * CIBChangeBody.operationLimit) } catch {
+            throw .invalid("the body is not JSON: \(error)")
+        }
+    }
+}

@@ -1,0 +1,94 @@
+internal import CIB
+internal import ClusterTypes
+internal import Fencing
+package import JSONText
+internal import XMLTree
+
+/// An answer of the local API, ready to be sent.
+package struct Answer: Sendable, Equatable {
+    /// The status code of HTTP.
+    package var status: Int
+    package var contentType: String
+    package var body: [UInt8]
+
+    private init(_ status: Int, json: JSON) {
+        self.status = status
+        contentType = "application/json"
+        body = Array((json.text + "\n").utf8)
+    }
+
+    private init(xml: XMLElement) {
+        status = 200
+        contentType = "application/xml"
+        body = []
+        xml.write(to: &body, indentation: 0)
+    }
+
+    package init(_ failure: RouteFailure) {
+        self.init(
+            failure.status,
+            json: .object(["error": .object(["code": .string(failure.code), "message": .string(failure.message)])]))
+    }
+
+    /// - Parameter request: what is answered; a query of the whole CIB is answered by the document itself.
+    package init(_ response: ClientResponse, to request: ClientRequest) {
+        switch response {
+        case .status(let status): self.init(200, json: status.json)
+        case .fencingHistory(let outcomes): self.init(200, json: .array(outcomes.map(\.json)))
+        case .elements(let elements):
+            if case .queryCIB(xpath: nil) = request, let document = elements.first {
+                self.init(xml: document)
+            } else {
+                self.init(xml: XMLElement("elements", children: elements))
+            }
+        case .document(let root, _): self.init(xml: root)
+        case .changed(let version, let isLasting, let failures):
+            self.init(
+                200,
+                json: .object([
+                    "version": .string(version.description), "quorate": .bool(isLasting),
+                    "disk_failures": DiskFailure.json(failures),
+                ]))
+        case .done: self.init(200, json: .object([:]))
+        case .groupsWanted: self.init(RouteFailure(500, "failed", "the user's groups are not known"))
+        case .refused(let failure): self.init(RouteFailure(failure))
+        }
+    }
+}
+
+extension ClientResponse {
+    /// Decodes the body of a successful response; the inverse of `Answer.init(_:to:)`.
+    ///
+    /// Responses that carry XML are not decoded here, because some clients pass that text on without parsing it.
+    ///
+    /// - Returns: `nil` when the body lacks a required member.
+    package init?(_ json: JSON, to request: ClientRequest) {
+        switch request {
+        case .status:
+            guard let status = NodeStatus(json) else { return nil }
+            self = .status(status)
+        case .fencingHistory: self = .fencingHistory((json.array ?? []).compactMap(FencingOutcome.init))
+        default:
+            guard let version = json["version"]?.string.flatMap({ CIBVersion($0) }) else {
+                if case .changeCIB = request { return nil }
+                self = .done
+                return
+            }
+            self = .changed(version, isLasting: json["quorate"]?.bool ?? true, diskFailures: DiskFailure.all(in: json))
+        }
+    }
+}
+
+extension RouteFailure {
+    package init(_ failure: ClientFailure) {
+        switch failure.code {
+        case .versionConflict: self.init(409, "version-conflict", failure.message)
+        case .invalid: self.init(422, "invalid", failure.message)
+        case .exists: self.init(422, "exists", failure.message)
+        case .notFound: self.init(404, "not-found", failure.message)
+        case .forbidden: self.init(403, "forbidden", failure.message)
+        case .unavailable: self.init(503, "unavailable", failure.message)
+        case .failed: self.init(500, "failed", failure.message)
+        }
+    }
+}

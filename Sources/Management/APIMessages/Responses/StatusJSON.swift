@@ -1,0 +1,143 @@
+internal import CIB
+internal import ClusterTypes
+internal import Fencing
+internal import JSONText
+
+// The JSON forms of `GET /v1/status` and `GET /v1/fencing`, in both directions.
+
+extension NodeStatus {
+    var json: JSON {
+        func json(_ member: NamedNode) -> JSON {
+            .object(["id": .integer(Int64(member.id.rawValue)), "name": .string(member.name)])
+        }
+        let activity: JSON =
+            switch self.activity {
+            case .idle: .object(["state": .string("idle")])
+            case .computing: .object(["state": .string("computing")])
+            case .transition(let id, let completed, let actions):
+                .object([
+                    "state": .string("transition"), "transition": .integer(Int64(id)),
+                    "completed": .integer(Int64(completed)), "actions": .integer(Int64(actions)),
+                ])
+            }
+        let pending = pendingActions.map { action in
+            JSON.object(["operation": .string(action.operation), "node": .string(action.node)])
+        }
+        return .object([
+            "node": json(localNode), "phase": .string(phase.rawValue),
+            "members": .array(memberNodes.map(json)), "quorate": .bool(isQuorate),
+            "waits_for_all": .bool(isWaitingForAll), "lacks_device_votes": .bool(lacksDeviceVotes),
+            "unreadable": .array(unreadableNodes.map(JSON.string)),
+            "pacemaker_nodes": .array(pacemakerNodes.map(JSON.string)),
+            "excluded": .object(
+                excludedNodes.sorted { $0.key < $1.key }.map { JSON.Member($0.key, .string($0.value)) }),
+            "protocol": protocolVersion.map { .integer(Int64($0)) },
+            "disk_failures": DiskFailure.json(diskFailures),
+            "clocks": .object(
+                clockDifferences.sorted { $0.key < $1.key }.map { JSON.Member($0.key, .integer($0.value)) }),
+            "controller": controller.map(JSON.string) ?? .null, "activity": activity,
+            "pending": .array(pending), "fencing": .array(fencing.map(\.json)),
+            "cib": .string(documentVersion.description),
+        ])
+    }
+
+    init?(_ json: JSON) {
+        func member(_ json: JSON) -> NamedNode? {
+            guard let id = json["id"]?.integer.flatMap({ UInt32(exactly: $0) }), let name = json["name"]?.string
+            else { return nil }
+            return NamedNode(id: NodeID(id), name: name)
+        }
+        guard let node = json["node"].flatMap(member), let phase = json["phase"]?.string.flatMap(Phase.init),
+            let isQuorate = json["quorate"]?.bool, let version = json["cib"]?.string.flatMap({ CIBVersion($0) }),
+            let work = json["activity"]
+        else { return nil }
+        self.init(
+            node: node, phase: phase, members: (json["members"]?.array ?? []).compactMap(member), isQuorate: isQuorate,
+            isWaitingForAll: json["waits_for_all"]?.bool ?? false, unreadableNodes: json.strings("unreadable"),
+            controller: json["controller"]?.string,
+            fencing: (json["fencing"]?.array ?? []).compactMap(FencingProgress.init), documentVersion: version)
+        switch work["state"]?.string {
+        case "idle": activity = .idle
+        case "computing": activity = .computing
+        case "transition":
+            activity = .transition(
+                id: work.count("transition"), completed: work.count("completed"), actions: work.count("actions"))
+        default: return nil
+        }
+        for action in json["pending"]?.array ?? [] {
+            guard let operation = action["operation"]?.string, let node = action["node"]?.string else { return nil }
+            pendingActions.append(PendingAction(operation: operation, node: node))
+        }
+        lacksDeviceVotes = json["lacks_device_votes"]?.bool ?? false
+        pacemakerNodes = json.strings("pacemaker_nodes")
+        protocolVersion = json["protocol"]?.integer.flatMap { Int(exactly: $0) }
+        diskFailures = DiskFailure.all(in: json)
+        if case .object(let nodes) = json["clocks"] {
+            for node in nodes { clockDifferences[node.name] = node.value.integer }
+        }
+        if case .object(let nodes) = json["excluded"] {
+            for node in nodes { excludedNodes[node.name] = node.value.string }
+        }
+    }
+}
+
+extension FencingProgress {
+    fileprivate var json: JSON {
+        var (device, node, wait): (String?, String?, Duration?)
+        switch state {
+        case .calling(let name, let executor): (device, node) = (name, executor)
+        case .waiting(let duration): wait = duration
+        }
+        return .object([
+            "target": .string(target), "action": .string(action.rawValue), "device": device.map(JSON.string),
+            "by": node.map(JSON.string), "seconds": .integer(time.components.seconds),
+            "next_attempt_in": wait.map { .integer($0.components.seconds + 1) }, "failures": .integer(Int64(failures)),
+            "last_failure": lastFailure.map { .string($0.description) },
+        ])
+    }
+
+    fileprivate init?(_ json: JSON) {
+        guard let target = json["target"]?.string, let action = json["action"]?.string.flatMap(FencingAction.init)
+        else { return nil }
+        let state: State =
+            if let device = json["device"]?.string, let node = json["by"]?.string {
+                .calling(device: device, by: node)
+            } else {
+                .waiting(.seconds(max(json["next_attempt_in"]?.integer ?? 1, 1) - 1))
+            }
+        self.init(
+            target: target, action: action, state: state, time: .seconds(json["seconds"]?.integer ?? 0),
+            failures: json.count("failures"), lastFailure: json["last_failure"]?.string.map { .failed(reason: $0) })
+    }
+}
+
+extension FencingOutcome {
+    var json: JSON {
+        let isGood = result == .succeeded || result == .spared
+        return .object([
+            "target": .string(target), "action": .string(action.rawValue), "succeeded": .bool(isGood),
+            "reason": isGood ? nil : .string(result.description), "by": executor.map(JSON.string),
+            "client": .string(client), "origin": .string(origin), "completed": .integer(completed.seconds),
+            "was_gone": .bool(wasTargetGone),
+        ])
+    }
+
+    /// The API reports neither the request ids nor the devices, so both are empty.
+    init?(_ json: JSON) {
+        guard let target = json["target"]?.string, let action = json["action"]?.string.flatMap(FencingAction.init),
+            let completed = json["completed"]?.integer
+        else { return nil }
+        self.init(
+            requests: [], target: target, action: action,
+            result: json["succeeded"]?.bool == true ? .succeeded : .failed(reason: json["reason"]?.string ?? ""),
+            executor: json["by"]?.string, devices: [], origin: json["origin"]?.string ?? "",
+            client: json["client"]?.string ?? "", completed: WallTime(seconds: completed))
+        wasTargetGone = json["was_gone"]?.bool ?? false
+    }
+}
+
+extension JSON {
+    fileprivate func count(_ name: String) -> Int { self[name]?.integer.flatMap { Int(exactly: $0) } ?? 0 }
+
+    fileprivate func strings(_ name: String) -> [String] { (self[name]?.array ?? []).compactMap(\.string) }
+}

@@ -1,0 +1,67 @@
+package import Agents
+internal import ClusterClient
+internal import ClusterSession
+internal import CommandLineSupport
+internal import ConfigurationLanguage
+internal import ToolReports
+internal import XMLTree
+
+// A service that the cluster runs must not be started by systemd as well: it would run where it must not.
+
+extension AgentReference {
+    /// Units of systemd that start the same service as a resource with this agent, under the names that distributions have for it.
+    package var competingUnits: [String] {
+        switch standard {
+        case .systemd, .service, .lsb: [type]
+        case .ocf: Self.units[type] ?? []
+        default: []
+        }
+    }
+
+    private static let units = [
+        "apache": ["apache2", "httpd"], "nginx": ["nginx"], "mysql": ["mariadb", "mysql", "mysqld"],
+        "mariadb": ["mariadb"], "galera": ["mariadb", "mysql", "mysqld"], "pgsql": ["postgresql"],
+        "pgsqlms": ["postgresql"], "redis": ["redis-server", "redis"], "named": ["named", "bind9"],
+        "dhcpd": ["isc-dhcp-server", "dhcpd"], "nfsserver": ["nfs-server"], "postfix": ["postfix"],
+        "rabbitmq-cluster": ["rabbitmq-server"], "rabbitmq-server-ha": ["rabbitmq-server"], "vsftpd": ["vsftpd"],
+    ]
+}
+
+extension ConfigurationDraft {
+    /// The units that compete with a resource of the cluster.
+    package var competingUnits: [String] {
+        resourceIDs.compactMap(resource).filter { $0.name == "primitive" }.compactMap(agent).flatMap(\.competingUnits)
+            .uniqued
+    }
+}
+
+extension Session {
+
+    /// A sentence for each of these units that this machine starts by itself.
+    package func doubleStarts(_ units: [String]) -> [String] {
+        guard !units.isEmpty, hasServiceManager(self), place == .cluster else { return [] }
+        return units.filter(startsWithMachine).map {
+            "systemd starts \($0) with this machine, and so does the cluster. On every node: systemctl disable \($0)"
+        }
+    }
+
+    /// A unit that is static or an alias counts as enabled by the exit status, and cannot be disabled.
+    private func startsWithMachine(_ unit: String) -> Bool {
+        runShellLine("[ \"$(systemctl is-enabled \"$1\" 2>/dev/null)\" = enabled ]", unit)
+    }
+
+    /// Has this machine start units no more.
+    ///
+    /// - Returns: those that it did start.
+    @discardableResult package func stopStarting(_ units: [String], endsThem: Bool) -> [String] {
+        let found = units.filter(startsWithMachine)
+        for unit in found {
+            guard runShellLine("systemctl disable --quiet \(endsThem ? "--now " : "")\"$1\" 2>/dev/null", unit) else {
+                console.warning("\(unit) still starts with this machine; to end that: systemctl disable --now \(unit)")
+                continue
+            }
+            console.note("\(unit) does not start with this machine any more: the cluster starts it")
+        }
+        return found
+    }
+}

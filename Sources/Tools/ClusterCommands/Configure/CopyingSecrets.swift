@@ -1,0 +1,29 @@
+internal import APIMessages
+internal import Agents
+internal import ClusterConfiguration
+internal import ClusterSession
+internal import ClusterStore
+internal import CommandLineSupport
+internal import ConfigurationLanguage
+internal import ToolReports
+internal import XMLTree
+
+extension Session {
+    /// Has the nodes keep the secrets of a resource under its new id, too: they are found by it. Under the old one they stay, so that the
+    /// change can be taken back.
+    ///
+    /// - Parameter draft: with the new id.
+    func copySecrets(of old: String, to new: String, in draft: ConfigurationDraft) throws(CommandFailure) {
+        let folder = SecretFolder(path: NodeDirectory(root: root).secrets)
+        for pair in draft.resource(new)?.values(in: "instance_attributes") ?? [] where pair.value == Secret.placeholder
+        {
+            guard try connection().isLive, let value = folder.value(of: pair.name, ofResource: old) else {
+                console.warning(
+                    "\(new) will not start without its secret. As root: \(programName) resource secret \(new) set \(pair.name)"
+                )
+                continue
+            }
+            try connection().perform(.setSecret(resource: new, parameter: pair.name, value: value))
+        }
+    }
+}

@@ -1,0 +1,131 @@
+internal import ClusterSession
+internal import CommandLineSupport
+internal import ConfigurationLanguage
+internal import Glibc
+internal import ToolReports
+internal import XMLTree
+
+/// `configure save [xml] [ID …] FILE`.
+func saveConfiguration(_ session: Session, _ arguments: Arguments) throws {
+    var words = arguments.words
+    let isXML = words.first == "xml"
+    if isXML { words.removeFirst() }
+    guard let path = words.popLast() else {
+        throw CommandFailure.usage("configure save: expected [xml] [ID …] FILE")
+    }
+    let draft = try session.currentDraft()
+    let text =
+        isXML && words.isEmpty
+        ? draft.edited.withoutStatus.formatted() : ObjectText(try select(words, in: draft), draft, isXML, session).text
+    try path == "-" ? session.console.write(text) : writeFile(path, Array(text.utf8), mode: nil)
+}
+
+/// `configure edit [xml] [ID …]`.
+func editConfiguration(_ session: Session, _ arguments: Arguments) throws {
+    var words = arguments.words
+    let isXML = words.first == "xml"
+    if isXML { words.removeFirst() }
+    let draft = try session.currentDraft()
+    let present = ObjectText(try select(words, in: draft), draft, isXML, session)
+    let path = temporaryFile("edit", isXML ? "xml" : "crm", session)
+    try writeFile(path, Array(present.text.utf8), mode: 0o600)
+    defer { unlink(path) }
+    let editor = session.environment["VISUAL"] ?? session.environment["EDITOR"] ?? "vi"
+    while true {
+        guard runEditor(editor, path) else {
+            throw CommandFailure(.failure, "the editor \"\(editor)\" failed, nothing was changed")
+        }
+        do { return try present.replace(by: try readFile(path), from: "the edited text", session) } catch let failure
+            as CommandFailure where session.console.isTerminal && failure.code != .failure
+        {
+            // What was typed is not lost for a mistake in it.
+            _ = report(session) { throw failure }
+            guard session.console.confirms("Edit it again?") else {
+                throw CommandFailure(.failure, "nothing was changed")
+            }
+        }
+    }
+}
+
+/// `configure filter PROGRAM [xml] [ID …]`: each object on a line goes through a program, and what comes out takes its place.
+func filterConfiguration(_ session: Session, _ arguments: Arguments) throws {
+    var words = arguments.words
+    guard !words.isEmpty else { throw CommandFailure.usage("configure filter: expected PROGRAM [xml] [ID …]") }
+    let program = words.removeFirst()
+    let isXML = words.first == "xml"
+    if isXML { words.removeFirst() }
+    let draft = try session.currentDraft()
+    let present = ObjectText(try select(words, in: draft), draft, isXML, session, breaksLines: false)
+    let (input, output) = (temporaryFile("filter", "in", session), temporaryFile("filter", "out", session))
+    try writeFile(input, Array(present.text.utf8), mode: 0o600)
+    try writeFile(output, [], mode: 0o600)
+    defer { for path in [input, output] { unlink(path) } }
+    guard runShellLine("{ \(program)\n} <\"$1\" >\"$2\"", input, output) else {
+        throw CommandFailure(.failure, "the filter \"\(program)\" failed, nothing was changed")
+    }
+    try present.replace(by: try readFile(output), from: "what the filter made", session)
+}
+
+private func temporaryFile(_ purpose: String, _ ending: String, _ session: Session) -> String {
+    (session.environment["TMPDIR"] ?? "/tmp") + "/lockstep-\(purpose).\(getpid()).\(ending)"
+}
+
+/// Some objects as text that people or programs change.
+private struct ObjectText {
+    let objects: [ConfigurationObject]
+    let text: String
+
+    init(
+        _ objects: [ConfigurationObject], _ draft: ConfigurationDraft, _ isXML: Bool, _ session: Session,
+        breaksLines: Bool = true
+    ) {
+        self.objects = objects
+        if isXML {
+            var configuration = XMLElement("configuration")
+            for object in objects { configuration.withChild(object.section) { $0.children.append(object.element) } }
+            text = configuration.formatted()
+        } else {
+            let renderer = session.configurationText(of: draft.configuration, breaksLines: breaksLines)
+            text = objects.map { renderer.render($0) + "\n" }.joined()
+        }
+    }
+
+    /// Puts changed text in the place of the objects: those that it no longer has are deleted.
+    func replace(by edited: [UInt8], from source: String, _ session: Session) throws {
+        if edited == Array(text.utf8) { return session.console.note("nothing was changed") }
+        guard edited.contains(where: { $0 > 0x20 }) else {
+            throw CommandFailure(
+                .dataError, "\(source) is empty, nothing was changed",
+                advice: "To remove everything: \(session.programName) configure erase")
+        }
+        try session.edit(consequences: .asked) { draft throws(CommandFailure) in
+            // Options are merged into their sets, so that those that are missing now must go first.
+            for object in objects where isSetOfOptions(object) { draft.clear(object) }
+            let kept = try draft.load(edited, from: source, session)
+            for object in objects where !kept.contains(object.id) {
+                // Nodes are what the cluster consists of, not what somebody has written down.
+                guard object.section != "nodes", draft.object(object.id) != nil else { continue }
+                // A set of options that lost its name is the usual one.
+                if isSetOfOptions(object), kept.contains(object.element.name) { continue }
+                _ = try draft.delete(object.id)
+            }
+        }
+    }
+
+    private func isSetOfOptions(_ object: ConfigurationObject) -> Bool {
+        ["cluster_property_set", "meta_attributes"].contains(object.element.name)
+    }
+}
+
+extension ConfigurationDraft {
+    fileprivate mutating func clear(_ object: ConfigurationObject) {
+        configuration.withChild(object.section) { section in
+            if let index = section.childIndex(object.element.name, id: object.element.id) {
+                section.children[index].nodes = []
+            }
+        }
+    }
+}
+
+/// Runs `EDITOR FILE` by the shell, as editors with options in `$EDITOR` need; true when it ended with status 0.
+package func runEditor(_ editor: String, _ path: String) -> Bool { runShellLine(editor + " \"$1\"", path) }

@@ -1,0 +1,133 @@
+internal import CIB
+internal import ClusterSession
+internal import CommandLineSupport
+internal import ConfigurationLanguage
+internal import ToolReports
+internal import XMLTree
+
+func loadConfiguration(_ session: Session, _ arguments: Arguments) throws {
+    var words = arguments.words
+    if words.first == "xml" { words.removeFirst() }
+    guard words.count == 2, ["update", "replace", "push"].contains(words[0]) else {
+        throw CommandFailure.usage("configure load: expected [xml] {update|replace|push} FILE")
+    }
+    let bytes = try readFile(words[1])
+    let source = words[1] == "-" ? "standard input" : words[1]
+    try session.edit(consequences: .asked) { draft throws(CommandFailure) in
+        if words[0] == "replace" { draft.erase() }
+        let present = orderedObjects(of: draft.configuration).filter { $0.section != "nodes" }
+        let named = try draft.load(bytes, from: source, session)
+        if words[0] == "replace" { draft.restoreOrder() }
+        guard words[0] == "push" else { return }
+        for object in present where !named.contains(object.id) && !named.contains(object.element.name) {
+            // It may have gone with another one.
+            if draft.object(object.id) != nil { _ = try draft.delete(object.id) }
+        }
+    }
+}
+
+extension ConfigurationDraft {
+    /// Puts what was there before where it stood: the order of resources decides between equal nodes, and a file has another one.
+    fileprivate mutating func restoreOrder() {
+        for index in configuration.children.indices {
+            let before = base.configuration.child(configuration.children[index].name)?.children ?? []
+            let places = Dictionary(before.enumerated().map { ($1.id, $0) }) { first, _ in first }
+            let ordered = configuration.children[index].children.enumerated().sorted {
+                (places[$0.element.id] ?? .max, $0.offset) < (places[$1.element.id] ?? .max, $1.offset)
+            }
+            configuration.children[index].children = ordered.map(\.element)
+        }
+    }
+
+    /// Adds what a file holds, configuration lines or XML; objects of the same id are replaced.
+    ///
+    /// - Returns: the ids that the file speaks of; of what has none the names of the elements.
+    @discardableResult
+    mutating func load(
+        _ bytes: [UInt8], from source: String, _ session: Session
+    ) throws(CommandFailure) -> Set<String> {
+        if bytes.first(where: { ![0x20, 0x09, 0x0a, 0x0d, 0xef, 0xbb, 0xbf].contains($0) }) == UInt8(ascii: "<") {
+            return try loadXML(bytes, from: source)
+        }
+        return try loadLines(String(decoding: bytes, as: UTF8.self), from: source, session)
+    }
+
+    private mutating func loadLines(
+        _ text: String, from source: String, _ session: Session
+    ) throws(CommandFailure) -> Set<String> {
+        func naming<Value>(_ line: Int, _ body: () throws(CommandFailure) -> Value) throws(CommandFailure) -> Value {
+            do { return try body() } catch {
+                throw CommandFailure(error.code, "\(source), line \(line): \(error.message)", advice: error.advice)
+            }
+        }
+        var statements: [LoadedStatement] = []
+        for (line, words, comments) in try splitLines(text) where words != ["configure"] && words != ["commit"] {
+            try naming(line) { () throws(CommandFailure) in
+                var statement = try parseStatement(words)
+                if !comments.isEmpty { statement.element.comments = comments }
+                try session.resolveAgent(&statement)
+                statements.append(LoadedStatement(line: line, statement: statement))
+            }
+        }
+        for loaded in LoadedStatement.inOrder(statements) {
+            try naming(loaded.line) { () throws(CommandFailure) in try add(loaded.statement, .replace) }
+        }
+        return Set(statements.map { $0.statement.element.id ?? $0.statement.element.name })
+    }
+
+    private mutating func loadXML(_ bytes: [UInt8], from source: String) throws(CommandFailure) -> Set<String> {
+        let root: XMLElement
+        do { root = try XMLElement(parsing: bytes) } catch { throw CommandFailure(.dataError, "\(source): \(error)") }
+        var given = root
+        if root.name == "cib", !isFormerSchema(base.root), isFormerSchema(root) {
+            // In the words of an older schema things may mean something else.
+            do throws(CIBFailure) {
+                let (readable, warnings) = try CIBDocument.readableForm(of: root)
+                given = readable
+                notes += warnings
+            } catch {
+                throw CommandFailure(.dataError, "\(source): \(error)")
+            }
+        }
+        if let configuration = given.child("configuration") { given = configuration }
+        if given.name != "configuration" { given = XMLElement("configuration", children: [given]) }
+        for section in given.children {
+            guard CIBSection(rawValue: section.name) != nil else {
+                throw CommandFailure(
+                    .dataError,
+                    "\(source): \(section.name) stands outside a section, expected a cib, a configuration, or a section such as "
+                        + "resources around it")
+            }
+            mergeSection(section)
+        }
+        var ids: Set<String> = []
+        given.forEachDescendant { ids.formUnion([$0.id ?? $0.name]) }
+        return ids
+    }
+
+    /// Objects of a section take the place of those with their ids, others are added; ids are as in the file.
+    private mutating func mergeSection(_ section: XMLElement) {
+        if !section.commentsAtEnd.isEmpty {
+            configuration.withChild(section.name) { $0.commentsAtEnd = section.commentsAtEnd }
+        }
+        guard section.name != "fencing-topology" else {
+            configuration.withChild(section.name) { $0.children = section.children }
+            return
+        }
+        for child in section.children {
+            configuration.withChild(section.name) { present in
+                if isResource(child) {
+                    // The file may hold a resource in another group than it is in now.
+                    child.forEachDescendant { inner in
+                        if isResource(inner), inner.id != child.id { _ = present.removeResource(inner.id ?? "") }
+                    }
+                    if present.editResource(child.id ?? "", { $0 = child }) { return }
+                } else if let index = present.childIndex(child.name, id: child.id) {
+                    present.children[index] = child
+                    return
+                }
+                present.children.append(child)
+            }
+        }
+    }
+}

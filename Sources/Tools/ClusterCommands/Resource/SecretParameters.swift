@@ -1,0 +1,121 @@
+internal import APIMessages
+internal import Agents
+internal import ClusterConfiguration
+package import ClusterSession
+internal import ClusterStore
+internal import CommandLineSupport
+internal import ConfigurationLanguage
+internal import ToolReports
+internal import XMLTree
+
+/// Does what the words say: a command of `cibsecret`, a resource, a parameter, and a value to set.
+package func workOnSecret(_ words: [String], usesCIB: Bool = true, _ session: Session) throws {
+    guard let verb = words.first, words.count == 3 || words.count == 4 && verb == "set" else {
+        throw CommandFailure.usage(
+            "expected set, get, check, stash, unstash or delete with RESOURCE PARAMETER, or sync")
+    }
+    if verb != "get", verb != "check" { try session.refuseTrial(of: "the change of a secret") }
+    let parameter = SecretParameter(session: session, resource: words[1], name: words[2], usesCIB: usesCIB)
+    switch verb {
+    case "set": try parameter.set(words.count == 4 ? words[3] : session.console.readSecret(prompt: "Secret: ") ?? "")
+    case "get": session.console.print(try parameter.storedValue())
+    case "check": _ = try parameter.storedValue()
+    case "stash": try parameter.stash()
+    case "unstash": try parameter.unstash()
+    case "delete": try parameter.delete()
+    default: throw CommandFailure.usage("\"\(verb)\" is no command of cibsecret")
+    }
+}
+
+private struct SecretParameter {
+    let session: Session
+    let resource: String
+    let name: String
+    let usesCIB: Bool
+
+    /// What the CIB says; `nil` when it is not asked, or says nothing.
+    private func configured() throws(CommandFailure) -> String? {
+        guard usesCIB else { return nil }
+        return try session.currentDraft().requireResource(resource).values(in: "instance_attributes").first {
+            $0.name == name
+        }?.value
+    }
+
+    /// What the CIB says is part of the resource's definition: a service that runs with another one is restarted.
+    private func configure(_ value: String?) throws(CommandFailure) {
+        guard usesCIB else { return }
+        try session.edit(checks: false, consequences: .told) { draft throws(CommandFailure) in
+            try draft.setValue(name, value, in: "instance_attributes", ofResource: resource)
+        }
+    }
+
+    /// What this node has.
+    func storedValue() throws(CommandFailure) -> String {
+        let present = try configured()
+        guard !usesCIB || present == Secret.placeholder else { throw notSecret }
+        return try localValue()
+    }
+
+    private var notSecret: CommandFailure {
+        CommandFailure(.configuration, "parameter \(name) of \(resource) is not set as a secret")
+    }
+
+    /// What this node has, whatever the CIB says.
+    private var kept: String? {
+        SecretFolder(path: NodeDirectory(root: session.root).secrets).value(of: name, ofResource: resource)
+    }
+
+    private func localValue() throws(CommandFailure) -> String {
+        if let kept { return kept }
+        throw CommandFailure(
+            .osFile, "this node has no secret for \(name) of \(resource), or one that does not fit its MD5 digest")
+    }
+
+    func set(_ value: String) throws(CommandFailure) {
+        if let present = try configured(), present != Secret.placeholder, present != value {
+            let program = session.commandLine.isEmpty ? "\(session.programName) resource secret" : "cibsecret"
+            let words = session.commandLine.isEmpty ? "\(resource) stash" : "stash \(resource)"
+            throw CommandFailure(
+                .configuration, "the CIB has another value for \(name) of \(resource), in plain text",
+                advice: "This makes that one the secret, which can then be set anew: \(program) \(words) \(name)")
+        }
+        guard !value.isEmpty else { throw .usage("a secret cannot be empty") }
+        try session.connection().perform(.setSecret(resource: resource, parameter: name, value: value))
+        try configure(Secret.placeholder)
+    }
+
+    func stash() throws(CommandFailure) {
+        try requireCIB("stash")
+        guard let present = try configured(), !present.isEmpty else {
+            throw .noSuchObject("nothing to stash for parameter \(name) of \(resource)")
+        }
+        guard present != Secret.placeholder else {
+            throw CommandFailure(.exists, "parameter \(name) of \(resource) is a secret already")
+        }
+        try set(present)
+        session.console.warning(
+            "the plain value of \(name) remains in earlier copies of the CIB, in saved scheduler inputs and in \"crm history "
+                + "changes\" (readable by root only). Change the password, then run: crm resource secret \(resource) set \(name)"
+        )
+    }
+
+    func unstash() throws(CommandFailure) {
+        try requireCIB("unstash")
+        let value = try localValue()
+        _ = try configured()
+        try configure(value)
+        try session.connection().perform(.setSecret(resource: resource, parameter: name, value: nil))
+    }
+
+    func delete() throws(CommandFailure) {
+        let present = try configured()
+        guard !usesCIB || present == Secret.placeholder || kept != nil else { throw notSecret }
+        // What the CIB has in plain text is no secret, even where a node still keeps one beside it.
+        if present == Secret.placeholder { try configure(nil) }
+        try session.connection().perform(.setSecret(resource: resource, parameter: name, value: nil))
+    }
+
+    private func requireCIB(_ verb: String) throws(CommandFailure) {
+        if !usesCIB { throw .usage("\(verb) moves a value in the CIB, which -C forbids") }
+    }
+}

@@ -1,0 +1,133 @@
+internal import APIMessages
+internal import CIB
+package import ClusterSession
+internal import ClusterTypes
+package import CommandLineSupport
+package import Fencing
+package import Scheduler
+internal import ToolReports
+internal import XMLTree
+
+/// `fencing status`: the devices of each node in the order in which they are tried, what came of them, and what is proven.
+package func showFencing(_ session: Session, _ arguments: Arguments) throws {
+    let present = try session.presentState(of: session.connection().document())
+    let (status, fencing) = (present.status, present.fencing())
+    let events = try session.connection().fencing()
+    let console = session.console
+    if !status.summary.options.isFencingEnabled {
+        console.warning("fencing is switched off: no node is made sure to be off before its services start elsewhere")
+    }
+    var view = StatusView()
+    view.sections = .fencing
+    let say = { (line: String) in console.print(console.isTerminal ? wrapped(line, to: console.width) : line) }
+    for name in try session.fencedNodes([], status) {
+        console.print(console.styled(name, .bold))
+        let ways = fencing.ways(toFence: name)
+        for (index, way) in ways.enumerated() {
+            let devices = way.map { device(fencing, $0, status) }.joined(separator: ", and ")
+            say("  \(index == 0 ? "switched off by" : "else by") \(devices)")
+        }
+        if let time = fencing.failedTrial(of: name) {
+            say(
+                "  "
+                    + console.styled(
+                        "tried on \(TimeText.local.local(time)): it ran on, though it was said to be off", .red))
+            continue
+        }
+        let standing = fencing.standing(of: name)
+        say("  " + console.styled(standing.words, standing.isGood ? .green : .yellow))
+        if let last = events.last(where: { $0.target == name && $0.action != "on" }), !standing.isProven(by: last) {
+            say("  last: " + FencingReport([last], view, .local).line(last))
+        }
+    }
+    if let advice = try session.advice(on: fencing, status) { console.note(advice) }
+}
+
+private func device(_ fencing: FencingConfiguration, _ id: String, _ status: ClusterStatus) -> String {
+    guard let device = fencing.device(id) else { return id == FencingConfiguration.watchdog ? "its own watchdog" : id }
+    let place = device["ip"] ?? device["ipaddr"]
+    let nodes = status.resources(named: id).flatMap(\.places).map(\.node)
+    return "\(id) (\(device.agent)\(place.map { " at \($0)" } ?? ""), "
+        + (nodes.isEmpty ? "not started" : "started on \(list(nodes, last: "and"))") + ")"
+}
+
+extension FencingConfiguration.Standing {
+    /// For people, without subject.
+    var words: String {
+        switch self {
+        case .impossible: "nothing can switch it off"
+        case .neverProven: "never tried for real"
+        case .changedSince(let time): "worked on \(TimeText.local.local(time)), but with other devices"
+        case .proven(let time): "proven on \(TimeText.local.local(time))"
+        }
+    }
+
+    package var isGood: Bool { if case .proven = self { true } else { false } }
+
+    /// Whether it was that fencing that has proven the devices.
+    func isProven(by event: FencingEvent) -> Bool {
+        guard case .proven(let time) = self, event.state == .succeeded, let end = event.completed else { return false }
+        return abs(end - time) <= 5
+    }
+}
+
+extension Session {
+    /// What is known to go wrong when a node must be fenced, and what mends it; `nil` when nothing is, or there is no fencing at all.
+    package func danger(in fencing: FencingConfiguration, _ status: ClusterStatus) -> String? {
+        guard status.summary.options.isFencingEnabled, status.summary.options.hasFencing else { return nil }
+        let nodes = status.nodes.filter { $0.kind == .member }.map(\.name)
+        if let node = nodes.first(where: { fencing.failedTrial(of: $0) != nil }) {
+            let devices = fencing.ways(toFence: node).joined().uniqued.joined(separator: " ")
+            return
+                "\(node) ran on when its fence device was tried: another machine may have gone off, and services could run twice. "
+                + "Compare address and plug: \(programName) configure edit \(devices)"
+        }
+        let bare = nodes.filter { fencing.standing(of: $0) == .impossible }
+        guard !bare.isEmpty else { return nil }
+        return "Nothing can switch \(list(bare, last: "or")) off: if \(bare.count == 1 ? "it fails" : "they fail"), "
+            + "services stay down. To set that up: \(programName) fencing setup"
+    }
+
+    /// What is still to be done before one can rely on fencing; `nil` when it is proven, or switched off.
+    package func advice(on fencing: FencingConfiguration, _ status: ClusterStatus) throws(CommandFailure) -> String? {
+        let activity = try connection().activity()
+        // Whoever is being switched off may be on trial right now.
+        guard status.summary.options.isFencingEnabled, status.summary.options.hasFencing,
+            activity?.fencing.isEmpty != false
+        else { return nil }
+        if let danger = danger(in: fencing, status) { return danger }
+        let nodes = status.nodes.filter { $0.kind == .member }.map(\.name)
+        let unproven = nodes.filter { !fencing.standing(of: $0).isGood }
+        guard let first = unproven.first, nodes.count > 1 else { return nil }
+        // Who switches off the machine at which this is typed sees no end of it.
+        let other = unproven.first { $0 != activity?.node }
+        return "Fencing of \(list(unproven, last: "and")) was never tried, or not with the present devices. To do so: "
+            + "\(programName) fencing test --for-real \(other ?? first)"
+    }
+}
+
+extension PresentState {
+    /// What the configuration says of fencing, as the cluster reads it.
+    ///
+    /// - Parameter withBans: also which nodes must not run a device, which is another look at all constraints.
+    package func fencing(withBans: Bool = false) -> FencingConfiguration {
+        var fencing = FencingConfiguration(configuration: input.cib.child("configuration") ?? .init("configuration")) {
+            withBans ? avoidedNodes(of: $0, input) : [:]
+        }
+        // How long that takes matters to the daemon alone.
+        if status.summary.options.countsOnWatchdogs { fencing.resetWait = .zero }
+        return fencing
+    }
+}
+
+extension Session {
+    /// The nodes of `fencing …` that are named, or all members of the cluster.
+    package func fencedNodes(_ words: [String], _ status: ClusterStatus) throws(CommandFailure) -> [String] {
+        let known = status.nodes.filter { $0.kind == .member }.map(\.name)
+        let words = words.map { NodeName($0).spelling(among: known) }
+        for word in words where !known.contains(word) {
+            throw .noSuchObject("there is no node \"\(word)\"", advice: suggestion(for: word, among: known))
+        }
+        return words.isEmpty ? known : words
+    }
+}

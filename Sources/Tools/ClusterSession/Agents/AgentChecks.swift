@@ -1,0 +1,184 @@
+package import Agents
+internal import CIB
+package import CommandLineSupport
+package import ConfigurationLanguage
+internal import ToolReports
+package import XMLTree
+
+extension Session {
+    /// Configuration text that this machine reads again as it was, and others with the same agents.
+    package func configurationText(
+        of configuration: XMLElement, style: ConfigurationStyle = .plain, breaksLines: Bool = true
+    ) -> ConfigurationText {
+        let agents = agents
+        return ConfigurationText(of: configuration, style: style, breaksLines: breaksLines) { type in
+            agents.catalogue.alternatives(ofType: type).contains { $0.provider == "heartbeat" }
+        }
+    }
+
+    /// Completes `IPaddr2` or `ocf:IPaddr2` from the agents of this machine: `heartbeat` first, then `pacemaker`, then ours.
+    ///
+    /// - Throws: `.noSuchObject` when no provider has it, unless forced: `ocf:heartbeat` is then meant.
+    package func resolveAgent(_ statement: inout ConfigurationStatement) throws(CommandFailure) {
+        guard let typed = statement.unresolvedAgent else { return }
+        let type = typed.hasPrefix("ocf:") ? String(typed.dropFirst(4)) : typed
+        let catalogue = agents.catalogue
+        let found = catalogue.alternatives(ofType: type)
+        let preferred = ["heartbeat", "pacemaker", "lockstep"].lazy.compactMap { provider in
+            found.first { $0.provider == provider }
+        }
+        guard
+            let agent = preferred.first ?? found.first
+                ?? (options.forces ? AgentReference(.ocf, provider: "heartbeat", type) : nil)
+        else {
+            throw .noSuchObject(
+                "agent \"\(typed)\" is not installed here (class ocf, any provider)",
+                advice: suggestion(for: type, among: catalogue.types(of: .ocf))
+                    ?? "\(programName) ra list ocf shows the agents; write CLASS:PROVIDER:TYPE to name one that is not here."
+            )
+        }
+        statement.element["class"] = "ocf"
+        statement.element["provider"] = agent.provider
+        statement.element["type"] = agent.type
+        statement.unresolvedAgent = nil
+    }
+
+    /// Refuses a resource whose agent is not here when a person defines it: mostly the name is mistyped.
+    ///
+    /// - Throws: `.notInstalled`, unless forced: other nodes may have it.
+    package func requireAgent(of element: XMLElement) throws(CommandFailure) {
+        guard !options.forces, ["primitive", "template"].contains(element.name),
+            let agent = AgentReference(of: element),
+            agent.standard == .ocf || agent.standard == .stonith, agents.metadataText(of: agent) == nil
+        else { return }
+        let known = agents.catalogue.agents.filter { $0.standard == agent.standard && $0.provider == agent.provider }
+        throw CommandFailure(
+            .notInstalled, "\(element.id ?? ""): agent \(agent) is not installed here",
+            advice: [
+                suggestion(for: agent.type, among: known.map(\.type))
+                    ?? agent.package.map { "On Debian: apt install \($0)." },
+                "If only other nodes have it: --force.",
+            ].compactMap { $0 }.joined(separator: " "))
+    }
+
+    /// What is wrong with new or changed primitives in the eyes of their agents: unknown and missing parameters.
+    ///
+    /// An agent that is not on this machine may be on others, so its absence is no error.
+    func agentProblems(of draft: ConfigurationDraft) -> [String] {
+        var problems: [String] = []
+        for alert in draft.configuration.child("alerts")?.children("alert") ?? [] {
+            let before = draft.base.configuration.child("alerts")?.children("alert").first { $0.id == alert.id }
+            guard let id = alert.id, let path = alert["path"], !fileExists(path), before?["path"] != path else {
+                continue
+            }
+            once("\(id): there is no \(path) on this machine; each node needs it", console.warning)
+        }
+        draft.configuration.child("resources")?.forEachDescendant { element in
+            guard ["primitive", "template"].contains(element.name), let id = element.id else { return }
+            let before = draft.base.configuration.child("resources")?.firstDescendant(id: id)
+            guard before != element else { return }
+            let template = element["template"].flatMap(draft.resource)
+            // Units and init scripts have no parameters and nothing to ask.
+            guard let agent = AgentReference(of: template ?? element),
+                agent.standard == .ocf || agent.standard == .stonith
+            else { return }
+            guard let metadata = agents.metadata(of: agent) else {
+                once("\(id): agent \(agent) is not installed here, its parameters are not checked", console.warning)
+                return
+            }
+            // What was wrong before is not the fault of this change.
+            var known: [String] = []
+            if let before, before["template"] == element["template"], before["type"] == element["type"] {
+                known = metadata.problems(of: before, id: id, agent, template)
+            }
+            problems += metadata.problems(of: element, id: id, agent, template).filter { !known.contains($0) }
+            let earlier = before.map { metadata.operationWarnings(of: $0, id: id, agent) } ?? []
+            for warning in metadata.operationWarnings(of: element, id: id, agent) where !earlier.contains(warning) {
+                once(warning, console.warning)
+            }
+            for clash in draft.sharedValues(of: element, agent, metadata) { once(clash, console.warning) }
+        }
+        return problems
+    }
+}
+
+extension AgentReference {
+    /// The agent that a primitive or template names.
+    package init?(of element: XMLElement) {
+        guard let type = element["type"], let standard = element["class"].flatMap(AgentStandard.init) else {
+            return nil
+        }
+        self.init(standard, provider: element["provider"], type)
+    }
+}
+
+extension ConfigurationDraft {
+    /// The agent of a primitive, which its template may name.
+    package func agent(of primitive: XMLElement) -> AgentReference? {
+        AgentReference(of: primitive)
+            ?? primitive["template"].flatMap { id in
+                configuration.child("resources")?.firstDescendant(id: id).flatMap(AgentReference.init(of:))
+            }
+    }
+}
+
+extension ConfigurationDraft {
+    /// Values that another resource of the same agent has, though the agent wants each only once: an address, a mount point.
+    fileprivate func sharedValues(
+        of element: XMLElement, _ agent: AgentReference, _ metadata: AgentMetadata
+    ) -> [String] {
+        let unique = Set(metadata.parameters.filter(\.isUnique).map(\.name))
+        let own = element.values(in: "instance_attributes").filter { unique.contains($0.name) }
+        guard element.name == "primitive", !own.isEmpty else { return [] }
+        var clashes: [String] = []
+        for other in resourceIDs where other != element.id {
+            guard let resource = resource(other), resource.name == "primitive", self.agent(of: resource) == agent else {
+                continue
+            }
+            let values = resource.values(in: "instance_attributes")
+            for value in own where values.contains(where: { $0.name == value.name && $0.value == value.value }) {
+                clashes.append(
+                    "\(element.id ?? "") has \(value.name)=\(value.value) as \(other) has, and \(agent) wants each only once: "
+                        + "when one stops, the other loses it")
+            }
+        }
+        return clashes
+    }
+}
+
+extension AgentMetadata {
+    fileprivate func problems(
+        of element: XMLElement, id: String, _ agent: AgentReference, _ template: XMLElement?
+    ) -> [String] {
+        let inherited = template?.children("instance_attributes") ?? []
+        let sets = element.children("instance_attributes")
+        // Values by reference or rule cannot be judged here.
+        guard (sets + inherited).allSatisfy({ $0["id-ref"] == nil && $0.child("rule") == nil }) else { return [] }
+        let given = sets.flatMap { $0.children("nvpair").compactMap { $0["name"] } }
+        let all = given + inherited.flatMap { $0.children("nvpair").compactMap { $0["name"] } }
+        let isFence = agent.standard == .stonith
+        let known = parameters.map(\.name)
+        var problems: [String] = []
+        for name in given where !known.contains(name) && !isCommonParameter(name, isFence) {
+            let near = suggestion(for: name, among: known).map { ". " + $0 } ?? ""
+            problems.append("\(id): parameter \"\(name)\" is unknown to \(agent)\(near)")
+        }
+        // What a template lacks its resources may have.
+        guard element.name == "primitive" else { return problems }
+        // The cluster itself gives fence agents their action and target.
+        let supplied: Set<String> = isFence ? ["action", "option", "port", "plug", "nodename"] : []
+        for parameter in parameters where parameter.isRequired && (parameter.defaultValue ?? "").isEmpty {
+            // Fence agents require the old name of a parameter as well, and take either.
+            let isGiven = all.contains(parameter.name) || parameter.obsoletes.map(all.contains) == true
+            if !isGiven, !parameter.isDeprecated, !supplied.contains(parameter.name) {
+                problems.append("\(id): parameter \"\(parameter.name)\" is required by \(agent) and not given")
+            }
+        }
+        return problems
+    }
+
+    private func isCommonParameter(_ name: String, _ isFence: Bool) -> Bool {
+        name.hasPrefix("CRM_meta_") || name == "trace_ra" || name == "trace_file"
+            || (isFence && (name.hasPrefix("pcmk_") || ["stonith-timeout", "priority", "provides"].contains(name)))
+    }
+}

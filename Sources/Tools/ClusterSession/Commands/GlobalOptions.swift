@@ -1,0 +1,53 @@
+package import ClusterClient
+internal import ClusterTypes
+package import CommandLineSupport
+
+/// The options that every command understands, after the program's name or after the command.
+package let globalOptions: [CommandOption] = [
+    CommandOption("root", value: "DIR", "The node's directory, as lockstepd --root (else LOCKSTEP_ROOT, else /)"),
+    CommandOption(
+        "file", value: "FILE", "Work on a CIB in a file (else CIB_shadow, CIB_file, the cluster)"),
+    CommandOption("wait", "w", "Return when the cluster has settled"),
+    CommandOption("timeout", value: "SECONDS", "How long --wait waits (60)"),
+    CommandOption("confirm-within", value: "TIME", "Take the change back after that, unless it is confirmed"),
+    CommandOption("force", "F", "Do it in spite of warnings"),
+    CommandOption(
+        "colour", value: "WHEN", choices: ["auto", "always", "never"], "Colours: auto is on a terminal only"),
+    CommandOption("help", "h", "Explain the command"),
+]
+
+/// What the global options say.
+package struct GlobalOptions: Sendable, Equatable {
+    package var root: String?
+    /// The CIB to work on; `nil` for the one that the environment names.
+    package var place: CIBPlace?
+    package var waits = false
+    /// Seconds that `--wait` waits.
+    package var waitLimit = 60
+    package var forces = false
+    /// Seconds in which a change must be confirmed, or it is taken back; `nil` for one that stays.
+    package var trialLimit: Int?
+    /// The user in whose name the cluster or file is asked, with that user's rights; `nil` for one's own.
+    package var user: String?
+
+    package init() {}
+
+    /// Takes over what was given with one command.
+    package mutating func take(_ arguments: Arguments) throws(CommandFailure) {
+        if let value = arguments.value("root") { root = value }
+        if let value = arguments.value("file"), !value.isEmpty { place = .file(value) }
+        // With a value it is that of the attributes' tools: an agent that waited for the cluster to settle would wait for itself.
+        if arguments.value("wait") == "" { waits = true }
+        if arguments.has("force") { forces = true }
+        if let seconds = try Self.seconds("timeout", arguments) { waitLimit = seconds }
+        if let seconds = try Self.seconds("confirm-within", arguments) { trialLimit = seconds }
+    }
+
+    private static func seconds(_ option: String, _ arguments: Arguments) throws(CommandFailure) -> Int? {
+        guard let text = arguments.value(option) else { return nil }
+        guard let time = Duration(timeText: text), (.seconds(1) ... .seconds(86_400)).contains(time) else {
+            throw .usage("--\(option) is \"\(text)\", expected a time from 1s to 24h")
+        }
+        return Int(time.components.seconds)
+    }
+}

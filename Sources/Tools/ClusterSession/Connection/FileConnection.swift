@@ -1,0 +1,131 @@
+package import APIMessages
+package import CIB
+internal import ClusterClient
+internal import ClusterTypes
+package import CommandLineSupport
+internal import ToolReports
+package import XMLTree
+
+/// A CIB in a file: changes are applied here and written back at once; nothing runs behind it.
+package final class FileConnection: ClusterConnection {
+    private let path: String
+    private let origin: CIBOrigin
+    private let subject: AccessSubject?
+    /// What standard input had: it can be read only once.
+    private var received: CIBDocument?
+
+    /// - Parameters:
+    ///   - origin: what a change records in the root; taken as it is.
+    ///   - subject: whose access rules hold, where the document restricts access; `nil`: nobody's.
+    package init(path: String, origin: CIBOrigin, subject: AccessSubject? = nil) {
+        self.path = path
+        self.origin = origin
+        self.subject = subject
+    }
+
+    package var isLive: Bool { false }
+
+    package func document() throws(CommandFailure) -> CIBDocument {
+        let root = try root()
+        do { return try CIBDocument(root) } catch { throw CommandFailure(error) }
+    }
+
+    private func wholeDocument() throws(CommandFailure) -> CIBDocument {
+        if let received { return received }
+        let bytes = try readFile(path)
+        do {
+            let document = try CIBDocument(parsing: bytes)
+            if path == "-" { received = document }
+            return document
+        } catch {
+            throw CommandFailure(.dataError, "\(path): \(error)")
+        }
+    }
+
+    package func root() throws(CommandFailure) -> XMLElement {
+        let document = try wholeDocument()
+        guard let subject, let rules = AccessRules(in: document, for: subject) else { return document.root }
+        do { return try rules.visiblePart(of: document.root) } catch { throw CommandFailure(error) }
+    }
+
+    package func query(xpath: String) throws(CommandFailure) -> [XMLElement] {
+        let root = try root()
+        do { return try root.query(xpath: xpath) } catch { throw CommandFailure(error) }
+    }
+
+    package func change(
+        _ operations: [CIBOperation], expecting version: CIBVersion?
+    ) throws(CommandFailure) -> CIBVersion {
+        var document = try wholeDocument()
+        do {
+            try document.apply(CIBChange(operations, expectedVersion: version, subject: subject, origin: origin))
+        } catch {
+            throw CommandFailure(error)
+        }
+        let text = Array(document.root.formatted().utf8)
+        try path == "-" ? writeFile(path, text, mode: nil) : overwriteFile(path, text)
+        return document.version
+    }
+
+    package func activity() -> NodeStatus? { nil }
+
+    package func perform(_ request: ClientRequest) throws(CommandFailure) {
+        switch request {
+        case .setAttribute(let change): try setAttribute(change)
+        case .cleanup: throw notRunning("a resource cleanup")
+        case .refresh: throw notRunning("a resource refresh")
+        case .fence, .checkDevice, .registerFencing, .confirmFenced: throw notRunning("fencing")
+        case .forgetFencing: throw notRunning("clearing the fencing history")
+        case .setSecret, .shareSecrets: throw notRunning("storing a secret")
+        case .shutDown: throw notRunning("a shutdown")
+        default: throw notRunning("this command")
+        }
+    }
+
+    private func setAttribute(_ attribute: NodeAttributeChange) throws(CommandFailure) {
+        // A CIB stores neither private attributes nor dampening.
+        if attribute.isPrivate || [.delay, .refresh].contains(attribute.part) { return }
+        if attribute.isUtilization { throw notRunning("transient utilization") }
+        let node = attribute.node
+        let state = try query(xpath: "/cib/status/node_state").first {
+            NodeName(node).matches($0["uname"]) || $0.id == node
+        }
+        let entry = try query(xpath: "/cib/configuration/nodes/node").first {
+            NodeName(node).matches($0["uname"]) || $0.id == node
+        }
+        guard attribute.lifetime == .reboot, let id = state?.id ?? entry?.id else {
+            throw .noSuchObject("node \"\(node)\" is not in \(path)")
+        }
+        let known = XMLElement("node_state", ["id": id, "uname": state?["uname"] ?? entry?["uname"]])
+        _ = try change(
+            [
+                .modify(known, in: .section(.status), allowsCreation: true),
+                .transientAttribute(attribute.name, attribute.value, ofNode: id),
+            ], expecting: nil)
+    }
+
+    package func followEvents(_ receive: (String) -> Bool) throws(CommandFailure) { throw notRunning("a timeline") }
+
+    private func notRunning(_ what: String) -> CommandFailure { .notRunning(what, path) }
+}
+
+extension CommandFailure {
+    /// What only a cluster that runs can do was asked of a file.
+    fileprivate static func notRunning(_ what: String, _ path: String) -> CommandFailure {
+        CommandFailure(
+            .unavailable, "\(what) needs a running cluster, and this is the file \(path)",
+            advice: "Leave out --file, or unset CIB_file and CIB_shadow, to talk to the cluster.")
+    }
+}
+
+extension Session {
+    /// Fails when commands work on a file or a copy: before a question is asked whose answer would be in vain.
+    package func requireCluster(for what: String) throws(CommandFailure) {
+        guard try !connection().isLive else { return }
+        switch place {
+        case .cluster: return
+        case .file(let path): throw .notRunning(what, path)
+        case .shadow(let name): throw .notRunning(what, try shadows.file(of: name))
+        }
+    }
+}

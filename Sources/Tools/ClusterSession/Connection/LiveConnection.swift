@@ -1,0 +1,150 @@
+package import APIMessages
+package import CIB
+package import ClusterClient
+internal import ClusterTypes
+package import CommandLineSupport
+internal import Fencing
+internal import JSONText
+package import ToolReports
+package import XMLTree
+
+/// A running cluster, behind the local API of one node.
+package final class LiveConnection: ClusterConnection {
+    private let client: NodeClient
+    private let silence: SilentDaemon
+    private let warn: (String) -> Void
+
+    /// - Parameters:
+    ///   - silence: what is to be said when nobody answers.
+    ///   - warn: shows a remark on an answer to the person at the terminal.
+    package init(client: NodeClient, silence: SilentDaemon, warn: @escaping (String) -> Void) {
+        self.client = client
+        self.silence = silence
+        self.warn = warn
+    }
+
+    package var isLive: Bool { true }
+
+    package func document() throws(CommandFailure) -> CIBDocument {
+        let root = try root()
+        do { return try CIBDocument(root) } catch { throw CommandFailure(error) }
+    }
+
+    package func root() throws(CommandFailure) -> XMLElement {
+        let text = try asking { () throws(RequestFailure) in try client.xml() }
+        do { return try XMLElement(parsing: text) } catch { throw CommandFailure(CIBFailure(error)) }
+    }
+
+    package func query(xpath: String) throws(CommandFailure) -> [XMLElement] {
+        try elements(in: asking { () throws(RequestFailure) in try client.xml(.queryCIB(xpath: xpath)) })
+    }
+
+    private func elements(in text: [UInt8]) throws(CommandFailure) -> [XMLElement] {
+        do { return try XMLElement(parsing: text).children } catch {
+            throw CommandFailure(.protocolError, "the answer to a query cannot be read: \(error)")
+        }
+    }
+
+    package func change(
+        _ operations: [CIBOperation], expecting version: CIBVersion?
+    ) throws(CommandFailure) -> CIBVersion {
+        let response = try send(.changeCIB(operations, expectedVersion: version))
+        guard case .changed(let version, let isLasting, let diskFailures) = response else {
+            throw CommandFailure(.protocolError, "the daemon did not report the version of the changed CIB")
+        }
+        if !isLasting, diskFailures.isEmpty {
+            warn(
+                "the change is in effect, but not for certain: nodes that are missing are not known to be off, and it is lost if the cluster goes on from their CIB"
+            )
+        }
+        return version
+    }
+
+    package func activity() throws(CommandFailure) -> NodeStatus? {
+        try asking { () throws(RequestFailure) in try client.status() }
+    }
+
+    package func warnOfFailingDisks() {
+        for disk in (try? client.status())?.diskFailures ?? [] { warn(disk.warning) }
+    }
+
+    package func fencing() throws(CommandFailure) -> [FencingEvent] {
+        guard case .fencingHistory(let past) = try send(.fencingHistory) else { return [] }
+        let report = try asking { () throws(RequestFailure) in try client.status() }
+        let controller = report.controller ?? report.node
+        return past.map { FencingEvent($0) }
+            + report.fencing.map { fencing in
+                FencingEvent(
+                    target: fencing.target, action: fencing.action.rawValue, state: .pending,
+                    executor: fencing.executor,
+                    client: "controller", origin: controller)
+            }
+    }
+
+    package func perform(_ request: ClientRequest) throws(CommandFailure) { _ = try send(request) }
+
+    package func fenceDevices() throws(CommandFailure) -> [XMLElement] {
+        let found = try elements(in: asking { () throws(RequestFailure) in try client.xml(.fencingConfiguration) })
+        var devices: [XMLElement] = []
+        for element in found {
+            element.forEachDescendant { if $0.name == "primitive", $0["class"] == "stonith" { devices.append($0) } }
+        }
+        return devices
+    }
+
+    package func transientAttributes() throws(CommandFailure) -> [XMLElement] {
+        try elements(in: asking { () throws(RequestFailure) in try client.xml(.attributes) })
+    }
+
+    package func followEvents(_ receive: (String) -> Bool) throws(CommandFailure) {
+        try asking { () throws(RequestFailure) in
+            var stream = try client.events()
+            while let event = try stream.next() {
+                if !receive(event.fields.text) { return }
+            }
+        }
+    }
+
+    private func send(_ request: ClientRequest) throws(CommandFailure) -> ClientResponse {
+        let response = try asking { () throws(RequestFailure) in try client.send(request) }
+        if case .changed(_, _, let diskFailures) = response {
+            for disk in diskFailures { warn(disk.warning) }
+        }
+        return response
+    }
+
+    private func asking<Answer>(_ request: () throws(RequestFailure) -> Answer) throws(CommandFailure) -> Answer {
+        do { return try request() } catch {
+            throw error.code == .notRunning
+                ? CommandFailure(.disconnected, error.message, advice: silence.advice) : CommandFailure(error)
+        }
+    }
+}
+
+extension FencingEvent {
+    fileprivate init(_ outcome: FencingOutcome) {
+        self.init(
+            target: outcome.target, action: outcome.action.rawValue,
+            state: outcome.result == .succeeded ? .succeeded : .failed(reason: outcome.result.description),
+            executor: outcome.executor, client: outcome.client, origin: outcome.origin,
+            completed: outcome.completed.seconds)
+        wasGone = outcome.wasTargetGone
+    }
+}
+
+extension CommandFailure {
+    fileprivate init(_ failure: RequestFailure) {
+        switch failure.code {
+        case .notRunning: self.init(.disconnected, failure.message)
+        case .forbidden: self.init(.insufficientPrivileges, failure.message)
+        case .invalid: self.init(.dataError, failure.message)
+        case .exists: self.init(.exists, failure.message)
+        case .versionConflict: self.init(.outdated, failure.message)
+        case .notFound: self.init(.noSuchObject, failure.message)
+        case .unavailable: self.init(.unavailable, failure.message)
+        case .failed: self.init(.failure, failure.message)
+        case .timedOut: self.init(.timeout, failure.message)
+        case .badAnswer: self.init(.protocolError, failure.message)
+        }
+    }
+}

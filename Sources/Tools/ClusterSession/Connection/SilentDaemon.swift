@@ -1,0 +1,32 @@
+internal import ClusterConfiguration
+internal import CommandLineSupport
+
+/// What to type when no daemon answers, by what this machine is.
+package struct SilentDaemon {
+    private let programName: String
+    /// The directory of the node; `nil` for the system's places.
+    private let root: String?
+    /// Whether the machine is a node of some cluster.
+    private let isConfigured: Bool
+
+    package init(programName: String, root: String?) {
+        self.init(
+            programName: programName, root: root, isConfigured: fileExists(NodeDirectory(root: root).configuration))
+    }
+
+    package init(programName: String, root: String?, isConfigured: Bool) {
+        // The tools of other names have no such commands.
+        self.programName = programName == "crm" ? programName : "lockstep"
+        (self.root, self.isConfigured) = (root, isConfigured)
+    }
+
+    package var advice: String {
+        guard isConfigured else {
+            return
+                "This machine is no node of a cluster yet. To begin a new one: \(programName) cluster init. To join one, type here "
+                + "what this prints there: \(programName) cluster invite"
+        }
+        guard root == nil else { return "To start it: lockstepd --root \(root ?? "/")" }
+        return "To start it: \(programName) cluster start. Why it ended: journalctl -n 20 -u lockstepd"
+    }
+}

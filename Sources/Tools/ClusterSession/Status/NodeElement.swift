@@ -1,0 +1,92 @@
+internal import APIMessages
+internal import ClusterTypes
+package import CommandLineSupport
+package import ConfigurationLanguage
+internal import ToolReports
+internal import XMLTree
+
+/// A node as the configuration has it.
+package struct NodeElement {
+    package var id: String
+    package var name: String
+    private var element: XMLElement
+
+    init(_ element: XMLElement) {
+        self.element = element
+        id = element.id ?? ""
+        name = element["uname"] ?? ""
+    }
+
+    /// The values of its `instance_attributes` or `utilization`.
+    package func values(in setName: String) -> [NameValue] { element.values(in: setName) }
+}
+
+extension Session {
+    /// The node an agent runs on, else the node of the daemon asked, else this host.
+    package func localNodeName() throws(CommandFailure) -> String {
+        if let name = environment["OCF_RESKEY_CRM_meta_on_node"], !name.isEmpty { return name }
+        return try connection().activity()?.node ?? facilities.hostName
+    }
+
+    /// The node that `--node` or `--host-uname` names, as the cluster spells it if it knows the node.
+    package func nodeOption(_ arguments: Arguments) -> String? {
+        (arguments.value("node") ?? arguments.value("host-uname")).map { name in
+            NodeName(name).spelling(among: (try? [nodeElement(name).name]) ?? [])
+        }
+    }
+
+    /// A node of the configuration by name or id, as the cluster calls it.
+    package func nodeElement(_ name: String) throws(CommandFailure) -> NodeElement {
+        let nodes = try connection().query(xpath: "/cib/configuration/nodes/node").map(NodeElement.init)
+        if let node = nodes.first(where: { NodeName(name).matches($0.name) }) ?? nodes.first(where: { $0.id == name }) {
+            return node
+        }
+        let places = try connection().query(
+            xpath: "/cib/configuration/resources | /cib/status/node_state[@remote_node='true']")
+        if let name = remoteNodeNames(in: places).first(where: NodeName(name).matches) {
+            return NodeElement(XMLElement("node", ["id": name, "type": "remote", "uname": name]))
+        }
+        throw CommandFailure(.noSuchObject, "Could not map name=\(name) to a UUID")
+    }
+
+    /// The attributes that a node has until it leaves, or every node when `node` is `nil`, in the nodes' order.
+    package func transientAttributes(node: String?) throws(CommandFailure) -> [TransientAttribute] {
+        try knownAttributes().filter { !$0.isRemoved && (node == nil || NodeName($0.node).matches(node)) }
+    }
+
+    /// The same with those that were removed.
+    package func knownAttributes() throws(CommandFailure) -> [TransientAttribute] {
+        try connection().transientAttributes().flatMap { state in
+            state.children("transient_attributes").flatMap(\.children).flatMap { set in
+                set.children("nvpair").map { pair in
+                    TransientAttribute(
+                        node: state["uname"] ?? "", name: pair["name"] ?? "", value: pair["value"] ?? "", id: pair.id,
+                        isRemoved: pair["value"] == nil, isUtilization: set.name == "utilization")
+                }
+            }
+        }
+    }
+}
+
+package struct TransientAttribute {
+    package var node: String
+    package var name: String
+    package var value: String
+    /// In a CIB that has no cluster behind it.
+    package var id: String?
+    package var isRemoved = false
+    /// Whether it says how much the node can bear.
+    package var isUtilization = false
+
+    package init(
+        node: String, name: String, value: String, id: String? = nil, isRemoved: Bool = false,
+        isUtilization: Bool = false
+    ) {
+        self.node = node
+        self.name = name
+        self.value = value
+        self.id = id
+        self.isRemoved = isRemoved
+        self.isUtilization = isUtilization
+    }
+}

@@ -1,0 +1,79 @@
+package import CIB
+package import ClusterTypes
+package import CommandLineSupport
+package import Scheduler
+package import ToolReports
+internal import XMLTree
+
+/// How a cluster stands: its document as the scheduler gets it, and what that says, worked out once for all who ask.
+package struct PresentState {
+    package let input: SchedulerInput
+    package let status: ClusterStatus
+
+    package init(_ input: SchedulerInput) {
+        self.input = input
+        status = readClusterStatus(input)
+    }
+}
+
+extension Session {
+    /// The present state of the cluster, or as a CIB in a file has it.
+    ///
+    /// - Parameter withDetails: also what few ask for, as `ClusterStatus` names it.
+    package func status(withDetails: Bool = false) throws(CommandFailure) -> ClusterStatus {
+        try status(of: connection().document(), withDetails: withDetails)
+    }
+
+    package func status(of document: CIBDocument, withDetails: Bool = false) throws(CommandFailure) -> ClusterStatus {
+        try presentState(of: document, withDetails: withDetails).status
+    }
+
+    package func presentState(of document: CIBDocument, withDetails: Bool = false) throws(CommandFailure)
+        -> PresentState
+    {
+        let options = SchedulerOptions(reportsDetails: withDetails, isSanitized: try !connection().isLive)
+        return PresentState(try schedulerInput(document, options))
+    }
+
+    /// A document as the scheduler gets it now: that of a running cluster as the cluster itself reads it.
+    package func schedulerInput(
+        _ document: CIBDocument, _ options: SchedulerOptions = SchedulerOptions()
+    ) throws(CommandFailure) -> SchedulerInput {
+        let root: XMLElement
+        if try connection().isLive {
+            root = RunningConfiguration(document).snapshot(of: document)
+        } else {
+            do { root = try CIBDocument.presentForm(of: document.root).root } catch { throw CommandFailure(error) }
+        }
+        let now = facilities.now()
+        var input = SchedulerInput(cib: root, now: now, options: options)
+        input.utcOffset = TimeText.local.offset(now.seconds)
+        return input
+    }
+}
+
+extension StatusView {
+    /// A view with colours where the console shows them.
+    package init(_ console: Console) {
+        self.init()
+        guard console.usesColour else { return }
+        emphasis = { text, emphasis in
+            let style: TextStyle =
+                switch emphasis {
+                case .title: .bold
+                case .good: .green
+                case .doubtful: .yellow
+                case .bad: .red
+                case .busy: .cyan
+                }
+            return TextStyle.mark(text, [style])
+        }
+    }
+}
+
+/// A status as people read it, with a final newline.
+package func statusText(_ status: ClusterStatus, _ view: StatusView, now: WallTime) -> String {
+    var output = ToolOutput(.text(isFancy: true))
+    output.report(status, view, now: now.seconds, clock: .local)
+    return output.chunks.map(\.text).joined()
+}

@@ -1,0 +1,333 @@
+internal import APIMessages
+internal import Agents
+internal import CIB
+internal import ClusterCommands
+internal import ClusterSession
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import ConfigurationLanguage
+internal import Fencing
+internal import Scheduler
+internal import ToolReports
+
+/// `fencing setup`: finds out how machines can be switched off, asks for the rest, tries it, writes a device for each node, and
+/// has it proven when that is wanted.
+func setUpFencing(_ session: Session, _ arguments: Arguments) throws {
+    try session.requireCluster(for: "setting up fencing")
+    try session.refuseTrial(of: "fencing setup")
+    guard !arguments.has("for-real") || arguments.has("yes") || session.console.isTerminal else {
+        throw CommandFailure.usage(
+            "fencing setup --for-real switches machines off, and nobody is here to ask",
+            advice: "With --yes it goes on.")
+    }
+    let present = try session.presentState(of: session.connection().document())
+    let (status, fencing) = (present.status, present.fencing())
+    let nodes = try session.fencedNodes([], status)
+    let bare = nodes.filter { fencing.ways(toFence: $0).isEmpty }
+    if bare.isEmpty {
+        session.console.note("every node has a fence device")
+    } else {
+        try giveDevices(to: bare, beside: fencing.devices, isPair: nodes.count == 2, session, arguments)
+    }
+    try offerTrials(session, arguments)
+}
+
+/// Has every node switched off and on whose devices were not seen to work yet. This one comes last: whoever typed that is gone with it.
+private func offerTrials(_ session: Session, _ arguments: Arguments) throws {
+    let present = try session.presentState(of: session.connection().document())
+    let nodes = try session.fencedNodes([], present.status)
+    let own = try session.connection().activity()?.node
+    let unproven = nodes.filter { !present.fencing().standing(of: $0).isGood }
+    guard nodes.count > 1, !unproven.isEmpty else { return }
+    let order = unproven.filter { $0 != own } + unproven.filter { $0 == own }
+    let warning =
+        "To prove that it works, \(order.joined(separator: ", and then ")) \(order.count == 1 ? "is" : "are") switched off now, as "
+        + "when the power fails, and on again" + (order.last == own ? ": your connection to this machine ends." : ".")
+    let console = session.console
+    if arguments.has("for-real") {
+        try session.requireConsent(warning, isGiven: arguments.has("yes"))
+    } else if !console.isTerminal || arguments.has("yes") || !console.confirms(warning + " Go on?") {
+        return console.note(
+            "what is still to be done is to prove that it works: \(session.programName) fencing setup --for-real")
+    }
+    let limit = try returnLimit(arguments)
+    session.options.waits = true
+    for node in order {
+        // The devices, and what the last one has moved, must stand first.
+        try session.settle()
+        try FencingTrial(session, of: node)?.run(limit)
+    }
+}
+
+private func giveDevices(
+    to nodes: [String], beside others: [FencingDevice], isPair: Bool, _ session: Session, _ arguments: Arguments
+) throws(CommandFailure) {
+    var setup = FencingSetup(session: session, nodes: nodes, answers: try FencingAnswers(arguments.words, nodes))
+    try setup.chooseAgent()
+    let devices = try setup.devices()
+    try setup.requireOwnMachines(devices, beside: others)
+    for device in devices { try setup.check(device) }
+    try session.requireConsent(
+        "The cluster gets \(list(devices.map(\.id), last: "and")).",
+        isGiven: arguments.has("yes") || !session.console.isTerminal)
+    try setup.write(devices, isPair: isPair)
+}
+
+/// What was said on the command line: `NAME=VALUE` for all nodes, `NODE:NAME=VALUE` for one.
+struct FencingAnswers: Sendable, Equatable {
+    /// `fence_ipmilan`; `nil` when that is to be found out.
+    var agent: String?
+    private var values: [String: String] = [:]
+
+    init(_ words: [String], _ nodes: [String]) throws(CommandFailure) {
+        for word in words {
+            if let pair = splitPair(word) {
+                if let colon = pair.name.firstIndex(of: ":"), !nodes.contains(String(pair.name[..<colon])) {
+                    throw .usage(
+                        "\"\(word)\": \(pair.name[..<colon]) is no node without a fence device",
+                        advice: "Those are \(list(nodes, last: "and")).")
+                }
+                values[pair.name] = pair.value
+            } else if agent == nil {
+                agent = word.split(separator: ":").last.map(String.init)
+            } else {
+                throw .usage("fencing setup: \"\(word)\", expected NAME=VALUE or NODE:NAME=VALUE")
+            }
+        }
+    }
+
+    subscript(_ name: String, for node: String) -> String? { values["\(node):\(name)"] ?? values[name] }
+
+    /// What was said for all nodes.
+    subscript(_ name: String) -> String? {
+        get { values[name] }
+        set { values[name] = newValue }
+    }
+
+    /// How to say it all on the command line; secrets are asked for again.
+    func typed(secrets: [String]) -> String {
+        let words = values.sorted { $0.key < $1.key }.map { name, value in
+            let isSecret = secrets.contains(name.split(separator: ":").last.map(String.init) ?? name)
+            return "\(name)=\(isSecret ? "-" : value)"
+        }
+        return requestText([agent].compactMap { $0 } + words)
+    }
+
+    /// The names of all that was said.
+    var names: Set<String> { Set(values.keys.map { $0.split(separator: ":").last.map(String.init) ?? $0 }) }
+}
+
+/// A fence device that is to be, for one node.
+struct PlannedDevice: Sendable, Equatable {
+    var node: String
+    var agent: String
+    /// In the order of the questions; secrets in clear.
+    var parameters: [NameValue]
+    var secrets: [String]
+
+    var id: String { "fence-\(node)" }
+}
+
+private struct FencingSetup {
+    let session: Session
+    let nodes: [String]
+    var answers: FencingAnswers
+    private var form: FenceForm?
+
+    init(session: Session, nodes: [String], answers: FencingAnswers) {
+        self.session = session
+        self.nodes = nodes
+        self.answers = answers
+    }
+
+    private var console: Console { session.console }
+
+    // MARK: - Finding out
+
+    mutating func chooseAgent() throws(CommandFailure) {
+        let traits = session.facilities.machineTraits()
+        let installed = session.agents.catalogue.types(of: .stonith)
+        if answers.agent == nil {
+            for way in traits.ways { console.note("\(way.finding): \(way.agent)") }
+            let first = traits.ways.first
+            if first == nil, console.isTerminal { showAgents(installed) }
+            answers.agent = try ask("Fence agent", usual: first?.agent) ?? first?.agent
+            if answers.agent == first?.agent { for (name, value) in first?.answers ?? [:] { answers[name] = value } }
+        }
+        guard let agent = answers.agent else {
+            let watchdog = traits.watchdog.map {
+                " It has a watchdog (\($0)), by which three or more nodes can do without a device: watchdog_fencing in corosync.conf."
+            }
+            throw CommandFailure(
+                .usage, "nothing on this machine tells how it can be switched off",
+                advice:
+                    "Name the agent of your power switch, management board or hypervisor, as in: \(session.programName) fencing "
+                    + "setup fence_ipmilan. These are installed: \(session.programName) ra list stonith."
+                    + (watchdog ?? ""))
+        }
+        guard let metadata = session.agents.metadata(of: AgentReference(.stonith, agent)) else {
+            throw CommandFailure(
+                .notInstalled, "\(agent) is not installed here",
+                advice: suggestion(for: agent, among: installed) ?? "On Debian: apt install fence-agents")
+        }
+        for name in answers.names.sorted() where metadata.parameter(name) == nil && !name.hasPrefix("pcmk_") {
+            throw .usage(
+                "\(agent) has no parameter \"\(name)\"",
+                advice: suggestion(for: name, among: metadata.parameters.map(\.name)))
+        }
+        if answers["ip"] == nil, agent == "fence_ipmilan", let address = traits.boardAddress,
+            let own = try session.connection().activity()?.node, answers["ip", for: own] == nil
+        {
+            answers["\(own):ip"] = address
+            console.note("the board of \(own) has the address \(address)")
+        }
+        form = FenceForm(agent: agent, metadata)
+    }
+
+    /// What most machines are switched off by, for whoever has to choose.
+    private func showAgents(_ installed: [String]) {
+        console.printLines("Nothing here tells how this machine can be switched off. Which of these can do it?")
+        for (agent, device) in FenceForm.usualAgents where installed.contains(agent) {
+            console.printLines("  \(agent.padded(to: 18)) \(device)", hanging: 21)
+        }
+        console.print("All that are installed: \(session.programName) ra list stonith")
+    }
+
+    /// Everything about each device, asked for where it was not said.
+    mutating func devices() throws(CommandFailure) -> [PlannedDevice] {
+        guard let form else { return [] }
+        var missing: [String] = []
+        for question in form.questions {
+            let places = question.isForOneNode ? nodes.map { "\($0):\(question.parameter)" } : [question.parameter]
+            for (index, place) in places.enumerated() {
+                let node = nodes[index]
+                let said = answers[question.parameter, for: node]
+                if let said, said != "-" { continue }
+                let guess = form.guess(question, for: node)
+                let text =
+                    (question.text.isEmpty ? question.parameter : question.text)
+                    + (question.isForOneNode ? " for \(node)" : "")
+                let answer =
+                    question.isSecret || said == "-"
+                    ? try askSecretly(text, isAsked: said == "-") : try ask(text, usual: guess)
+                if let answer = answer ?? guess {
+                    answers[place] = answer
+                } else if !question.isOptional {
+                    missing.append(place)
+                }
+            }
+        }
+        guard missing.isEmpty else {
+            throw .usage(
+                "\(form.agent) needs \(list(missing, last: "and"))",
+                advice: "As in: \(session.programName) fencing setup \(form.agent) "
+                    + missing.map { $0 + "=…" }.joined(separator: " "))
+        }
+        for (name, value) in form.usual where answers[name] == nil { answers[name] = value }
+        let asked = form.questions.map(\.parameter)
+        let names = asked + answers.names.filter { !asked.contains($0) }.sorted()
+        return nodes.map { node in
+            PlannedDevice(
+                node: node, agent: form.agent,
+                parameters: names.compactMap { name in answers[name, for: node].map { NameValue(name: name, value: $0) }
+                },
+                secrets: form.questions.filter(\.isSecret).map(\.parameter))
+        }
+    }
+
+    /// Asks where a person is; `nil` for no answer, or when nobody is there.
+    private func ask(_ text: String, usual: String?) throws(CommandFailure) -> String? {
+        guard console.isTerminal else { return nil }
+        console.write(text + (usual.map { " [\($0)]" } ?? "") + ": ")
+        guard let line = console.readLine() else { throw CommandFailure(.failure, "nothing was changed") }
+        let answer = trimmed(line)
+        return answer.isEmpty ? usual : answer
+    }
+
+    private func askSecretly(_ text: String, isAsked: Bool) throws(CommandFailure) -> String? {
+        guard console.isTerminal || isAsked else { return nil }
+        let answer = console.readSecret(prompt: text + ": ") ?? ""
+        return answer.isEmpty ? nil : answer
+    }
+
+    // MARK: - Trying and writing
+
+    /// Refuses two devices that would switch the same machine: both answer well, and one node is never made sure to be off.
+    func requireOwnMachines(_ devices: [PlannedDevice], beside others: [FencingDevice]) throws(CommandFailure) {
+        guard let own = form?.questions.first(where: \.isForOneNode)?.parameter else { return }
+        var taken = others.map { (id: $0.id, agent: $0.agent, address: $0["ip"], machine: $0[own]) }
+        for device in devices {
+            let (address, machine) = (answers["ip", for: device.node], answers[own, for: device.node])
+            if let machine,
+                let twin = taken.first(where: { ($0.agent, $0.address, $0.machine) == (device.agent, address, machine) }
+                )
+            {
+                throw CommandFailure(
+                    .configuration, "\(own)=\(machine) for \(device.node) is the machine that \(twin.id) switches off",
+                    advice: "Each node needs its own: \(device.node):\(own)=…. Nothing was changed.")
+            }
+            taken.append((device.id, device.agent, address, machine))
+        }
+    }
+
+    /// Has the device answer from here once: what does not work now is not written.
+    func check(_ device: PlannedDevice) throws(CommandFailure) {
+        console.progress("asking the device of \(device.node) …")
+        var parameters = device.parameters.map { (name: $0.name, value: $0.value) }
+        parameters.append((name: "nodename", value: device.node))
+        let agent = AgentReference(.stonith, device.agent)
+        let answer = session.agents.ask(agent, "status", parameters: parameters)
+        console.progress("")
+        let outcome = answer.map {
+            AgentOutcome(.exited($0.status), errorOutput: String(decoding: $0.text, as: UTF8.self))
+        }
+        switch answer?.status {
+        case 0: console.note("the device of \(device.node) answers: \(device.node) is on")
+        case 2:
+            throw CommandFailure(
+                .failure, "the device of \(device.node) says that \(device.node) is off",
+                advice: "Is it the right device? Nothing was changed.")
+        default:
+            throw CommandFailure(
+                .failure,
+                "the device of \(device.node) does not answer: "
+                    + (outcome?.lastComplaint ?? answer.map { "\(device.agent) ended with \($0.status)" }
+                        ?? "it took too long"),
+                advice: "Nothing was changed. To try again: \(session.programName) fencing setup "
+                    + answers.typed(secrets: device.secrets))
+        }
+    }
+
+    func write(_ devices: [PlannedDevice], isPair: Bool) throws(CommandFailure) {
+        // Every node has a secret before the configuration asks for it.
+        for device in devices {
+            for value in device.parameters where device.secrets.contains(value.name) {
+                try session.connection().perform(
+                    .setSecret(resource: device.id, parameter: value.name, value: value.value))
+            }
+        }
+        try session.edit(consequences: .told) { draft throws(CommandFailure) in
+            for (index, device) in devices.enumerated() {
+                var words = ["primitive", device.id, "stonith:" + device.agent, "params"]
+                for value in device.parameters {
+                    let isSecret = device.secrets.contains(value.name)
+                    words.append("\(value.name)=\(isSecret ? Secret.placeholder : value.value)")
+                }
+                words.append("pcmk_host_list=\(device.node)")
+                // When the link between them breaks, both would shoot: the one that is to survive is shot later.
+                if isPair, index == 0, devices.count == 2 { words.append("pcmk_delay_base=2s") }
+                words += ["op", "monitor", "interval=60s"]
+                try draft.add(try parseStatement(words))
+            }
+            if draft.clusterOption("fencing-enabled").flatMap({ Bool(flagText: $0) }) == false,
+                let name = draft.resetFencingEnabled()
+            {
+                session.once("fencing is switched on: \(name) was false", console.note)
+            }
+        }
+        for device in devices { console.note("\(device.id) switches \(device.node) off") }
+        if isPair, devices.count == 2 {
+            console.note("when the two lose sight of each other, \(devices[0].node) survives: it is shot 2 s later")
+        }
+    }
+}

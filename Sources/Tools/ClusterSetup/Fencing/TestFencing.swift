@@ -1,0 +1,247 @@
+internal import APIMessages
+internal import CIB
+internal import ClusterCommands
+internal import ClusterConfiguration
+internal import ClusterSession
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import Fencing
+internal import Scheduler
+internal import ToolReports
+
+/// `fencing test`: asks the devices from every member, which harms nobody, or has a node switched off and on.
+func testFencing(_ session: Session, _ arguments: Arguments) throws {
+    try session.requireCluster(for: "a test of fencing")
+    let document = try session.connection().document()
+    let present = try session.presentState(of: document)
+    let (status, fencing) = (present.status, present.fencing())
+    let nodes = try session.fencedNodes(arguments.words, status)
+    if arguments.has("for-real") {
+        guard !arguments.words.isEmpty, let node = nodes.first, nodes.count == 1 else {
+            throw CommandFailure.usage("fencing test --for-real: which node? One at a time.")
+        }
+        let limit = try returnLimit(arguments)
+        try FencingTrial(session, of: node)?.run(limit) { (warning) throws(CommandFailure) in
+            try session.requireConsent(warning, isGiven: arguments.has("yes"))
+        }
+        let now = try session.presentState(of: session.connection().document())
+        if let advice = try session.advice(on: now.fencing(), now.status) { session.console.note(advice) }
+        return
+    }
+    guard let activity = try session.connection().activity() else { return }
+    var problems = 0
+    for node in nodes {
+        problems += try ask(Set(fencing.ways(toFence: node).joined()).sorted(), of: node, activity.members, session)
+    }
+    guard problems == 0 else {
+        throw CommandFailure(
+            .failure, problems == 1 ? "a device does not answer as it should" : "devices do not answer as they should",
+            advice: "While that is so, services of a node that fails may stay down.")
+    }
+    if let advice = try session.advice(on: fencing, status) { session.console.note(advice) }
+}
+
+/// How long a machine may take to come back, in seconds.
+func returnLimit(_ arguments: Arguments) throws(CommandFailure) -> Int {
+    let text = arguments.value("return") ?? "600"
+    guard let limit = Int(text), limit > 0 else {
+        throw CommandFailure.usage("--return is \"\(text)\", expected seconds")
+    }
+    return limit
+}
+
+/// Has the other members ask the devices of a node; how many answers were bad.
+private func ask(
+    _ devices: [String], of node: String, _ members: [String], _ session: Session
+) throws(CommandFailure) -> Int {
+    let console = session.console
+    let others = members.filter { $0 != node }
+    guard !devices.isEmpty else {
+        console.print("\(node): " + console.styled("nothing can switch it off", .red))
+        return 1
+    }
+    guard !others.isEmpty else {
+        console.print("\(node): no other node is there that could ask its devices")
+        return 0
+    }
+    var problems = 0
+    for device in devices where device != FencingConfiguration.watchdog {
+        var content: [String] = []
+        for member in others {
+            console.progress("\(member) asks \(device) for \(node) …")
+            do throws(CommandFailure) {
+                try session.connection().perform(.checkDevice(device, target: node, from: member))
+                content.append(member)
+            } catch {
+                guard error.code == .failure else { throw error }
+                problems += 1
+                console.progress("")
+                console.print("\(node): \(device), asked by \(member): " + console.styled(error.message, .red))
+            }
+        }
+        console.progress("")
+        if !content.isEmpty { console.print("\(node): \(device) answers \(list(content, last: "and"))") }
+    }
+    return problems
+}
+
+/// Switching a node off and on, to see whether that works when it must.
+struct FencingTrial {
+    private let session: Session
+    private let node: String
+    private let document: CIBDocument
+    private let status: ClusterStatus
+    private let fencing: FencingConfiguration
+    private let activity: NodeStatus
+
+    /// `nil` where there is no cluster.
+    init?(_ session: Session, of node: String) throws(CommandFailure) {
+        guard let activity = try session.connection().activity() else { return nil }
+        self.session = session
+        self.node = node
+        self.activity = activity
+        document = try session.connection().document()
+        let present = try session.presentState(of: document)
+        (status, fencing) = (present.status, present.fencing())
+    }
+
+    /// - Parameters:
+    ///   - limit: how long the machine may take to come back, in seconds.
+    ///   - agree: throws unless what it is told may be done.
+    func run(_ limit: Int, agree: (String) throws(CommandFailure) -> Void = { _ in }) throws(CommandFailure) {
+        try requireSense()
+        try requireSafety()
+        try agree(
+            "\(node)\(isHere ? ", this machine," : "") is switched off now, as when its power fails, and on again."
+                + (isHere ? " Your connection ends." : ""))
+        session.console.note("\(node) is switched off and on …")
+        if isHere { return try switchOffThisMachine() }
+        // The cluster remembers that it was gone when its device had answered.
+        try session.connection().perform(.fence(node: node, action: .reboot, isTrial: true, delay: nil))
+        let event = try session.connection().fencing().last { $0.target == node && $0.state == .succeeded }
+        let wasGone = event?.wasGone == true
+        if wasGone { session.console.note("\(node) was gone when its device had answered: fencing works") }
+        let isBack = try waitForReturn(limit, wasGone: wasGone)
+        guard wasGone || isBack else { throw wrongMachine("ended its part in the cluster only when it heard of it") }
+        if !wasGone { try remember(as: FencingProof.attribute) }
+        guard isBack else {
+            throw CommandFailure(
+                .timeout, "\(node) is not back after \(limit) s",
+                advice: "Does it start, and lockstepd with it? There: systemctl enable --now lockstepd")
+        }
+        session.console.note("\(node) is back: proven")
+    }
+
+    private var isHere: Bool { node == activity.node }
+
+    /// Others do it, and remember that it worked; who is still here to read the end has seen it fail.
+    private func switchOffThisMachine() throws(CommandFailure) {
+        do throws(CommandFailure) {
+            try session.connection().perform(.fence(node: node, action: .reboot, isTrial: true, delay: nil))
+        } catch {
+            guard error.code == .disconnected else { throw error }
+        }
+        session.facilities.pause(.seconds(5))
+        throw wrongMachine("runs on")
+    }
+
+    /// Has the cluster remember it too, so that nobody is sent to try the same again.
+    private func wrongMachine(_ conduct: String) -> CommandFailure {
+        // The failure matters more than that the node which was asked may be gone with it.
+        try? remember(as: FencingProof.failureAttribute)
+        return CommandFailure(
+            .failure, "the device answered that \(node) is off, but \(node) still ran then, and \(conduct)",
+            advice: "Has another machine been switched off? Compare the device's address and plug with the machine.")
+    }
+
+    private func requireSense() throws(CommandFailure) {
+        let program = session.programName
+        guard activity.members.contains(where: { $0 != node }) else {
+            throw CommandFailure(.unavailable, "no other node is there that could switch \(node) off and see it go")
+        }
+        guard activity.members.contains(node) else {
+            throw CommandFailure(.unavailable, "\(node) is no member of the cluster now: nobody could see it go")
+        }
+        guard fencing.standing(of: node) != .impossible else {
+            throw CommandFailure(
+                .notConfigured, "nothing can switch \(node) off", advice: "To set that up: \(program) fencing setup")
+        }
+    }
+
+    /// Refuses when others than the node would suffer, unless forced; tells what moves.
+    private func requireSafety() throws(CommandFailure) {
+        let consequences = try consequences()
+        let homeless = consequences.stops.filter { resource, nodes in
+            nodes.contains(node) && fencing.device(resource) == nil
+                && !status.resources(named: resource).flatMap(\.places).contains { $0.node != node }
+        }.keys.sorted()
+        let count = status.nodes.count { $0.kind == .member }
+        let settings = try? PresentCluster(session).settings
+        let losesQuorum =
+            count > 2
+            && settings?.votes(of: activity.members.filter { $0 != node }, among: activity.members).isQuorate != true
+        if !session.options.forces {
+            if losesQuorum {
+                throw CommandFailure(
+                    .unsafe, "without \(node) the others have no quorum, and stop everything",
+                    advice: "Wait until more nodes are there, or repeat with --force.")
+            }
+            if !homeless.isEmpty {
+                throw CommandFailure(
+                    .unsafe, "\(list(homeless, last: "and")) can run nowhere else while \(node) is off",
+                    advice: "To do it all the same: --force")
+            }
+        }
+        if !consequences.concerned.allSatisfy({ fencing.device($0) != nil }) {
+            session.console.note("this \(list(consequences.phrases, last: "and"))")
+        }
+    }
+
+    /// What a cluster without the node does: the same as with one in standby.
+    private func consequences() throws(CommandFailure) -> Consequences {
+        guard let id = status.nodes.first(where: { $0.name == node })?.id else {
+            throw .noSuchObject("there is no node \"\(node)\"")
+        }
+        var changed = document
+        let origin = CIBOrigin(node: "", client: session.programName, user: "", seconds: 0)
+        do { try changed.apply(CIBChange([.transientAttribute("standby", "on", ofNode: id)], origin: origin)) } catch {
+            throw CommandFailure(error)
+        }
+        return try session.consequences(of: changed, insteadOf: document)
+    }
+
+    /// Waits until the node is a member again; who interrupts wants to wait no longer.
+    private func waitForReturn(_ limit: Int, wasGone: Bool) throws(CommandFailure) -> Bool {
+        var isAway = wasGone
+        for step in 0..<limit * 5 {
+            // The answer of a node that is busy with the loss of another may fail to come.
+            let members = (try? session.connection().activity())?.members
+            if let members, !members.contains(node) { isAway = true }
+            if let members, isAway, members.contains(node) {
+                session.console.progress("")
+                return true
+            }
+            session.console.progress("waiting for \(node) to come back, \(step / 5) s (Ctrl-C ends only the waiting)")
+            session.facilities.pause(.milliseconds(200))
+        }
+        session.console.progress("")
+        return false
+    }
+
+    private func remember(as attribute: String) throws(CommandFailure) {
+        let proof = FencingProof(time: session.facilities.now().seconds, devices: fencing.devicesDigest(of: node))
+        try session.connection().setAttribute(
+            node: node, name: attribute, value: proof.text, lifetime: .forever)
+    }
+}
+
+extension Session {
+    /// Asks on a terminal; elsewhere an option must have said yes.
+    func requireConsent(_ warning: String, isGiven: Bool) throws(CommandFailure) {
+        if isGiven || options.forces { return }
+        guard console.isTerminal else {
+            throw CommandFailure(.usage, warning + " Nobody is here to ask", advice: "With --yes it goes on.")
+        }
+        guard console.confirms(warning + " Go on?") else { throw CommandFailure(.failure, "nothing was done") }
+    }
+}

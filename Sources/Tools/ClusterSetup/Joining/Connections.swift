@@ -1,0 +1,55 @@
+internal import CommandLineSupport
+internal import Glibc
+internal import NetworkAddresses
+
+/// TCP between two machines.
+enum Connections {
+    /// - Throws: why nobody answers at any address of the host.
+    static func open(to host: String, port: UInt16) throws(LineBreak) -> Int32 {
+        var reason = "it has no address"
+        for address in try addresses(of: host, port: port) {
+            do throws(AddressFailure) {
+                let descriptor = try address.connect()
+                guard let failure = outcome(of: descriptor) else { return descriptor }
+                reason = failure
+                close(descriptor)
+            } catch { reason = error.description }
+        }
+        throw LineBreak(reason)
+    }
+
+    /// Gives up after 10 s, where connect(2) alone would wait for two minutes.
+    ///
+    /// - Returns: why it failed; `nil` when there is a connection.
+    private static func outcome(of descriptor: Int32) -> String? {
+        var entry = pollfd(fd: descriptor, events: Int16(POLLOUT), revents: 0)
+        return poll(&entry, 1, 10_000) > 0 ? HostAddress.failure(of: descriptor) : "no answer in 10 s"
+    }
+
+    /// Listens at an address of this machine: at the port, or at any when somebody else has that.
+    static func listen(at host: String, port: UInt16) throws(LineBreak) -> (descriptor: Int32, port: UInt16) {
+        guard let address = try addresses(of: host, port: port).first else {
+            throw LineBreak("\(host) has no address")
+        }
+        let descriptor = socket(address.family, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
+        guard descriptor >= 0 else { throw LineBreak(systemError()) }
+        var isOn: Int32 = 1
+        setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &isOn, socklen_t(MemoryLayout<Int32>.size))
+        if address.withPointer({ bind(descriptor, $0, $1) }) == 0, Glibc.listen(descriptor, 8) == 0 {
+            return (descriptor, port)
+        }
+        let code = errno
+        close(descriptor)
+        if code == EADDRINUSE, port != 0 {
+            let other = UInt16.random(in: 49152...65535)
+            return try listen(at: host, port: other)
+        }
+        throw LineBreak("\(host): " + String(cString: strerror(code)))
+    }
+
+    private static func addresses(of host: String, port: UInt16) throws(LineBreak) -> [HostAddress] {
+        do throws(AddressFailure) { return try HostAddress.all(of: host, port: port) } catch {
+            throw LineBreak("\(host): \(error)")
+        }
+    }
+}

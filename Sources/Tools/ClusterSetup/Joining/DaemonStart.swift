@@ -1,0 +1,68 @@
+internal import APIMessages
+internal import ClusterConfiguration
+internal import ClusterSession
+internal import CommandLineSupport
+internal import Glibc
+internal import ToolReports
+
+// Bringing this node's daemon up, with systemd or without.
+
+/// Lets systemd do something with the daemon.
+func runServiceManager(_ verb: String) throws(CommandFailure) {
+    guard isUnderSystemd else {
+        throw CommandFailure(
+            .unavailable, "systemd does not run this machine, and so cannot \(verb) lockstepd",
+            advice: "crm cluster start and crm cluster stop work without it.")
+    }
+    guard runShellLine("systemctl --quiet \(verb) lockstepd.service") else {
+        throw CommandFailure(
+            .failure, "systemctl \(verb) lockstepd failed", advice: "Why: journalctl -u lockstepd -n 20")
+    }
+}
+
+/// Starts the daemon and returns when it answers. Where systemd runs it, it also starts with the machine from now on if `enables`.
+func startDaemon(_ session: Session, enables: Bool) throws(CommandFailure) {
+    if hasServiceManager(session) {
+        try runServiceManager(enables ? "enable --now" : "start")
+    } else {
+        let program = try daemonProgram()
+        let place = session.root.map { ["--root", $0] } ?? []
+        // The daemon in the background has no terminal.
+        try requireStartableDaemon(session)
+        _ = try BackgroundProcess.start([program] + place, program: program)
+    }
+    let advice = hasServiceManager(session) ? "Why: journalctl -u lockstepd -n 20" : "Why: tail \(session.logFile)"
+    guard session.activity(within: 30, where: { _ in true }) != nil else {
+        throw CommandFailure(.timeout, "lockstepd was started, and does not answer after 30 s", advice: advice)
+    }
+    // What is typed next is about the cluster, and not only this node.
+    if session.activity(within: 10, where: { $0.controller != nil }) != nil { return }
+    guard (try? session.connection().activity()) != nil else {
+        throw CommandFailure(.failure, "lockstepd was started, and has ended again", advice: advice)
+    }
+}
+
+/// Has the daemon look at its files as it does when it starts, and say on this terminal what is wrong.
+func requireStartableDaemon(_ session: Session) throws(CommandFailure) {
+    guard succeeds(try daemonProgram(), (session.root.map { ["--root", $0] } ?? []) + ["--check"]) else {
+        throw CommandFailure(.configuration, "lockstepd cannot start with this configuration")
+    }
+}
+
+/// The daemon that belongs to this program: beside it, or where `make install` puts it.
+private func daemonProgram() throws(CommandFailure) -> String {
+    let own = realpath("/proc/self/exe", nil)
+    defer { free(own) }
+    let path = own.map { String(cString: $0) } ?? ""
+    let folder = path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
+    let places = [folder + "/lockstepd", folder + "/../sbin/lockstepd", "/usr/sbin/lockstepd"]
+    guard let program = places.first(where: { access($0, X_OK) == 0 }) else {
+        throw CommandFailure(.notInstalled, "there is no lockstepd beside \(path)")
+    }
+    return program
+}
+
+/// Runs a program on this terminal; true when it ended with status 0.
+private func succeeds(_ program: String, _ arguments: [String]) -> Bool {
+    runShellLine("\"$@\" >/dev/null", [program] + arguments)
+}

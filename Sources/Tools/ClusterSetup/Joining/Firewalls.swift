@@ -1,0 +1,26 @@
+internal import ClusterSession
+internal import CommandLineSupport
+
+extension Session {
+    /// Warns of a firewall on this machine that is on and knows nothing of the cluster; the installation has a profile for each.
+    func warnOfFirewalls() {
+        guard root == nil else { return }
+        let firewalls = [
+            (
+                name: "ufw", rules: "ufw status", isOn: "^Status: active", remedy: "ufw allow Lockstep"
+            ),
+            (
+                name: "firewalld", rules: "firewall-cmd --list-all", isOn: "services:",
+                remedy: "firewall-cmd --permanent --add-service=lockstep; firewall-cmd --reload"
+            ),
+        ]
+        let isClosed = """
+            rules=$(LC_ALL=C $1 2>/dev/null); echo "$rules" | grep -q "$2" && ! echo "$rules" | grep -qiE 'lockstep|high-availability|5405'
+            """
+        for firewall in firewalls where runShellLine(isClosed, firewall.rules, firewall.isOn) {
+            console.warning(
+                "\(firewall.name) is on, and has no rule for the cluster's ports. To let other nodes in: \(firewall.remedy)"
+            )
+        }
+    }
+}

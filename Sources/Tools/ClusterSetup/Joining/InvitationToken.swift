@@ -1,0 +1,91 @@
+internal import CommandLineSupport
+internal import XMLTree
+
+/// What a machine needs to become a node: where to ask, and the secret that shows that it was invited.
+///
+/// People copy it, and sometimes type it: no letter looks like another, and a last one tells a slip from an old token.
+struct InvitationToken: Sendable, Equatable {
+    /// Where tools of the field administrate nodes (pcsd): firewalls know the service `high-availability` by it.
+    static let standardPort: UInt16 = 2224
+    /// 120 random bits.
+    static let secretLength = 24
+    private static let groupLength = 5
+    private static let letters = Array("0123456789abcdefghjkmnpqrstvwxyz")
+    /// What people type for letters that look like them.
+    private static let lookalikes: [Character: Character] = ["o": "0", "i": "1", "l": "1"]
+
+    var secret: String
+    /// An address or a name.
+    var host: String
+    var port = standardPort
+
+    init(secret: String, host: String, port: UInt16 = standardPort) {
+        self.secret = secret
+        self.host = host
+        self.port = port
+    }
+
+    /// - Parameter random: as many bytes as the secret has letters.
+    static func secret(from random: [UInt8]) -> String { String(random.map { letters[Int($0 % 32)] }) }
+
+    /// Identifies the invitation in the TLS handshake, unencrypted, and in logs: a short digest, so that it contains no part of the secret.
+    static func name(of secret: String) -> String { String(md5Digest(of: Array(secret.utf8)).prefix(8)) }
+
+    /// As it is typed behind `crm cluster join`.
+    var text: String {
+        let letters = Array(secret + (Self.checkLetter(of: secret).map(String.init) ?? ""))
+        let groups = stride(from: 0, to: letters.count, by: Self.groupLength).map {
+            String(letters[$0..<min($0 + Self.groupLength, letters.count)])
+        }
+        let place = host.contains(":") ? "[\(host)]" : host
+        return groups.joined(separator: "-") + "@" + place + (port == Self.standardPort ? "" : ":\(port)")
+    }
+
+    /// - Throws: `.usage`, saying what is wrong with the text.
+    init(reading text: String) throws(CommandFailure) {
+        func wrong(_ reason: String) -> CommandFailure {
+            .usage(
+                "\"\(text)\" is no invitation: \(reason)",
+                advice: "Copy the whole line that a node of the cluster prints for: crm cluster invite")
+        }
+        guard let at = text.firstIndex(of: "@") else { throw wrong("expected SECRET@ADDRESS") }
+        let typed = text[..<at].lowercased().filter { $0 != "-" }.map { Self.lookalikes[$0] ?? $0 }
+        guard typed.count == Self.secretLength + 1 else {
+            throw wrong("its secret has \(typed.count) letters, not \(Self.secretLength + 1)")
+        }
+        secret = String(typed.dropLast())
+        guard let letter = Self.checkLetter(of: secret), letter == typed.last else { throw wrong("a letter is wrong") }
+        let place = text[text.index(after: at)...]
+        if place.hasPrefix("["), let end = place.firstIndex(of: "]") {
+            host = String(place[place.index(after: place.startIndex)..<end])
+            port = try Self.port(place[place.index(after: end)...], wrong)
+        } else {
+            host = String(place.prefix { $0 != ":" })
+            port = try Self.port(place.dropFirst(host.count), wrong)
+        }
+        guard !host.isEmpty else { throw wrong("it has no address") }
+    }
+
+    private static func port(
+        _ text: Substring, _ wrong: (String) -> CommandFailure
+    ) throws(CommandFailure) -> UInt16 {
+        if text.isEmpty { return standardPort }
+        guard text.first == ":", let port = UInt16(text.dropFirst()), port > 0 else {
+            throw wrong("\"\(text)\" is no port")
+        }
+        return port
+    }
+
+    /// Differs whenever a letter is another one, or two neighbours are swapped; `nil` for letters that no secret has.
+    ///
+    /// With it the letters are the coefficients of a polynomial over GF(32) that is 0 at 2.
+    private static func checkLetter(of secret: String) -> Character? {
+        var sum = 0
+        for letter in secret {
+            guard let value = letters.firstIndex(of: letter) else { return nil }
+            sum = (sum ^ value) << 1
+            if sum >= letters.count { sum ^= 0b100101 }
+        }
+        return letters[sum]
+    }
+}

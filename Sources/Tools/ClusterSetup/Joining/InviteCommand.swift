@@ -1,0 +1,243 @@
+internal import APIMessages
+internal import ClusterCommands
+internal import ClusterConfiguration
+internal import ClusterSession
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import Glibc
+internal import JSONText
+internal import NetworkAddresses
+internal import TLSSessions
+internal import ToolReports
+
+/// `cluster invite`: another machine may become a node.
+let inviteCommand = Command(
+    "invite", "Let another machine join: prints what to type there", usage: ["[OPTIONS]"],
+    details: """
+        Prints a command with a token for one machine. The token holds an address of this node and a secret; with it, the machine gets
+        the cluster's configuration and key over an encrypted connection (TCP port 2224, or another when a foreign program has that),
+        and all members learn of the new node before it starts. With --wait the command returns when the machine has joined, and
+        Ctrl-C withdraws the invitation; --withdraw withdraws all that this node has given.
+        """,
+    options: [
+        CommandOption("for", value: "TIME", "How long the invitation is good (30min)"),
+        CommandOption("address", value: "ADDRESS", "Where the machine reaches this node (its address in the cluster)"),
+        CommandOption("port", value: "PORT", "The TCP port (2224, or another when that is taken)"),
+        CommandOption("quiet", "q", "Print the command alone"),
+        CommandOption("withdraw", "Let nobody in who was invited here"),
+    ]
+) { session, arguments in
+    if let place = BackgroundProcess.secret(session.environment) {
+        let folder = InvitationFolder(path: place)
+        return arguments.word(0) == visitorWord ? serveVisitor(folder, session) : keepDoor(folder, session)
+    }
+    guard arguments.has("withdraw") else { return try invite(session, arguments) }
+    withdrawInvitations(session)
+}
+
+/// A process in the background with a machine that has called.
+private let visitorWord = "visitor"
+
+/// Their doors notice it within a second, and close.
+func withdrawInvitations(_ session: Session) {
+    let top = InvitationFolder.top(root: session.root)
+    for host in folderEntries(top) {
+        for name in folderEntries("\(top)/\(host)") where name != "lock" && name != "door" {
+            unlink("\(top)/\(host)/\(name)")
+        }
+    }
+}
+
+private func invitationTime(_ arguments: Arguments) throws(CommandFailure) -> Duration {
+    let text = arguments.value("for") ?? "30min"
+    guard let time = Duration(timeText: text), (.seconds(10) ... .seconds(86_400)).contains(time) else {
+        throw .usage("--for is \"\(text)\", expected a time from 10s to 24h")
+    }
+    return time
+}
+
+/// Opens the door in the background and prints the way to it.
+func invite(_ session: Session, _ arguments: Arguments) throws(CommandFailure) {
+    let time = try invitationTime(arguments)
+    let token = try openInvitation(session, arguments, for: time)
+    if !arguments.has("quiet") {
+        session.console.note("on the machine that shall join, type this within \(time.minutesText):")
+    }
+    session.console.print("\(session.programName) cluster join \(token.text)")
+    guard session.options.waits, let before = try session.connection().activity()?.members else { return }
+    let patience = Patience(time)
+    session.facilities.interruptions.hold()
+    defer { session.facilities.interruptions.release() }
+    while !patience.isOver {
+        if session.facilities.interruptions.isWaiting() {
+            InvitationFolder(root: session.root, host: token.host).withdraw(InvitationToken.name(of: token.secret))
+            throw CommandFailure(.failure, "interrupted: the invitation is withdrawn")
+        }
+        let members = (try? session.connection().activity())?.members ?? before
+        if let new = members.first(where: { !before.contains($0) }) {
+            return session.console.note("\(new) has joined")
+        }
+        session.facilities.pause(.milliseconds(200))
+    }
+    throw CommandFailure(.timeout, "nobody has joined within \(time.minutesText)")
+}
+
+extension Duration {
+    fileprivate var minutesText: String {
+        let seconds = components.seconds
+        return seconds % 60 == 0 ? "\(seconds / 60) minutes" : "\(seconds) seconds"
+    }
+}
+
+/// Has a process in the background wait for whoever has the token.
+func openInvitation(
+    _ session: Session, _ arguments: Arguments, for time: Duration
+) throws(CommandFailure) -> InvitationToken {
+    guard let activity = try session.connection().activity() else {
+        throw CommandFailure(.unavailable, "this is a file, and no cluster")
+    }
+    let present = try PresentCluster(session)
+    _ = try present.files(configuration: present.text)
+    guard let host = arguments.value("address") ?? present.settings.node(named: activity.node)?.addresses.first?.address
+    else {
+        throw CommandFailure(
+            .configuration, "\(present.settings.file) has no node \(activity.node)",
+            advice: "Say where the machine reaches this node: --address ADDRESS")
+    }
+    var port: UInt16?
+    if let text = arguments.value("port") {
+        guard let number = UInt16(text), number > 0 else { throw .usage("--port is \"\(text)\", expected 1 to 65535") }
+        port = number
+    }
+    do {
+        let secret = InvitationToken.secret(from: randomBytes(InvitationToken.secretLength))
+        let folder = InvitationFolder(root: session.root, host: host)
+        let found = try folder.invite(secret, for: time.components.seconds, at: port) {
+            let door = try Connections.listen(at: host, port: port ?? InvitationToken.standardPort)
+            defer { close(door.descriptor) }
+            return (try startInBackground([], folder, door.descriptor, session), door.port)
+        }
+        return InvitationToken(secret: secret, host: host, port: found)
+    } catch let error as CommandFailure {
+        throw error
+    } catch {
+        throw CommandFailure(.unavailable, "nobody can be invited to \(host): \(error)")
+    }
+}
+
+// MARK: - The member's side
+
+private func startInBackground(
+    _ words: [String], _ folder: InvitationFolder, _ input: Int32, _ session: Session
+) throws(CommandFailure) -> pid_t {
+    let place = session.root.map { ["--root", $0] } ?? []
+    return try BackgroundProcess.start(
+        [session.programName] + place + ["cluster", "invite"] + words, input: input, secret: folder.path)
+}
+
+/// Waits at the socket that is standard input until nobody is invited any more.
+private func keepDoor(_ folder: InvitationFolder, _ session: Session) {
+    signal(SIGCHLD, SIG_DFL)
+    var listener = JoinListener(STDIN_FILENO)
+    while !folder.closesDoor() {
+        listener.runOnce { try? startInBackground([visitorWord], folder, $0, session) }
+    }
+}
+
+/// Talks to a machine at the socket that is standard input, and logs the outcome. A peer without a token gets no answer.
+private func serveVisitor(_ folder: InvitationFolder, _ session: Session) {
+    let address = HostAddress.other(of: STDIN_FILENO)?.text ?? "an unknown address"
+    var name = ""
+    let line = try? SecureLine(STDIN_FILENO) { given in
+        name = given
+        return folder.secret(named: given)
+    }
+    guard let line, folder.take(name) else {
+        return session.logSecurityEvent("join from \(address) refused: no valid token", isWarning: true)
+    }
+    let subject = "join from \(address) with invitation \(name)"
+    var hasSentKey = false
+    do {
+        try receive(line, session) { node in
+            let machine = "\(node) at \(address)"
+            let owner = try folder.bind(name, to: machine)
+            guard owner == machine else {
+                throw JoinRefusal(
+                    "this token was already used by \(owner). For a new one, run on a cluster node: crm cluster invite")
+            }
+            if !hasSentKey { session.logSecurityEvent("\(subject): sending the cluster key to \(node)") }
+            hasSentKey = true
+        }
+        folder.withdraw(name)
+        session.logSecurityEvent("\(subject) succeeded")
+    } catch {
+        folder.giveBack(name)
+        let advice = ". That machine has the cluster key; if you do not trust it, run: crm cluster key --new"
+        session.logSecurityEvent("\(subject) failed: \(error)\(hasSentKey ? advice : "")", isWarning: true)
+        if !(error is LineBreak) { try? line.send(JoinAnswer.refusal("\(error)").json) }
+    }
+}
+
+/// Takes a machine in.
+///
+/// - Parameter authorize: called with the machine's node name before the key is sent to it; throws to prevent that.
+/// - Throws: why it has not become a node.
+private func receive(_ line: SecureLine, _ session: Session, authorize: (String) throws -> Void) throws {
+    let request = try JoinRequest(try line.receive(within: .seconds(30)))
+    // Another machine may join, or leave, before this one is ready.
+    let patience = Patience(.seconds(45))
+    while !patience.isOver {
+        let present = try PresentCluster(session)
+        let online = try session.connection().activity()?.members ?? []
+        let admission = try Admission(of: request, to: present.settings, online: online)
+        let offer = JoinAnswer.offer(
+            try present.files(configuration: try admission.configuration(after: present)), clock: Int64(time(nil)),
+            units: try session.currentDraft().competingUnits)
+        try authorize(request.name)
+        try line.send(offer.json)
+        guard try line.receive(within: .seconds(60))["ready"]?.bool == true else {
+            throw LineBreak("the machine is not ready")
+        }
+        do throws(CommandFailure) {
+            if case .new(let change) = admission { try session.connection().perform(.changeFiles(change)) }
+        } catch {
+            let isOther = try PresentCluster(session).text != present.text
+            guard error.code == .outdated || isOther else { throw error }
+            session.facilities.pause(.milliseconds(500))
+            continue
+        }
+        try line.send(JoinAnswer.welcome.json)
+        guard try line.receive(within: .seconds(30))["done"]?.bool == true else {
+            throw LineBreak("the machine did not install its files")
+        }
+        return
+    }
+    throw JoinRefusal("too many machines join at once: try again")
+}
+
+extension Admission {
+    fileprivate func configuration(after present: PresentCluster) throws -> String {
+        switch self {
+        case .known: present.text
+        case .new(let change): try ClusterSettings.text(present.text, file: present.settings.file, after: change)
+        }
+    }
+}
+
+extension PresentCluster {
+    /// What a new node needs.
+    func files(configuration: String) throws(CommandFailure) -> NodeFiles {
+        var files = NodeFiles(configuration: configuration)
+        let crypto = settings.totem.crypto
+        guard crypto.keyFile == nil else {
+            throw CommandFailure(
+                .unavailable,
+                "the cluster's key is in \(crypto.keyFile ?? ""), where only you can put it on another machine",
+                advice: "Copy it and corosync.conf there, or keep the key in \(directory.authKey) and take keyfile out."
+            )
+        }
+        if crypto.key == nil, fileExists(directory.authKey) { files.key = try readFile(directory.authKey) }
+        if fileExists(directory.remoteKey) { files.remoteKey = try readFile(directory.remoteKey) }
+        return files
+    }
+}

@@ -1,0 +1,35 @@
+internal import ClusterSession
+internal import CommandLineSupport
+internal import ToolReports
+
+let clusterRunCommand = Command(
+    "run", "Run a command on all nodes, or on some, by ssh", usage: ["COMMAND [NODE …]"],
+    details: "  cluster run \"uptime\"", words: [.anything, .node]
+) { session, arguments in
+    guard let command = arguments.word(0) else { throw CommandFailure.usage("cluster run: which command?") }
+    try onEach(arguments, session) { node, isHere in
+        session.console.print("[\(node)]")
+        return isHere ? runShellLine(command) : runShellLine("exec ssh \"root@$1\" \"$2\"", node, command)
+    }
+}
+
+let clusterCopyCommand = Command(
+    "copy", "Copy a file to the same place on the other nodes, by ssh", usage: ["FILE [NODE …]"], words: [.file, .node]
+) { session, arguments in
+    guard let file = arguments.word(0), file.hasPrefix("/") else {
+        throw CommandFailure.usage("cluster copy: expected a file with its whole path, such as /etc/motd")
+    }
+    try onEach(arguments, session) { node, isHere in
+        isHere || runShellLine("exec scp -pq \"$2\" \"root@$1:$2\"", node, file)
+    }
+}
+
+/// Does something for the nodes that are named behind the first word, or for all.
+///
+/// - Throws: the names of those for which it was not done.
+private func onEach(_ arguments: Arguments, _ session: Session, _ act: (String, Bool) -> Bool) throws {
+    let (isHereToo, others) = try session.nodes(Array(arguments.words.dropFirst()))
+    var failed = others.filter { !act($0, false) }
+    if isHereToo, case let here = try session.localNodeName(), !act(here, true) { failed.append(here) }
+    if !failed.isEmpty { throw CommandFailure(.failure, "this failed on \(list(failed, last: "and"))") }
+}

@@ -1,0 +1,62 @@
+internal import Agents
+internal import ClusterCommands
+internal import ClusterSession
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import PacemakerTools
+internal import Scheduler
+internal import ToolReports
+internal import XMLTree
+
+/// `maintenance action RESOURCE ACTION [ssh]`: the agent does it on this machine, with what the cluster would tell it.
+func callAgent(_ session: Session, _ arguments: Arguments) throws {
+    let words = arguments.words
+    guard words.count == 2 || (words.count == 3 && words[2] == "ssh") else {
+        throw CommandFailure.usage("maintenance action: expected RESOURCE ACTION [ssh]")
+    }
+    let (id, action) = (words[0], words[1])
+    let element = try session.currentDraft().requirePrimitive(id)
+    let status = try session.status()
+    let isHeld =
+        status.summary.options.isInMaintenance
+        || status.resources(named: id).flatMap(\.instances).allSatisfy(\.isInMaintenance)
+    guard isHeld || session.options.forces else {
+        throw CommandFailure(
+            .unsafe, "\(id) is not in maintenance: the cluster would take what its agent does for a failure",
+            advice: "\(session.programName) maintenance on \(id)")
+    }
+    let here = try session.localNodeName()
+    // What changes something happens in one place.
+    if words.count == 3, !["start", "promote", "demote", "recover", "meta-data"].contains(action) {
+        for node in status.nodes.filter(\.isOnline).map(\.name) where node != here {
+            session.console.print("\(node):")
+            let command = "\(session.programName) --force maintenance action \(id) \(action)"
+            session.console.write(try shellOutput(on: node, command))
+        }
+    } else if !["start", "monitor"].contains(action), !session.options.forces {
+        let places = status.places(of: id).map(\.node)
+        guard places == [here] else {
+            throw CommandFailure(
+                .unsafe, "\(id) runs on \(places.isEmpty ? "no node" : list(places, last: "and")), and this is \(here)",
+                advice: places.first.map { "Type it there: ssh \($0)" })
+        }
+    }
+    let (agent, parameters) = try session.agentWithParameters(of: element)
+    let known = session.agents.metadata(of: agent)?.actions.map(\.name) ?? []
+    guard known.isEmpty || known.contains(action) || ["meta-data", "validate-all"].contains(action) else {
+        throw CommandFailure.usage(
+            "\(agent) has no action \"\(action)\"", advice: "It has " + list(known, last: "and"))
+    }
+    let operation = element.child("operations")?.children("op").first { $0["name"] == action }
+    let timeout = operation?["timeout"].flatMap { Duration(intervalText: $0) } ?? .seconds(20)
+    let variables = operationVariables(
+        of: id, parameters, timeout: timeout, interval: action == "monitor" ? .seconds(10) : .zero)
+    guard let answer = session.agents.operate(agent, action, variables: variables) else {
+        throw CommandFailure(.notInstalled, "\(agent) did not answer on this machine: is it installed?")
+    }
+    session.console.write(String(decoding: answer.text, as: UTF8.self))
+    guard answer.status == 0 else {
+        let code = ResultCode(rawValue: answer.status)
+        throw CommandFailure(.failure, "\(action) of \(id) on \(here) ended with \(answer.status) (\(code))")
+    }
+}

@@ -1,0 +1,112 @@
+internal import APIMessages
+internal import Agents
+internal import ClusterCommands
+package import ClusterSession
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import ConfigurationLanguage
+internal import ToolReports
+internal import XMLTree
+
+/// `script …`: services that many people want, by one line.
+package let scriptLevel = CommandLevel(
+    "script", [], "Services by one line: a web server, a database, an address",
+    [
+        Command("list", "List the scripts") { session, _ in
+            for script in ServiceScript.all {
+                session.console.printLines("\(script.name.padded(to: 11)) \(script.summary)", hanging: 12)
+            }
+        },
+        Command("show", ["describe"], "Say what a script sets up", usage: ["SCRIPT"], words: scriptWords) {
+            session, arguments in
+            let script = try chosen(arguments)
+            let console = session.console
+            console.print(console.styled(script.summary, .bold) + "\n")
+            console.print("  \(session.programName) script run \(script.name) \(script.example)\n")
+            var parts = [(name: "", isOptional: false, script: script)]
+            for need in script.needs {
+                parts.append((need.script + ":", need.isOptional, try ServiceScript.named(need.script)))
+            }
+            for part in parts {
+                let agent = try findAgent([part.script.agent], session)
+                let required = session.agents.metadata(of: agent)?.parameters.filter(\.isRequired).map(\.name) ?? []
+                let names = (["id"] + required).map { part.name + $0 }
+                console.printLines(
+                    "\(part.isOptional ? "If wanted: " : "")\(part.script.summary): \(names.joined(separator: ", ")). "
+                        + "More: \(session.programName) ra info \(part.script.agent)", hanging: 4)
+            }
+        },
+        Command(
+            "verify", "Show what a script would add to the configuration", usage: ["SCRIPT NAME=VALUE …"],
+            words: scriptWords
+        ) { session, arguments in
+            for line in try chosen(arguments).lines(Array(arguments.words.dropFirst())) {
+                session.console.printLines(line.joined(separator: " "), hanging: 4)
+            }
+        },
+        Command(
+            "run", "Set up a service", usage: ["SCRIPT NAME=VALUE …"],
+            details: """
+                The service gets a group with what it needs. From then on the cluster alone starts it: where systemd does so with the
+                machine, that ends, here and on machines that join later.
+                  script run apache id=web virtual-ip:ip=10.0.0.10
+                """, words: scriptWords, run: runServiceScript),
+    ],
+    elsewhere: ["json": "crm script list and crm script show SCRIPT tell the same to people."])
+
+private let scriptWords: [WordKind] = [.choice(ServiceScript.all.map(\.name)), .anything]
+
+private func chosen(_ arguments: Arguments) throws(CommandFailure) -> ServiceScript {
+    guard let name = arguments.word(0) else {
+        throw .usage("which script?", advice: "These are there: \(list(ServiceScript.all.map(\.name), last: "and"))")
+    }
+    return try .named(name)
+}
+
+private func runServiceScript(_ session: Session, _ arguments: Arguments) throws {
+    let lines = try chosen(arguments).lines(Array(arguments.words.dropFirst()))
+    let statements = try lines.map { (line) throws(CommandFailure) in
+        let statement = try parseStatement(line)
+        try session.requireAgent(of: statement.element)
+        try requireSoftware(of: statement.element, session)
+        return statement
+    }
+    try session.edit(consequences: .told) { draft throws(CommandFailure) in
+        for statement in statements { try draft.add(statement) }
+    }
+    let agents = statements.compactMap { AgentReference(of: $0.element) }
+    try session.leaveToCluster(agents.flatMap(\.competingUnits).uniqued)
+}
+
+/// Refuses a service whose agent misses a program on this machine, unless it is forced.
+private func requireSoftware(of resource: XMLElement, _ session: Session) throws(CommandFailure) {
+    guard !session.options.forces, let agent = AgentReference(of: resource), agent.standard == .ocf else { return }
+    let parameters = resource.values(in: "instance_attributes").map { ($0.name, $0.value) }
+    // Other complaints may end when what it needs has started.
+    guard let answer = session.agents.ask(agent, "validate-all", parameters: parameters),
+        ResultCode(rawValue: answer.status) == .notInstalled
+    else { return }
+    throw CommandFailure(
+        .notInstalled,
+        "\(resource.id ?? agent.type) cannot run here: \(answer.exitReason ?? "\(agent.type) is not installed")",
+        advice:
+            "Install it on every machine, and type the line again. If it is on a file system that is not mounted now: --force"
+    )
+}
+
+extension Session {
+    /// Has the machines start units no more that the cluster runs from now on. Other members are asked by ssh, and named when they cannot be.
+    func leaveToCluster(_ units: [String]) throws(CommandFailure) {
+        guard !units.isEmpty, hasServiceManager(self), let activity = try connection().activity() else { return }
+        // What runs here goes on: the cluster finds it.
+        let ours = stopStarting(units, endsThem: false)
+        for member in activity.members where member != activity.node {
+            for unit in ours {
+                let order = "systemctl disable --now \(unit)"
+                if (try? shellOutput(on: member, order, isPatient: false)) == nil {
+                    console.warning("if \(member) starts \(unit) by itself, too, type there: \(order)")
+                }
+            }
+        }
+    }
+}

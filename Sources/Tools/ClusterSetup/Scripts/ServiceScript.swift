@@ -1,0 +1,114 @@
+internal import CommandLineSupport
+internal import ConfigurationLanguage
+
+/// A service with what starts before it, from one line: what the crm shell has as scripts.
+///
+/// - Source: what crmsh 4.4.1 writes for the scripts of these names.
+struct ServiceScript: Sendable {
+    /// Another script whose resource comes first, in one group with this one.
+    struct Need: Sendable {
+        var script: String
+        /// What is put behind the id of the service: `web-vip`.
+        var ending: String
+        /// Whether it is left out when nothing is said of it.
+        var isOptional = true
+    }
+
+    var name: String
+    var summary: String
+    /// `ocf:heartbeat:apache`
+    var agent: String
+    /// What stands behind the parameters in the line that defines the resource.
+    var settings: String
+    var needs: [Need] = []
+    /// What must be said, as in an example.
+    var example: String
+
+    static let all = [
+        ServiceScript(
+            name: "apache", summary: "Apache web server behind a virtual address", agent: "ocf:heartbeat:apache",
+            settings: "op start timeout=40 op stop timeout=60 op monitor interval=10 timeout=20", needs: webNeeds,
+            example: "id=web virtual-ip:ip=10.0.0.10"),
+        ServiceScript(
+            name: "nginx", summary: "Nginx web server behind a virtual address", agent: "ocf:heartbeat:nginx",
+            settings: "op start timeout=40 op stop timeout=60 op monitor interval=10 timeout=30", needs: webNeeds,
+            example: "id=web virtual-ip:ip=10.0.0.10"),
+        ServiceScript(
+            name: "haproxy", summary: "HAProxy", agent: "systemd:haproxy", settings: "op monitor interval=10s",
+            example: "id=proxy"),
+        ServiceScript(
+            name: "database", summary: "MySQL or MariaDB", agent: "ocf:heartbeat:mysql",
+            settings: "op start timeout=120s op stop timeout=120s op monitor interval=20s timeout=30s",
+            example: "id=db"),
+        ServiceScript(
+            name: "filesystem", summary: "A file system that is mounted where it is needed",
+            agent: "ocf:heartbeat:Filesystem",
+            settings: "meta target-role=Stopped op start timeout=60s op stop timeout=60s "
+                + "op monitor interval=20s timeout=40s",
+            example: "id=data device=/dev/sdb1 directory=/srv fstype=ext4"),
+        ServiceScript(
+            name: "virtual-ip", summary: "An address that moves with its services", agent: "ocf:heartbeat:IPaddr2",
+            settings: "op start timeout=20 op stop timeout=20 op monitor interval=10 timeout=20",
+            example: "id=vip ip=10.0.0.10"),
+    ]
+
+    private static let webNeeds = [
+        Need(script: "filesystem", ending: "fs"), Need(script: "database", ending: "db"),
+        Need(script: "virtual-ip", ending: "vip", isOptional: false),
+    ]
+
+    static func named(_ name: String) throws(CommandFailure) -> ServiceScript {
+        if let script = all.first(where: { $0.name == name }) { return script }
+        throw .noSuchObject(
+            "there is no script \"\(name)\"",
+            advice: suggestion(for: name, among: all.map(\.name))
+                ?? "There are \(list(all.map(\.name), last: "and")). Anything else: crm configure primitive")
+    }
+
+    /// The configuration lines, for answers such as `id=web` and `virtual-ip:ip=10.0.0.10`.
+    func lines(_ answers: [String]) throws(CommandFailure) -> [[String]] {
+        var values: [String: [String]] = [:]
+        var ids: [String: String] = [:]
+        for answer in answers {
+            guard let pair = splitPair(answer) else {
+                throw .usage("script \(name): \"\(answer)\", expected NAME=VALUE", advice: "As in: \(example)")
+            }
+            let colon = pair.name.firstIndex(of: ":")
+            let script = colon.map { String(pair.name[..<$0]) } ?? name
+            let parameter = colon.map { String(pair.name[pair.name.index(after: $0)...]) } ?? pair.name
+            guard script == name || needs.contains(where: { $0.script == script }) else {
+                throw .usage(
+                    "script \(name): \"\(pair.name)\" is for no part of it",
+                    advice: suggestion(for: script, among: needs.map(\.script)))
+            }
+            if parameter == "install" {
+                throw .usage(
+                    "script \(name) installs nothing",
+                    advice: "Install the packages on every machine, then leave out \(answer)")
+            }
+            if parameter == "id" {
+                ids[script] = pair.value
+            } else {
+                values[script, default: []].append("\(parameter)=\(pair.value)")
+            }
+        }
+        guard let id = ids[name] else {
+            throw .usage("script \(name): what is it to be called?", advice: "As in: \(example)")
+        }
+        var lines: [[String]] = []
+        var members: [String] = []
+        for need in needs where !need.isOptional || ids[need.script] != nil || values[need.script] != nil {
+            let member = ids[need.script] ?? "\(id)-\(need.ending)"
+            members.append(member)
+            lines.append(try Self.named(need.script).line(member, values[need.script] ?? []))
+        }
+        lines.append(line(id, values[name] ?? []))
+        if !members.isEmpty { lines.append(["group", "g-\(id)"] + members + [id]) }
+        return lines
+    }
+
+    private func line(_ id: String, _ values: [String]) -> [String] {
+        ["primitive", id, agent] + (values.isEmpty ? [] : ["params"] + values)
+            + settings.split(separator: " ").map(String.init)
+    }
+}

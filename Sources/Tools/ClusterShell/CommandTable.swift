@@ -1,0 +1,47 @@
+internal import APIMessages
+internal import ClusterCommands
+package import ClusterSession
+internal import ClusterSetup
+internal import WebConsole
+
+/// The nouns, in the order in which help shows them.
+package let commandLevels: [CommandLevel] = [
+    configureLevel, scriptLevel, resourceLevel, nodeLevel, fencingLevel, cibLevel, agentLevel, clusterLevel,
+    corosyncLevel, maintenanceLevel, siteLevel, historyLevel, checkLevel, webLevel,
+]
+
+/// The commands without a noun.
+package let plainCommands: [Command] = [
+    statusCommand, explainCommand, placementCommand, pictureCommand, verifyCommand, eventsCommand, messagingCommand,
+    reportCommand, superviseCommand, keygenCommand,
+    completionCommand, completeCommand, namesCommand, manualCommand, takeBackCommand,
+    helpCommand,
+    stopCommand,
+]
+
+extension Session {
+    /// Words that name a command or a noun.
+    var topLevelWords: [String] {
+        commandLevels.map(\.name) + plainCommands.filter { !$0.isHidden }.map(\.name) + hosted.map(\.name)
+    }
+}
+
+/// `stop`: ends this node's part in the cluster.
+private let stopCommand = Command(
+    "stop-node", [], "Stop this node cleanly: resources move away first, then the daemon ends"
+) { session, _ in
+    try session.requireCluster(for: "a shutdown")
+    try confirm(session, "The resources of this node move away, then its daemon ends.")
+    try session.connection().perform(.shutDown)
+}
+
+/// Dispatches to the commands in the tables above.
+package struct CommandTable: CommandDispatcher {
+    package init() {}
+
+    package func run(_ words: [String], in session: Session) throws { try runWords(words, session) }
+
+    package func help(for command: Command, in session: Session) -> String {
+        ClusterShell.help(for: command, subject: command.name, session)
+    }
+}

@@ -1,0 +1,125 @@
+internal import ClusterSession
+internal import CommandLineSupport
+internal import ToolReports
+
+/// What the program is for.
+let programSummary = "high availability for services"
+
+/// `help [TOPIC …]`.
+let helpCommand = Command(
+    "help", ["?"], "Explain the commands", usage: ["[COMMAND]"], words: [.choice([])]
+) { session, arguments in
+    session.console.write(try helpText(arguments.words, session))
+}
+
+/// The help for words like `resource move`, `status` or nothing.
+func helpText(_ words: [String], _ session: Session) throws(CommandFailure) -> String {
+    guard let first = words.first else { return overview(session) }
+    if let level = commandLevels.first(where: { $0.answers(to: first) }) {
+        if words.count > 1, level.command(words[1]) == nil {
+            throw .usage(
+                "\(level.name) has no command \"\(words[1])\"",
+                advice: suggestion(for: words[1], among: level.commands.map(\.name)))
+        }
+        return help(for: Array(words.dropFirst().prefix(1)), in: level, session)
+    }
+    if let command = plainCommands.first(where: { $0.answers(to: first) }) {
+        return help(for: command, subject: command.name, session)
+    }
+    if let program = session.hosted.first(where: { $0.name == first }) {
+        let usage = "\(program.summary)\n\nUsage:\n  \(session.programName) \(program.name) [OPTIONS]\n"
+        return program.options.isEmpty ? usage : usage + "\nOptions:\n" + optionLines(program.options, session.console)
+    }
+    for level in commandLevels {
+        if let command = level.command(first) {
+            return help(for: command, subject: level.name + " " + command.name, session)
+        }
+    }
+    throw .usage("there is no help on \"\(first)\"", advice: suggestion(for: first, among: session.topLevelWords))
+}
+
+func overview(_ session: Session) -> String {
+    let style = { session.console.styled($0, .bold) }
+    var text = "\(style("\(session.programName) [OPTIONS] COMMAND …")): \(programSummary)\n"
+    text += "\n\(style("Commands:"))\n"
+    let entries =
+        commandLevels.map { ($0.name + " …", $0.summary) }
+        + plainCommands.filter { !$0.isHidden }.map { ($0.name, $0.summary) }
+        + session.hosted.map { ($0.name, $0.summary) }
+    for (name, summary) in entries { text += session.console.entry(name, 14, summary) }
+    text += "\n\(style("Options:"))\n" + optionLines(globalOptions, session.console)
+    text += session.console.entry("-f FILE", 26, "Run the commands in FILE (or work on FILE, when it is a CIB)")
+    text += session.console.entry("--version", 26, "Show the version")
+    text += "\nWithout a command it reads commands, a line each, until \"quit\".\n"
+    text += "\(session.programName) help COMMAND explains a command; every command takes --help.\n"
+    return text
+}
+
+/// The help of a level, or of one of its commands.
+func help(for words: [String], in level: CommandLevel, _ session: Session) -> String {
+    if let word = words.first, let command = level.command(word) {
+        return help(for: command, subject: level.name + " " + command.name, session)
+    }
+    let console = session.console
+    let summary = console.isTerminal ? wrapped(level.summary, to: console.width, hanging: 0) : level.summary
+    var text = console.styled(summary, .bold) + "\n\n"
+    for command in level.commands { text += session.console.entry(command.name, 18, command.summary) }
+    if !level.elsewhere.isEmpty {
+        text += "\nNot here; typed all the same, these say what to do instead:\n"
+        text += session.console.entry("", 0, level.elsewhere.keys.sorted().joined(separator: " "))
+    }
+    return text + "\n\(session.programName) help \(level.name) COMMAND explains a command.\n"
+}
+
+func help(for command: Command, subject: String, _ session: Session) -> String {
+    let style = { session.console.styled($0, .bold) }
+    let console = session.console
+    let summary = console.isTerminal ? wrapped(command.summary, to: console.width, hanging: 0) : command.summary
+    var text = "\(summary)\n\n\(style("Usage:"))\n"
+    for usage in command.usage {
+        let line = trimmedEnd("  \(session.programName) \(subject) \(usage)")
+        text += (console.isTerminal ? wrapped(line, to: console.width, hanging: 6) : line) + "\n"
+    }
+    if !command.aliases.isEmpty { text += "\nAlso: \(command.aliases.joined(separator: ", "))\n" }
+    let details = command.details(as: session)
+    if !details.isEmpty { text += "\n" + (console.isTerminal ? reflowed(details, to: console.width) : details) + "\n" }
+    if !command.options.isEmpty { text += "\n\(style("Options:"))\n" + optionLines(command.options, session.console) }
+    return text
+}
+
+extension Command {
+    /// What there is to say, with its examples as they are typed in a shell.
+    func details(as session: Session) -> String {
+        let words = session.topLevelWords
+        return details.split(separator: "\n", omittingEmptySubsequences: false).map { line in
+            let example = line.dropFirst(2)
+            guard line.hasPrefix("  "), words.contains(String(example.prefix { $0 != " " })) else {
+                return String(line)
+            }
+            return "  \(session.programName) \(example)"
+        }.joined(separator: "\n")
+    }
+}
+
+extension Console {
+    /// A line of a list: a name, and in a column of its own what it is; broken between words on a terminal.
+    fileprivate func entry(_ name: String, _ column: Int, _ summary: String) -> String {
+        let line = "  \(name.padded(to: column)) \(summary)"
+        return (isTerminal ? wrapped(line, to: width, hanging: column + 3) : line) + "\n"
+    }
+}
+
+private func optionLines(_ options: [CommandOption], _ console: Console) -> String {
+    options.map { console.entry($0.form, 26, $0.summary) }.joined()
+}
+
+extension CommandOption {
+    /// As it is typed: `-w, --wait SECONDS`.
+    var form: String { (short.map { "-\($0), " } ?? "") + "--" + long + (value.map { " " + $0 } ?? "") }
+}
+
+private func trimmedEnd(_ text: String) -> String {
+    var text = text
+    while text.hasSuffix(" ") { text.removeLast() }
+    return text
+}

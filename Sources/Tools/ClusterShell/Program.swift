@@ -1,0 +1,101 @@
+internal import Accounts
+internal import CIB
+internal import ClusterClient
+internal import ClusterCommands
+internal import ClusterConfiguration
+package import ClusterSession
+internal import ClusterSetup
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import Glibc
+internal import LineEditing
+internal import PacemakerTools
+internal import ToolReports
+
+/// The whole program: arguments and environment in, exit status out.
+///
+/// - Parameters:
+///   - arguments: with the name the program was called by first; its last path component decides what it answers to.
+///   - environment: `LOCKSTEP_ROOT`, `CIB_file`, `EDITOR`, `NO_COLOR`, …
+///   - hosted: programs with arguments of their own that this one answers for.
+package func runProgram(
+    arguments: [String], environment: [String: String], hosted: [HostedProgram] = []
+) -> Int32 {
+    let name = arguments.first?.split(separator: "/").last.map(String.init) ?? "lockstep"
+    if let program = hosted.first(where: { $0.tool?.rawValue == name }) {
+        return program.run(Array(arguments.dropFirst()))
+    }
+    let streams = StandardStreams()
+    let console = standardConsole(environment, arguments, streams)
+    let session = Session(
+        programName: name, console: console, environment: environment,
+        facilities: machineFacilities(programName: name, environment, console, streams), dispatcher: CommandTable(),
+        hosted: hosted)
+    if let program = incumbentPrograms.first(where: { $0.name == name }) {
+        return runIncumbentProgram(program, Array(arguments.dropFirst()), session)
+    }
+    return runCommandLine(Array(arguments.dropFirst()), session)
+}
+
+private func standardConsole(
+    _ environment: [String: String], _ arguments: [String], _ streams: StandardStreams
+) -> Console {
+    let isTerminal = isatty(STDOUT_FILENO) == 1 && isatty(STDIN_FILENO) == 1
+    var usesColour = isatty(STDOUT_FILENO) == 1 && environment["NO_COLOR"] == nil && environment["TERM"] != "dumb"
+    // Known before anything is parsed, so that even the first error has the right look.
+    for (index, word) in arguments.enumerated() {
+        let next = index + 1 < arguments.count ? arguments[index + 1] : ""
+        switch (word, next) {
+        case ("--colour=always", _), ("--colour", "always"), ("-D", "color-always"): usesColour = true
+        case ("--colour=never", _), ("--colour", "never"), ("-D", "plain"): usesColour = false
+        default: break
+        }
+    }
+    let lines = TerminalLines(history: CommandHistory(environment)) { streams.write($0, to: STDOUT_FILENO) }
+    // What a command prints may go elsewhere while somebody types.
+    let readHidden = { (prompt: String) in readHiddenLine(prompt: prompt) { streams.write($0, to: STDERR_FILENO) } }
+    let canEdit = isTerminal && isatty(STDIN_FILENO) == 1 && environment["TERM"].map { $0 != "dumb" } == true
+    return Console(
+        isTerminal: isTerminal, usesColour: usesColour, width: terminalWidth(of: STDOUT_FILENO) ?? 80,
+        messageWidth: terminalWidth(of: STDERR_FILENO),
+        source: { isatty(STDIN_FILENO) == 1 ? readTerminalLine() : readLine(strippingNewline: true) },
+        editor: canEdit ? { lines.read(prompt: $0, completions: $1) } : nil,
+        hiddenSource: isatty(STDIN_FILENO) == 1 ? readHidden : nil,
+        sink: { stream, text in streams.write(text, to: stream == .output ? STDOUT_FILENO : STDERR_FILENO) })
+}
+
+private func machineFacilities(
+    programName: String, _ environment: [String: String], _ console: Console, _ streams: StandardStreams
+) -> Facilities {
+    Facilities(
+        connect: { options throws(CommandFailure) in
+            if case .file(let path)? = options.place {
+                let origin = CIBOrigin(
+                    node: localHostName(), client: programName, user: environment["USER"] ?? "root",
+                    seconds: Int64(time(nil)))
+                let subject = options.user.flatMap { name in
+                    AccessSubject(restricted: name, groups: Account(name: name)?.memberships ?? [])
+                }
+                return FileConnection(path: path, origin: origin, subject: subject)
+            }
+            let root = options.root ?? environment["LOCKSTEP_ROOT"]
+            return LiveConnection(
+                client: NodeClient(
+                    socketPath: NodeDirectory(root: root).socket, clientName: programName, user: options.user),
+                silence: SilentDaemon(programName: programName, root: root), warn: { console.warning($0) })
+        },
+        agents: { MachineAgents.ofThisMachine(root: $0) },
+        now: { WallTime(seconds: Int64(time(nil))) },
+        pause: { _ = poll(nil, 0, Int32(clamping: $0.milliseconds)) },
+        hostName: localHostName(),
+        observeMessaging: { root throws(CommandFailure) in try observeMessaging(root: root) },
+        endWaiting: { root throws(CommandFailure) in try endWaitingForAll(root: root) },
+        supervise: { order in superviseOnThisMachine(order, environment) }, interruptions: .ofThisProcess(streams),
+        machineTraits: { .ofThisMachine() })
+}
+
+private func localHostName() -> String {
+    var buffer = [CChar](repeating: 0, count: 256)
+    guard gethostname(&buffer, buffer.count - 1) == 0 else { return "localhost" }
+    return String(decoding: buffer.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
+}

@@ -1,0 +1,184 @@
+internal import ClusterClient
+internal import ClusterCommands
+internal import ClusterSession
+internal import CommandLineSupport
+internal import ConfigurationLanguage
+internal import ToolReports
+
+/// Runs the lines of a file with commands; stops at the first that fails.
+///
+/// - Throws: the failure, with file and line in front.
+func runScript(_ text: String, named name: String, _ session: Session) throws {
+    var shell = Shell(session)
+    for (line, words, _) in try splitLines(text) {
+        do { try shell.run(words) } catch let failure as CommandFailure {
+            throw failure.inScript("\(name), line \(line)", session)
+        }
+        if shell.isDone { break }
+    }
+    try shell.finish()
+}
+
+/// Reads commands from standard input until it ends or somebody says `quit`.
+///
+/// On a terminal a failure is shown and the next line read; elsewhere it ends the run.
+func runShell(_ session: Session, startingAt level: CommandLevel? = nil) throws {
+    var shell = Shell(session, level)
+    let console = session.console
+    var pending = ""
+    var lineNumber = 0
+    while !shell.isDone {
+        let prompt = pending.isEmpty ? shell.prompt : "   > "
+        let before = pending.replacing("\\\n", with: " ")
+        let typed = console.readCommand(prompt: prompt) { text in
+            // A tab that begins a continued line only indents it.
+            text.isEmpty && !before.isEmpty ? [] : shell.completions(before + text)
+        }
+        guard let line = typed else { break }
+        lineNumber += 1
+        pending += line
+        if line.hasSuffix("\\") {
+            pending += "\n"
+            continue
+        }
+        let text = pending
+        pending = ""
+        let isTerminal = console.isTerminal
+        let runLine = { (shell: inout Shell) throws in
+            for (_, words, _) in try splitLines(text) { try shell.run(words) }
+        }
+        if isTerminal {
+            _ = report(session) { try runLine(&shell) }
+        } else {
+            do { try runLine(&shell) } catch let failure as CommandFailure {
+                throw failure.inScript("line \(lineNumber)", session)
+            }
+        }
+    }
+    if console.isTerminal, !shell.isDone { console.print() }
+    try shell.finish()
+}
+
+extension CommandFailure {
+    /// The same with its place in a script, and with what the script's end costs.
+    fileprivate func inScript(_ place: String, _ session: Session) -> CommandFailure {
+        let isLost = session.draft?.isChanged == true
+        let loss = isLost ? "What was changed before and not committed is not stored." : nil
+        let words = [advice, loss].compactMap { $0 }
+        return CommandFailure(
+            code, "\(place): \(message)", advice: words.isEmpty ? nil : words.joined(separator: "\n"))
+    }
+}
+
+/// The crm shell's levels: which noun the next line belongs to.
+struct Shell {
+    private let session: Session
+    private var level: CommandLevel?
+    private(set) var isDone = false
+
+    init(_ session: Session, _ level: CommandLevel? = nil) {
+        self.session = session
+        session.isShell = true
+        enter(level)
+    }
+
+    var prompt: String {
+        let place: String
+        switch session.place {
+        case .cluster: place = "live"
+        case .file(let path): place = path.split(separator: "/").last.map(String.init) ?? path
+        case .shadow(let name): place = name
+        }
+        let changed = session.draft?.isChanged == true ? "*" : ""
+        return "\(session.programName)(\(place)\(changed))\(level?.name ?? "")# "
+    }
+
+    /// The words that may stand at the end of a line that begins so.
+    func completions(_ text: String) -> [String] {
+        let words = text.split(separator: " ", omittingEmptySubsequences: false).map(String.init)
+        let line = words.dropLast().filter { !$0.isEmpty } + words.suffix(1)
+        let own = level.map { ClusterShell.completions([$0.name] + line, session) } ?? []
+        guard line.count == 1 || level?.command(line[0]) == nil else { return own }
+        let everywhere = line.count == 1 ? ["help", "up", "quit", "ls"].filter { $0.hasPrefix(line[0]) } : []
+        // In a level its own commands come first; those of others are for who has typed something.
+        let others = level == nil || !line[0].isEmpty ? ClusterShell.completions(line, session) : []
+        return (own + others + everywhere).uniqued
+    }
+
+    /// Runs one line.
+    mutating func run(_ words: [String]) throws {
+        guard let first = words.first else { return }
+        switch first {
+        // As the guides write it, and as people type it everywhere else.
+        case "crm" where words.count > 1: try run(Array(words.dropFirst()))
+        case "clear" where words.count == 1 && level?.command(first) == nil:
+            if session.console.isTerminal { session.console.write("\u{1b}[H\u{1b}[2J") }
+        case "quit", "bye", "exit":
+            try leave()
+            isDone = true
+        case "up", "end", "back", "..", "cd":
+            try leave()
+            enter(words.count > 1 ? commandLevels.first { $0.answers(to: words[1]) } : nil)
+        case "ls":
+            let names = level.map { $0.commands.map(\.name) } ?? session.topLevelWords
+            printColumns(names + ["help", "up", "quit"], session.console)
+        case "help" where level != nil && words.count > 1:
+            if let level, level.command(words[1]) != nil {
+                session.console.write(ClusterShell.help(for: [words[1]], in: level, session))
+            } else {
+                try runWords(words, session)
+            }
+        case "help" where level != nil:
+            if let level { session.console.write(ClusterShell.help(for: [], in: level, session)) }
+        default: try runCommand(words, first)
+        }
+    }
+
+    private mutating func runCommand(_ words: [String], _ first: String) throws {
+        if let level, level.command(first) != nil {
+            try ClusterShell.run(words[...], in: level, session)
+        } else if words.count == 1, let next = commandLevels.first(where: { $0.answers(to: first) }) {
+            try leave()
+            enter(next)
+        } else if let level, !session.topLevelWords.contains(first) {
+            try ClusterShell.run(words[...], in: level, session)
+        } else if session.console.isTerminal, session.place == .cluster, isEndless(words) {
+            runUntilInterrupted(words, session)
+        } else {
+            // A line of another level; its change is made at once, as everywhere outside a batch.
+            let wasBatch = session.isBatch
+            session.isBatch = false
+            defer { session.isBatch = wasBatch }
+            try runWords(words, session)
+        }
+    }
+
+    private mutating func enter(_ level: CommandLevel?) {
+        self.level = level
+        session.isBatch = level?.name == configureLevel.name
+    }
+
+    /// Leaves a level; asks what to do with uncommitted changes on a terminal, and refuses to lose them elsewhere.
+    private mutating func leave() throws {
+        let changed = session.draft?.isChanged == true
+        guard changed, let draft = session.draft else {
+            session.draft = nil
+            return
+        }
+        if session.console.isTerminal {
+            if session.console.confirms("There are uncommitted changes. Commit them?") {
+                try session.commit(draft, consequences: .asked)
+            } else {
+                session.console.note("the changes are dropped")
+            }
+            session.draft = nil
+        } else {
+            session.draft = nil
+            throw CommandFailure(
+                .failure, "the changes were not committed", advice: "End the batch with the line: commit")
+        }
+    }
+
+    /// At the end of the input.
+    mutating func finish() throws { try leave() }
+}

@@ -1,0 +1,257 @@
+internal import CIB
+package import CommandLineSupport
+internal import ToolReports
+package import XMLTree
+
+extension ConfigurationDraft {
+    /// How a statement meets an object that is there already.
+    package enum Collision: Sendable {
+        /// It is an error.
+        case refuse
+        /// The new object takes its place; parts that stay keep their ids.
+        case replace
+    }
+
+    /// Adds what a statement stands for.
+    ///
+    /// - Throws: `.exists` when the id is taken, `.noSuchObject` when a member does not exist, `.configuration` when a member
+    ///   cannot be one.
+    package mutating func add(_ statement: ConfigurationStatement, _ collision: Collision = .refuse)
+        throws(CommandFailure)
+    {
+        switch statement.kind {
+        case .object(let section): try addObject(statement, to: section, collision)
+        case .options(let section): try mergeOptions(statement.element, into: section)
+        case .fencingTopology:
+            guard collision == .replace || configuration.child("fencing-topology")?.children.isEmpty ?? true else {
+                throw CommandFailure(
+                    .exists, "there is a fencing topology already",
+                    advice: "configure edit fencing_topology changes it, configure delete fencing_topology removes it.")
+            }
+            setTopology(statement.element)
+        case .operation(let resource): try addOperation(statement.element, to: resource)
+        }
+    }
+
+    private mutating func addObject(
+        _ statement: ConfigurationStatement, to section: CIBSection, _ collision: Collision
+    ) throws(CommandFailure) {
+        var element = section == .accessRules ? try adapted(statement.element) : statement.element
+        let id = try requireID(&element)
+        let old = existing(id, like: element)
+        if old == nil || collision == .refuse {
+            // A node is created by the cluster itself, so a line that names it is an edit in any case.
+            guard element.name == "node" || !IdentifierMaker(configuration).isUsed(id) else {
+                throw CommandFailure(
+                    .exists, "an object with the id \"\(id)\" exists already",
+                    advice: "configure edit \(id), or choose another id.")
+            }
+        }
+        resolveReferences(in: &element)
+        if !isFormerSchema(base.root) { retireRequirements(of: &element) }
+        if let old, element.name == "node", collision == .refuse { return merge(element, intoNode: old) }
+        // What a file replaces was erased before, and yet is the same object.
+        let former = old ?? (collision == .replace ? ConfigurationDraft(base).existing(id, like: element) : nil)
+        if let former { element.adoptIdentifiers(from: former) }
+        let place = try takeMembers(statement.members, into: &element, replacing: old)
+        let members = element.children.filter(isResource).compactMap(\.id)
+        if let old, isResource(old) { restoreMembers(of: old, besides: members) }
+        if element.commentLines != statement.element.commentLines { element.comments = statement.element.comments }
+        try put(element, replacing: old, at: place, in: section)
+        if old == nil { for member in members { _ = redirectConstraints(on: member, to: id) } }
+    }
+
+    /// Older guides say `op start requires=nothing`, for which the schema has no place any more: crmsh makes a parameter of it.
+    private mutating func retireRequirements(of resource: inout XMLElement) {
+        guard let place = resource.children.firstIndex(where: { $0.name == "operations" }) else { return }
+        for (index, operation) in resource.children[place].children.enumerated() {
+            guard let value = operation["requires"] else { continue }
+            notes.append(
+                "\(resource.id ?? resource.name): requires=\(value) of an operation has no effect since Pacemaker 2; for the "
+                    + "resource it is: meta requires=\(value)")
+            resource.children[place].children[index]["requires"] = nil
+            resource.children[place].children[index].withChild("instance_attributes") {
+                $0.children.append(XMLElement("nvpair", ["name": "requires", "value": value]))
+            }
+        }
+    }
+
+    /// Adds what a line says of a node to what is known of it.
+    private mutating func merge(_ node: XMLElement, intoNode old: XMLElement) {
+        var identifiers = IdentifierMaker(configuration)
+        var news = node
+        identifiers.fill(&news, prefix: "")
+        var node = old
+        for attribute in news.attributes where attribute.name != "id" { node[attribute.name] = attribute.value }
+        for set in news.children {
+            let index = node.children.firstIndex {
+                $0.name == set.name && $0["id-ref"] == nil && $0.child("rule") == nil
+            }
+            if let index, set.child("rule") == nil, set["id-ref"] == nil {
+                for pair in set.children { mergePart(pair, into: &node.children[index], &identifiers) }
+            } else {
+                node.children.append(set)
+            }
+        }
+        let merged = node
+        configuration.withChild("nodes") { nodes in
+            if let index = nodes.childIndex("node", id: old.id) { nodes.children[index] = merged }
+        }
+    }
+
+    /// Lets references to an object mean the first part of their kind that it has: `params $id-ref=vip`.
+    private func resolveReferences(in element: inout XMLElement) {
+        if let reference = element["id-ref"], let owner = object(reference)?.element {
+            var parts: [String] = []
+            owner.forEachDescendant { if $0.name == element.name, let id = $0.id { parts.append(id) } }
+            element["id-ref"] = parts.first ?? reference
+        }
+        for index in element.children.indices { resolveReferences(in: &element.children[index]) }
+    }
+
+    /// An access rule in the words of the configuration's schema.
+    private func adapted(_ rule: XMLElement) throws(CommandFailure) -> XMLElement {
+        let isFormer =
+            if case .version(let version) = StatedSchema(base.root) { version.major < 2 } else { false }
+        if isFormer { return rule.withFormerPermissions }
+        guard rule.name == "acl_user" else { return rule }
+        throw CommandFailure(
+            .configuration, "user \(rule.id ?? ""): the schema \(base.schemaName ?? "") has no such element",
+            advice: "Define a role, and then: acl_target \(rule.id ?? "") ROLE")
+    }
+
+    /// The id of the element. A node gets the one that the cluster has recorded for its name.
+    private func requireID(_ element: inout XMLElement) throws(CommandFailure) -> String {
+        if element.name == "node", let name = element["uname"], let present = try? requireNode(name) {
+            element["id"] = present.id
+        }
+        guard let id = element.id else { throw CommandFailure(.dataError, "<\(element.name)> has no id") }
+        return id
+    }
+
+    private func existing(_ id: String, like element: XMLElement) -> XMLElement? {
+        if isResource(element) || element.name == "template" { return resource(id) }
+        return orderedObjects(of: configuration).first { $0.id == id && !isResource($0.element) }?.element
+    }
+
+    /// Moves the members from where they are into the element.
+    ///
+    /// - Returns: the index in `resources` where the first one stood, when it stood there.
+    private mutating func takeMembers(
+        _ members: [String], into element: inout XMLElement, replacing old: XMLElement?
+    ) throws(CommandFailure) -> Int? {
+        var place: Int?
+        for id in members {
+            let member = try requireResource(id)
+            try requireFit(member, in: element, replacing: old)
+            configuration.withChild("resources") { resources in
+                if let index = resources.children.firstIndex(where: { $0.id == id }) {
+                    place = min(place ?? index, index)
+                }
+                if let taken = resources.removeResource(id) { element.children.append(taken) }
+            }
+        }
+        return place
+    }
+
+    private func requireFit(
+        _ member: XMLElement, in element: XMLElement, replacing old: XMLElement?
+    ) throws(CommandFailure) {
+        let id = member.id ?? ""
+        let isAllowed =
+            member.name == "primitive" || (member.name == "group" && ["clone", "master"].contains(element.name))
+        guard isAllowed else {
+            let expected = ["clone", "master"].contains(element.name) ? "a primitive or a group" : "a primitive"
+            throw CommandFailure(
+                .configuration,
+                "\(element.name) \(element.id ?? ""): \"\(id)\" is a \(member.name), expected \(expected)")
+        }
+        if let holder = container(of: id), holder.id != old?.id {
+            throw CommandFailure(
+                .configuration,
+                "\(element.name) \(element.id ?? ""): \"\(id)\" is in \(holder.name) \"\(holder.id ?? "")\" already")
+        }
+    }
+
+    /// The group, clone or bundle that a resource is directly in.
+    package func container(of id: String) -> XMLElement? {
+        var found: XMLElement?
+        configuration.child("resources")?.forEachDescendant { element in
+            if isResource(element), element.children.contains(where: { isResource($0) && $0.id == id }) {
+                found = element
+            }
+        }
+        return found
+    }
+
+    /// Members that an older form of a container had and the new one has not become resources of their own.
+    private mutating func restoreMembers(of old: XMLElement, besides kept: [String]) {
+        for child in old.children where isResource(child) && !kept.contains(child.id ?? "") {
+            configuration.withChild("resources") { resources in
+                if resources.editResource(old.id ?? "", { container in _ = container.removeResource(child.id ?? "") }) {
+                    resources.children.append(child)
+                }
+            }
+        }
+    }
+
+    private mutating func put(
+        _ element: XMLElement, replacing old: XMLElement?, at place: Int?, in section: CIBSection
+    ) throws(CommandFailure) {
+        var element = element
+        // The old form's ids become free before the new form's are made.
+        if let old, isResource(element) || element.name == "template" {
+            configuration.withChild("resources") { resources in
+                _ = resources.editResource(old.id ?? "") { $0.children = [] }
+            }
+        } else if let old {
+            configuration.withChild(section.rawValue) { element in
+                if let index = element.childIndex(old.name, id: old.id) { element.children[index].children = [] }
+            }
+        }
+        var identifiers = IdentifierMaker(configuration)
+        identifiers.fill(&element, prefix: element.id ?? element.name)
+        let finished = element
+        configuration.withChild(section.rawValue) { section in
+            if let old {
+                if section.name == "resources" {
+                    _ = section.editResource(old.id ?? "") { $0.become(finished) }
+                } else if let index = section.childIndex(old.name, id: old.id) {
+                    section.children[index].become(finished)
+                }
+            } else if let place, place <= section.children.count {
+                section.children.insert(finished, at: place)
+            } else {
+                section.append(.element(finished))
+            }
+        }
+    }
+
+    private mutating func addOperation(_ operation: XMLElement, to resource: String) throws(CommandFailure) {
+        _ = try requireResource(resource)
+        var identifiers = IdentifierMaker(configuration)
+        var operation = operation
+        identifiers.fill(&operation, prefix: resource)
+        let finished = operation
+        configuration.withChild("resources") { resources in
+            _ = resources.editResource(resource) { $0.withChild("operations") { $0.children.append(finished) } }
+        }
+    }
+
+    private mutating func setTopology(_ topology: XMLElement) {
+        // Without a target the levels are those of every node.
+        let isForAll = topology.children.first?["target"] == "@@"
+        var levels = isForAll ? [] : topology.children
+        for name in isForAll ? nodeNames : [] {
+            for var level in topology.children {
+                level["target"] = name
+                levels.append(level)
+            }
+        }
+        configuration.withChild("fencing-topology") { $0.children = [] }
+        var identifiers = IdentifierMaker(configuration)
+        for index in levels.indices { identifiers.fill(&levels[index], prefix: "fencing") }
+        let finished = levels
+        configuration.withChild("fencing-topology") { $0.children = finished }
+    }
+}

@@ -1,0 +1,97 @@
+package import CommandLineSupport
+internal import ToolReports
+internal import XMLTree
+
+extension ConfigurationDraft {
+    /// Removes an object and whatever refers to it.
+    ///
+    /// The members of a deleted group or clone become resources of their own; a group that loses its last member goes too.
+    ///
+    /// - Returns: the ids of further objects that went with it.
+    /// - Throws: `.noSuchObject`.
+    package mutating func delete(_ id: String) throws(CommandFailure) -> [String] {
+        guard let object = object(id) else {
+            throw .noSuchObject(
+                "object \"\(id)\" does not exist",
+                advice: suggestion(for: id, among: orderedObjects(of: configuration).map(\.id)))
+        }
+        if isResource(object.element) || object.element.name == "template" { return deleteResource(object.element) }
+        if object.section == "fencing-topology" {
+            configuration.children.removeAll { $0.name == object.section }
+            return []
+        }
+        configuration.withChild(object.section) { section in
+            section.removeChildren { $0.name == object.element.name && $0.id == object.element.id }
+        }
+        return object.section == "tags" ? removeFromTags(object.id) : []
+    }
+
+    private mutating func deleteResource(_ element: XMLElement) -> [String] {
+        let id = element.id ?? ""
+        let holder = container(of: id)
+        let members = element.children.filter(isResource)
+        var gone: [String] = []
+        for user in resourceIDs where element.name == "template" && resource(user)?["template"] == id {
+            gone += [user] + (resource(user).map { deleteResource($0) } ?? [])
+        }
+        configuration.withChild("resources") { resources in
+            _ = resources.removeResource(id)
+            resources.children += members
+        }
+        gone += removeFromTags(id) + redirectConstraints(on: id, to: members.first?.id, isGone: true)
+        if let holder, let rest = resource(holder.id ?? ""), !rest.children.contains(where: isResource) {
+            gone.append(holder.id ?? "")
+            gone += deleteResource(rest)
+        }
+        return gone
+    }
+
+    /// Takes an object out of the tags, and those that are empty then away.
+    private mutating func removeFromTags(_ id: String) -> [String] {
+        guard configuration.childIndex("tags") != nil else { return [] }
+        var gone: [String] = []
+        configuration.withChild("tags") { tags in
+            for index in tags.children.indices { tags.children[index].children.removeAll { $0.id == id } }
+            gone = tags.children.filter(\.children.isEmpty).compactMap(\.id)
+            tags.children.removeAll(where: \.children.isEmpty)
+        }
+        return gone
+    }
+
+    /// Gives an object another id, everywhere.
+    ///
+    /// - Throws: `.noSuchObject`, or `.exists` when the new id is taken.
+    package mutating func rename(_ old: String, to new: String) throws(CommandFailure) {
+        guard object(old) != nil else {
+            throw .noSuchObject(
+                "object \"\(old)\" does not exist",
+                advice: suggestion(for: old, among: orderedObjects(of: configuration).map(\.id)))
+        }
+        guard isIdentifier(new) else {
+            throw .usage("\"\(new)\" cannot be an id, expected a letter, then letters, digits, _, - or .")
+        }
+        guard !IdentifierMaker(configuration).isUsed(new) else {
+            throw CommandFailure(.exists, "an object with the id \"\(new)\" exists already")
+        }
+        configuration.rename(old, to: new)
+    }
+}
+
+/// The attributes of constraints, resources and access rules that name another object.
+private let referringAttributes: Set<String> = ["rsc", "with-rsc", "first", "then", "template", "reference"]
+
+extension XMLElement {
+    /// Replaces the id here and below. Parts keep theirs, as with the crm shell: something else may refer to them.
+    fileprivate mutating func rename(_ old: String, to new: String) {
+        for index in attributes.indices {
+            let value = attributes[index].value
+            if attributes[index].name == "id" || referringAttributes.contains(attributes[index].name), value == old {
+                attributes[index].value = new
+            } else if attributes[index].name == "devices" {
+                attributes[index].value = value.split(separator: ",").map { $0 == old ? new : String($0) }
+                    .joined(separator: ",")
+            }
+        }
+        for index in children.indices { children[index].rename(old, to: new) }
+    }
+}

@@ -1,0 +1,50 @@
+internal import CIB
+internal import CommandLineSupport
+internal import ToolReports
+internal import XMLTree
+
+private let containers = ["docker", "podman", "rkt"]
+/// The parts that another one consists of.
+private let mappings = ["port-mapping": "network", "storage-mapping": "storage"]
+package let bundleParts = containers + ["network", "port-mapping", "storage", "storage-mapping", "meta", "primitive"]
+
+/// Reads `bundle ID [description=TEXT] {docker|podman|rkt} NAME=VALUE … [network NAME=VALUE … [port-mapping NAME=VALUE …] …]
+/// [storage storage-mapping NAME=VALUE … …] [meta …] [primitive ID]`, the parts in any order.
+func parseBundle(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
+    var bundle = XMLElement("bundle", ["id": try reader.takeIdentifier("the id of the new bundle")])
+    if let description = reader.take(attribute: "description") { bundle["description"] = description.value }
+    var members: [String] = []
+    while let word = reader.next?.lowercased() {
+        guard bundleParts.contains(word) else {
+            throw reader.failure(
+                "unexpected word", expected: list(bundleParts, last: "or"),
+                advice: suggestion(for: word, among: bundleParts))
+        }
+        _ = reader.take()
+        switch word {
+        case "primitive": members.append(try reader.take("the id of the resource that runs inside"))
+        case "meta":
+            bundle.children.append(
+                try parseAttributeSet(&reader, elementName: "meta_attributes", before: Set(bundleParts)))
+        default:
+            var part = XMLElement(word)
+            while let (name, value) = reader.next.flatMap(splitPair) {
+                _ = reader.take()
+                part[name] = value
+            }
+            if let owner = mappings[word] {
+                bundle.withChild(owner) { $0.children.append(part) }
+            } else {
+                bundle.withChild(word) { for attribute in part.attributes { $0[attribute.name] = attribute.value } }
+            }
+        }
+    }
+    guard bundle.children.count(where: { containers.contains($0.name) }) == 1, members.count < 2 else {
+        throw reader.failure(
+            "a bundle has one kind of container and at most one resource in it",
+            expected: list(containers, last: "or"))
+    }
+    var statement = ConfigurationStatement(.object(.resources), bundle)
+    statement.members = members
+    return statement
+}

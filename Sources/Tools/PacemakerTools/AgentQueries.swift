@@ -1,0 +1,112 @@
+internal import Agents
+internal import ClusterSession
+internal import CommandLineSupport
+internal import ToolReports
+internal import XMLTree
+
+/// What `crm_resource` is asked about the agents of this machine: shells do so before they configure a resource.
+///
+/// - Source: crm_resource(8); output and exit codes as Pacemaker 2.1.5 gives them.
+let agentQueries = [
+    CommandOption("show-metadata", value: "CLASS:[PROVIDER:]TYPE", "What an agent says about itself"),
+    CommandOption("list-standards", "The classes of agents"),
+    CommandOption("list-ocf-providers", value: "TYPE", "The providers of ocf agents, whatever type is named")
+        .withOptionalValue,
+    CommandOption("list-ocf-alternatives", value: "TYPE", "The providers that have such an ocf agent"),
+    CommandOption("list-agents", value: "CLASS[:PROVIDER]", "The agents of a class"),
+]
+
+/// Answers such a query; `false` when it is none.
+func answerAgentQuery(
+    _ session: Session, _ arguments: Arguments, _ output: inout ToolOutput
+) throws(CommandFailure) -> Bool {
+    // Looking for all agents takes longer than any other answer.
+    var catalogue: AgentCatalogue { session.agents.catalogue }
+    func list(_ names: [String], _ list: XMLElement, _ item: String) {
+        output.begin(nil, list)
+        for name in names { output.item(name, XMLElement(item, text: name)) }
+        output.end()
+    }
+    if let name = arguments.value("show-metadata") {
+        let text = try metadata(ofAgent: name, session)
+        output.item(text, XMLElement("metadata", text: text))
+    } else if arguments.has("list-standards") {
+        let names = ["ocf", "lsb", "service", "systemd", "stonith"]
+        list(names, XMLElement("list", ["name": "standards", "count": String(names.count)]), "item")
+    } else if arguments.has("list-ocf-providers") {
+        list(catalogue.providers, XMLElement("providers", ["standard": "ocf"]), "provider")
+    } else if let type = arguments.value("list-ocf-alternatives") {
+        let names = catalogue.alternatives(ofType: type).compactMap(\.provider)
+        guard !names.isEmpty else { throw .noSuchObject("No OCF providers found for \(type)") }
+        list(names, XMLElement("providers", ["for": type]), "provider")
+    } else if let text = arguments.value("list-agents") {
+        let parts = text.split(separator: ":", maxSplits: 1).map(String.init)
+        let provider = parts.count > 1 ? parts[1] : nil
+        let standard = AgentStandard(rawValue: parts.first ?? "")
+        let types = standard.map { catalogue.types(of: $0, provider: provider) } ?? []
+        // Several providers may have an agent of one name.
+        let names = standard == .ocf ? types : types.uniqued
+        guard !names.isEmpty else { throw CommandFailure(.failure, "No agents found for standard '\(text)'") }
+        list(names, XMLElement("agents", ["standard": parts[0], "provider": provider]), "agent")
+    } else {
+        return false
+    }
+    return true
+}
+
+/// What a fence agent says of itself, as it holds in a cluster: nobody has to configure what is to be done with which node, and
+/// devices can be started and stopped.
+private func fencingMetadata(_ text: String) -> String {
+    guard var agent = try? XMLElement(parsing: text) else { return text }
+    for part in agent.children.indices {
+        if agent.children[part].name == "parameters" {
+            for index in agent.children[part].children.indices {
+                let name = agent.children[part].children[index]["name"] ?? ""
+                if ["action", "plug", "port"].contains(name) {
+                    agent.children[part].children[index]["required"] = "0"
+                }
+            }
+        } else if agent.children[part].name == "actions",
+            !agent.children[part].children.contains(where: { $0["name"] == "stop" })
+        {
+            for name in ["stop", "start"] {
+                agent.children[part].children.append(XMLElement("action", ["name": name, "timeout": "20s"]))
+            }
+        }
+    }
+    return agent.formatted()
+}
+
+func metadata(ofAgent name: String, _ session: Session) throws(CommandFailure) -> String {
+    let parts = name.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
+    guard let standard = AgentStandard(rawValue: parts[0]), parts.count >= (standard == .ocf ? 3 : 2) else {
+        throw .noSuchObject("'\(name)' is not a valid agent specification")
+    }
+    let agent =
+        standard == .ocf
+        ? AgentReference(.ocf, provider: parts[1], parts.dropFirst(2).joined(separator: ":"))
+        : AgentReference(standard, parts.dropFirst().joined(separator: ":"))
+    if let text = session.agents.metadataText(of: agent), !trimmed(text).isEmpty {
+        return trimmed(standard == .stonith ? fencingMetadata(text) : text)
+    }
+    let services: [AgentStandard] = standard == .service ? [.systemd, .lsb] : [standard]
+    let isService = standard != .ocf && standard != .stonith
+    guard isService,
+        services.contains(where: { session.agents.catalogue.types(of: $0).contains(agent.type) })
+    else { throw .noSuchObject("Metadata query for \(name) failed: No such device or address") }
+    return """
+        <?xml version="1.0"?>
+        <resource-agent name="\(agent.type)" version="0.1">
+          <version>1.1</version>
+          <longdesc lang="en">The service \(agent.type) of this machine</longdesc>
+          <shortdesc lang="en">\(agent.type)</shortdesc>
+          <parameters/>
+          <actions>
+            <action name="start" timeout="100s"/>
+            <action name="stop" timeout="100s"/>
+            <action name="monitor" timeout="100s" interval="60s"/>
+            <action name="meta-data" timeout="5s"/>
+          </actions>
+        </resource-agent>
+        """
+}

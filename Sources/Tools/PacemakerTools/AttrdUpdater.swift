@@ -1,0 +1,157 @@
+internal import APIMessages
+internal import CIB
+internal import ClusterClient
+internal import ClusterSession
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import RegularExpressions
+internal import ToolReports
+internal import XMLTree
+
+/// `attrd_updater`: node attributes until the node leaves.
+///
+/// A change is known to all nodes when the program returns; the CIB tells of it then, after its delay, or never.
+///
+/// - Source: attrd_updater(8); output and exit codes as Pacemaker 2.1.5 gives them.
+let attrdUpdaterProgram = Command(
+    "attrd_updater", "Query or change node attributes that live until the node leaves",
+    usage: ["-n NAME -U VALUE [-N NODE]", "-n NAME -Q [-A|-N NODE]", "-n NAME -D [-N NODE]"],
+    options: [
+        CommandOption("name", "n", value: "NAME", "The attribute"),
+        CommandOption("pattern", "P", value: "REGEX", "Every attribute of the node that matches"),
+        CommandOption("update", "U", value: "VALUE", "Set the value; NAME++ and NAME+=N count up"),
+        CommandOption("value", "v", value: "VALUE", "The same"),
+        CommandOption("update-both", "B", value: "VALUE", "Set the value, and the delay as -d says"),
+        CommandOption("update-delay", "Y", "Set the delay only, as -d says"),
+        CommandOption("query", "Q", "Show the value"), CommandOption("delete", "D", "Remove the attribute"),
+        CommandOption("refresh", "R", "Have the CIB tell now of all values that wait for their delay"),
+        CommandOption(
+            "delay", "d", value: "SECONDS", "With -B and -Y: so long nothing may change before the CIB tells of it"),
+        CommandOption("set", "s", value: "ID", "The set that holds a new attribute in the CIB"),
+        CommandOption("section", "S", value: "SECTION", choices: lifetimes, "The same as --lifetime"),
+        CommandOption("node", "N", value: "NODE", "Of this node; the local one when none is named"),
+        CommandOption("all", "A", "Of all nodes"),
+        CommandOption("lifetime", "l", value: "TIME", choices: lifetimes, "With each, it lives until the node leaves"),
+        CommandOption("utilization", "z", "It says how much the node can bear; the CIB tells of it at once"),
+        CommandOption("private", "p", "A new attribute never enters the CIB"),
+        CommandOption(
+            "wait", "W", value: "UNTIL", choices: ["no", "local", "cluster"],
+            "With each, all nodes know the value when this ends"),
+        CommandOption("quiet", "q", "Accepted, has no effect"),
+        CommandOption("verbose", "V", "Accepted, has no effect"),
+        CommandOption("version", "$", "Show the version"),
+    ] + formOptions
+) { session, arguments in
+    var output = session.toolOutput(arguments)
+    try updateAttribute(session, arguments, &output)
+    try session.show(&output, arguments)
+}
+
+private let lifetimes = ["reboot", "status", "forever", "nodes"]
+
+private func updateAttribute(_ session: Session, _ arguments: Arguments, _ output: inout ToolOutput) throws {
+    // Of several commands the last one counts: Hawk asks with `-R -Q`.
+    let commands = ["update", "value", "update-both", "update-delay", "query", "delete", "refresh"]
+    let command = arguments.values.last { commands.contains($0.option) }?.option
+    let update =
+        command == "delete"
+        ? nil : arguments.value("update") ?? arguments.value("value") ?? arguments.value("update-both")
+    if command == "refresh" {
+        let node = try session.localNodeName()
+        for name in try session.knownAttributes().map(\.name).uniqued {
+            var change = NodeAttributeChange(node: node, name: name, value: nil, lifetime: .reboot)
+            change.part = .refresh
+            try session.connection().perform(.setAttribute(change))
+        }
+        return
+    }
+    if let text = arguments.value("pattern"), arguments.has("update-both") || arguments.has("update-delay") {
+        guard let pattern = PatternExpression(text) else {
+            throw CommandFailure.usage("\"\(text)\" is no regular expression")
+        }
+        for name in try session.knownAttributes().map(\.name).uniqued where pattern.captures(in: name) != nil {
+            var one = Arguments(words: [])
+            for (option, value) in arguments.values where option != "pattern" { one.set(option, value) }
+            one.set("name", name)
+            try updateAttribute(session, one, &output)
+        }
+        return
+    }
+    if let pattern = arguments.value("pattern") {
+        var same = Arguments(words: [])
+        for (name, value) in [("pattern", pattern), ("lifetime", "reboot")] { same.set(name, value) }
+        if let node = arguments.value("node") { same.set("node", node) }
+        if let update { same.set("update", update) } else if arguments.has("delete") { same.set("delete", "") }
+        for (option, value) in arguments.values where formOptions.contains(where: { $0.long == option }) {
+            same.set(option, value)
+        }
+        output = ToolOutput(.none)
+        return try crmAttributeProgram.run(session, same)
+    }
+    guard let name = arguments.value("name") else { throw CommandFailure.usage("Command requires --name argument") }
+    for (option, letter) in [("update-both", "B"), ("update-delay", "Y")]
+    where arguments.has(option) && !arguments.has("delay") {
+        // The incumbent says so, changes nothing, and counts it as success.
+        output.remark("Warning: '\(letter)' command given without required --delay")
+        return
+    }
+    let isQuery = command == "query"
+    if isQuery || update == nil && !arguments.has("delete") {
+        if arguments.has("update-delay"), !isQuery {
+            let node = try arguments.value("node") ?? session.localNodeName()
+            return try session.connection().perform(.setAttribute(try change(of: name, on: node, arguments, .delay)))
+        }
+        // An agent means the node that it works for, a person all.
+        let node = arguments.value("node") ?? session.environment["OCF_RESKEY_CRM_meta_on_node"]
+        return try showAttribute(name, session, node: arguments.has("all") ? nil : node, &output)
+    }
+    let asked = try arguments.value("node") ?? session.localNodeName()
+    var change = try change(of: name, on: asked, arguments, arguments.has("update-both") ? .both : .value)
+    do throws(CommandFailure) { change.node = try session.nodeElement(asked).name } catch {
+        guard error.code == .noSuchObject else { throw error }
+        // It may come yet.
+        change.mayBeForStranger = true
+    }
+    // One that nobody has heard of is known from then on.
+    if update == nil,
+        try session.knownAttributes().contains(where: { $0.isRemoved && $0.name == name && $0.node == change.node })
+    {
+        return
+    }
+    change.value = update.map { valueIncrement($0, of: name)?.text ?? $0 }
+    try session.connection().perform(.setAttribute(change))
+}
+
+/// As with the incumbent, a plain `-U` leaves the delay alone, whatever `-d` says.
+private func change(
+    of name: String, on node: String, _ arguments: Arguments, _ part: NodeAttributeChange.Part
+) throws(CommandFailure) -> NodeAttributeChange {
+    var change = NodeAttributeChange(node: node, name: name, value: nil, lifetime: .reboot)
+    change.isPrivate = arguments.has("private") && !arguments.has("delete")
+    (change.set, change.isUtilization) = (arguments.value("set"), arguments.has("utilization"))
+    guard part != .value, let text = arguments.value("delay") else { return change }
+    guard let delay = Duration(intervalText: text) else {
+        throw .usage("the delay is \"\(text)\", expected seconds, or a number with a unit such as 5s")
+    }
+    (change.part, change.delay) = (part, delay)
+    return change
+}
+
+private func showAttribute(
+    _ name: String, _ session: Session, node: String?, _ output: inout ToolOutput
+) throws(CommandFailure) {
+    let known = try session.knownAttributes().filter { $0.name == name }
+    guard !known.isEmpty else {
+        throw CommandFailure(.configuration, "Could not query value of \(name): attribute does not exist")
+    }
+    var shown = known
+    if let node {
+        shown = known.filter { NodeName(node).matches($0.node) }
+        if shown.isEmpty { shown = [TransientAttribute(node: node, name: name, value: "")] }
+    }
+    for attribute in shown {
+        output.item(
+            "name=\"\(name)\" host=\"\(attribute.node)\" value=\"\(attribute.value)\"",
+            XMLElement("attribute", ["name": name, "value": attribute.value, "host": attribute.node]))
+    }
+}

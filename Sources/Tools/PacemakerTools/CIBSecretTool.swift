@@ -1,0 +1,36 @@
+internal import APIMessages
+internal import Agents
+internal import ClusterCommands
+internal import ClusterConfiguration
+internal import ClusterSession
+internal import ClusterStore
+internal import CommandLineSupport
+internal import ToolReports
+internal import XMLTree
+
+/// `cibsecret`: parameters whose values are kept in files of the nodes and not in the CIB.
+///
+/// - Source: cibsecret(8).
+let cibsecretProgram = Command(
+    "cibsecret", "Keep passwords out of the CIB",
+    usage: [
+        "[-C] set RESOURCE PARAMETER [VALUE]", "[-C] get|check|delete RESOURCE PARAMETER",
+        "stash|unstash RESOURCE PARAMETER",
+        "sync",
+    ],
+    details: """
+        The CIB says lrm:// for such a parameter. All members get a changed value at once, and nodes that come later get it then. With
+        -C the CIB is neither read nor changed. Without VALUE it is asked for, or read from standard input. Only a secret is deleted: a
+        parameter that the CIB has in plain text stays.
+        """,
+    options: [CommandOption("version", "$", "Show the version")],
+    words: [
+        .choice(["set", "get", "check", "stash", "unstash", "delete", "sync"]), .resource,
+    ], takesRawWords: true
+) { session, arguments in
+    var words = arguments.words
+    let usesCIB = words.first != "-C"
+    if !usesCIB { words.removeFirst() }
+    if words == ["sync"] { return try session.connection().perform(.shareSecrets) }
+    try workOnSecret(words, usesCIB: usesCIB, session)
+}

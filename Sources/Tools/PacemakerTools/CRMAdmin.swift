@@ -1,0 +1,104 @@
+internal import APIMessages
+internal import ClusterClient
+internal import ClusterCommands
+internal import ClusterSession
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import ConfigurationLanguage
+internal import Scheduler
+internal import ToolReports
+internal import XMLTree
+
+/// `crmadmin`: whether a node's controller answers, which one is designated, which nodes there are. Fence handlers of DRBD ask it, and
+/// shells before they wait.
+///
+/// - Source: crmadmin(8); output and exit codes as Pacemaker 2.1.5 gives them.
+let crmAdminProgram = Command(
+    "crmadmin", "Ask the controllers of the nodes", usage: ["-S NODE", "-D", "-N [all|cluster|guest|remote]", "-P"],
+    options: [
+        CommandOption("status", "S", value: "NODE", "What the controller of this node does"),
+        CommandOption("dc_lookup", "D", "The designated controller"),
+        CommandOption("nodes", "N", value: "TYPE", "All nodes, or those of one type").withOptionalValue,
+        CommandOption("pacemakerd", "P", "Whether the cluster's daemon runs here"),
+        CommandOption("bash-export", "B", "With -N: as commands of a shell"),
+        CommandOption("timeout", "t", value: "TIME", "Accepted, has no effect: the daemon answers at once"),
+        CommandOption("ipc-name", "i", value: "NAME", "Accepted, has no effect"),
+        CommandOption("quiet", "q", "Show what was asked for, and no more"),
+    ] + formOptions + commonIncumbentOptions
+) { session, arguments in
+    var output = session.toolOutput(arguments)
+    let isQuiet = arguments.has("quiet")
+    if let node = arguments.value("status") {
+        let state = try controllerState(of: node, session)
+        output.item(
+            isQuiet ? state : "Controller on \(node) in state \(state): ok",
+            XMLElement("crmd", ["node_name": node, "state": state, "result": "ok"]))
+    } else if arguments.has("dc_lookup") {
+        guard let node = try session.connection().activity()?.controller else {
+            throw CommandFailure(.noHost, "there is no designated controller yet")
+        }
+        output.item(isQuiet ? node : "Designated Controller is: \(node)", XMLElement("dc", ["node_name": node]))
+    } else if arguments.has("pacemakerd") {
+        _ = try session.connection().activity()
+        let element = daemonElement(at: session.facilities.now().seconds)
+        output.item(
+            isQuiet
+                ? "running"
+                : "Status of pacemakerd: 'Pacemaker is running' (last updated \(element["last_updated"] ?? ""))",
+            element)
+    } else if arguments.has("nodes") {
+        try listNodes(session, arguments, &output)
+    } else {
+        throw CommandFailure.usage("Must specify a command option")
+    }
+    try session.show(&output, arguments)
+}
+
+/// In the words of the incumbent's state machine.
+private func controllerState(of node: String, _ session: Session) throws(CommandFailure) -> String {
+    guard let activity = try session.connection().activity(), activity.members.contains(where: NodeName(node).matches)
+    else {
+        throw CommandFailure(
+            .timeout, "the controller of \(node) does not answer: the node is no member of the cluster")
+    }
+    guard NodeName(node).matches(activity.controller) else { return "S_NOT_DC" }
+    return switch activity.activity {
+    case _ where activity.phase == .joining: "S_PENDING"
+    case _ where activity.phase == .leaving: "S_STOPPING"
+    case .idle: "S_IDLE"
+    case .computing: "S_POLICY_ENGINE"
+    case .transition: "S_TRANSITION_ENGINE"
+    }
+}
+
+private func listNodes(
+    _ session: Session, _ arguments: Arguments, _ output: inout ToolOutput
+) throws(CommandFailure) {
+    let known = ["cluster", "guest", "remote"]
+    let text = arguments.value("nodes") ?? ""
+    let types = text.isEmpty || text == "all" ? known : text.split(separator: ",").map(String.init)
+    guard types.allSatisfy(known.contains) else {
+        throw .usage("the type is \"\(text)\", expected all, or some of cluster, guest and remote")
+    }
+    let draft = try session.currentDraft()
+    let nodes = try session.status().nodes.compactMap { node -> (type: String, name: String, id: String)? in
+        switch node.kind {
+        case .member: ("cluster", node.name, node.id)
+        case .remote: ("remote", node.name, node.id)
+        // What runs the containers of a bundle is in no configuration.
+        case .guest(let launcher, _): draft.resource(launcher) == nil ? nil : ("guest", node.name, node.id)
+        }
+    }
+    output.begin(nil, XMLElement("nodes"))
+    for type in types {
+        for node in nodes where node.type == type {
+            output.item(
+                arguments.has("bash-export")
+                    ? "export \(node.name)=\(node.id)"
+                    : arguments.has("quiet") ? node.name : "\(type) node: \(node.name) (\(node.id))",
+                XMLElement("node", ["type": type, "name": node.name, "id": node.id]))
+        }
+    }
+    output.end()
+    if !nodes.contains(where: { types.contains($0.type) }) { output.remark("No nodes configured") }
+}

@@ -1,0 +1,355 @@
+internal import APIMessages
+internal import CIB
+internal import ClusterClient
+internal import ClusterCommands
+internal import ClusterSession
+internal import CommandLineSupport
+internal import ConfigurationLanguage
+internal import RegularExpressions
+internal import ToolReports
+internal import XMLTree
+
+/// `crm_attribute`: node attributes, promotion scores, cluster options and defaults; what agents call most.
+///
+/// - Source: crm_attribute(8); output and exit codes as Pacemaker 2.1.5 gives them.
+let crmAttributeProgram = Command(
+    "crm_attribute", "Query or change node attributes, cluster options and defaults",
+    usage: ["--query -n NAME", "--update VALUE -n NAME [-N NODE] [-l forever|reboot]", "--delete -n NAME …"],
+    options: [
+        CommandOption("name", "n", value: "NAME", "The attribute"),
+        CommandOption("attr-name", value: "NAME", "The same, an older name"),
+        CommandOption("pattern", "P", value: "REGEX", "Every attribute that matches, until the node leaves"),
+        CommandOption("query", "G", "Show the value"),
+        CommandOption("get-value", "The same, an older name"),
+        CommandOption("update", "v", value: "VALUE", "Set the value; NAME++ and NAME+=N count up"),
+        CommandOption("attr-value", value: "VALUE", "The same, an older name"),
+        CommandOption("delete", "D", "Remove the attribute"),
+        CommandOption("delete-attr", "The same, an older name"),
+        CommandOption("node", "N", value: "NODE", "Of this node; the local one when none is named"),
+        CommandOption("node-uname", "U", value: "NODE", "The same, an older name"),
+        CommandOption("uname", value: "NODE", "The same, a still older name"),
+        CommandOption("inhibit-policy-engine", "!", "Accepted, has no effect"),
+        CommandOption("type", "t", value: "SECTION", "crm_config, nodes, status, tickets, rsc_defaults or op_defaults"),
+        CommandOption("lifetime", "l", value: "TIME", "forever, or until reboot"),
+        CommandOption("promotion", "p", value: "RESOURCE", "The promotion score of the resource, or of the agent's own")
+            .withOptionalValue,
+        CommandOption("utilization", "z", "A capacity of the node instead of an attribute"),
+        CommandOption("default", "d", value: "VALUE", "What a query shows when nothing is set"),
+        CommandOption("id", "i", value: "ID", "The attribute's own id, where several have the name"),
+        CommandOption("attr-id", value: "ID", "The same, an older name"),
+        CommandOption("set-name", "s", value: "ID", "The set of the attribute or option"),
+        CommandOption(
+            "wait", "W", value: "UNTIL", choices: ["no", "local", "cluster"],
+            "With each, all nodes know the value when this ends"),
+        CommandOption("quiet", "q", "Show the value only"),
+        CommandOption("list-options", value: "SET", "Which options there are: cluster"),
+        CommandOption("all", "a", "With --list-options: all of them, which is what it shows anyway"),
+    ] + formOptions + commonIncumbentOptions
+) { session, arguments in
+    var output = session.toolOutput(arguments)
+    if try !OptionList.answer(OptionList.ofAttributes, arguments, &output) {
+        try runAttributeProgram(session, AttributeRequest(arguments, session), &output)
+    }
+    try session.show(&output, arguments)
+}
+
+/// `crm_master`: the older name of `crm_attribute --promotion`.
+let crmMasterProgram = Command(
+    "crm_master", "Query or change a promotion score", usage: crmAttributeProgram.usage,
+    options: crmAttributeProgram.options + [CommandOption("resource", "r", value: "RESOURCE", "The resource")]
+) { session, arguments in
+    var arguments = arguments
+    guard let resource = arguments.value("resource") ?? session.environment["OCF_RESOURCE_INSTANCE"], !resource.isEmpty
+    else { throw CommandFailure(.failure, "No resource specified: expected -r RESOURCE, or a call by an agent") }
+    arguments.set("promotion", resource)
+    // Without a lifetime these scores were configuration, which is what the old name still means.
+    if !arguments.has("lifetime") { arguments.set("lifetime", "forever") }
+    try crmAttributeProgram.run(session, arguments)
+}
+
+/// One call of crm_attribute, understood.
+struct AttributeRequest {
+    enum Place: Equatable {
+        case section(CIBSection)
+        case node(String, setName: String)
+        /// Until the node leaves.
+        case transient(String)
+        /// Beside the states of tickets, for whoever grants them.
+        case tickets
+    }
+    enum Action {
+        case query
+        case update(String)
+        case delete
+    }
+
+    var place: Place
+    var action: Action
+    var name: String?
+    var pattern: String?
+    var fallback: String?
+    var isQuiet: Bool
+    /// The id of the only set that counts; `nil` for all, and the usual one for something new.
+    var set: String?
+    /// The id of the only attribute that counts, and of a new one.
+    var id: String?
+    /// Whether it says how much the node can bear.
+    var isUtilization: Bool
+
+    init(_ arguments: Arguments, _ session: Session) throws(CommandFailure) {
+        name = arguments.value("name") ?? arguments.value("attr-name") ?? arguments.word(0)
+        pattern = arguments.value("pattern")
+        fallback = arguments.value("default")
+        isQuiet = arguments.has("quiet")
+        set = arguments.value("set-name")
+        id = arguments.value("id") ?? arguments.value("attr-id")
+        if let set, !isIdentifier(set) { throw .usage("\"\(set)\" cannot be the id of a set") }
+        // Of several commands the last one counts.
+        let commands = ["query", "get-value", "update", "attr-value", "delete", "delete-attr"]
+        let command = arguments.values.last { commands.contains($0.option) }
+        switch command?.option {
+        case "update", "attr-value": action = .update(command?.value ?? "")
+        case "delete", "delete-attr": action = .delete
+        default: action = .query
+        }
+        if let resource = arguments.value("promotion") {
+            let own = session.environment["OCF_RESOURCE_INSTANCE"] ?? ""
+            guard let id = [resource, own].first(where: { !$0.isEmpty }) else {
+                throw .usage(
+                    "-p/--promotion must be called from an OCF resource agent or with a resource ID specified")
+            }
+            name = "master-\(id)"
+        }
+        place = try Self.place(arguments, session)
+        isUtilization = arguments.has("utilization")
+        if pattern != nil {
+            if case .query = action { return }
+            guard isTransient else {
+                throw .usage("Error: pattern can only be used with query, or with till-reboot update or delete")
+            }
+        } else if name == nil, id == nil {
+            if case .delete = action { throw .usage("Error: must specify attribute name or pattern to delete") }
+            guard case .query = action else { throw .usage("an attribute name is needed: -n NAME") }
+        }
+    }
+
+    private static func place(
+        _ arguments: Arguments, _ session: Session
+    ) throws(CommandFailure) -> Place {
+        // The type may say the lifetime, too.
+        let said = arguments.value("type")
+        let type = ["reboot": "status", "forever": "nodes"][said ?? ""] ?? said
+        let lifetime = arguments.value("lifetime")
+        let node = arguments.value("node") ?? arguments.value("node-uname") ?? arguments.value("uname")
+        switch (type, lifetime) {
+        case ("crm_config"?, _): return .section(.clusterOptions)
+        case ("rsc_defaults"?, _): return .section(.resourceDefaults)
+        case ("op_defaults"?, _): return .section(.operationDefaults)
+        case ("tickets"?, _): return .tickets
+        case ("nodes"?, _), ("status"?, _), (nil, _): break
+        case (let other?, _):
+            throw CommandFailure(
+                .protocolError,
+                "the type is \"\(other)\", expected crm_config, nodes, status, tickets, rsc_defaults or op_defaults")
+        }
+        guard lifetime.map({ ["forever", "reboot"].contains($0) }) ?? true else {
+            throw CommandFailure(
+                .protocolError, "the lifetime is \"\(lifetime ?? "")\", expected forever or reboot")
+        }
+        let hasPromotion = arguments.has("promotion")
+        let isNodes = type == "nodes"
+        let isTransient = lifetime == "reboot" || type == "status" || (hasPromotion && lifetime == nil)
+        guard isNodes || arguments.has("utilization") || isTransient || node != nil || lifetime != nil else {
+            return .section(.clusterOptions)
+        }
+        var name = node ?? ""
+        if node == nil { name = try session.localNodeName() }
+        if isTransient, lifetime != "forever", !isNodes {
+            return .transient(node == nil ? name : try session.nodeElement(name).name)
+        }
+        return .node(name, setName: arguments.has("utilization") ? "utilization" : "instance_attributes")
+    }
+
+    /// Whether an attribute is one of those that the request is about; with `nil` whatever its name is.
+    func means(_ attribute: NameValue, _ name: String?) -> Bool {
+        (name ?? attribute.name) == attribute.name && (id ?? attribute.id) == attribute.id
+    }
+
+    /// Whether it is about what a node has until it leaves.
+    var isTransient: Bool {
+        if case .transient = place { true } else { false }
+    }
+
+    var scope: String {
+        switch place {
+        case .section(let section): section.rawValue
+        case .node: "nodes"
+        case .transient: "status"
+        case .tickets: "tickets"
+        }
+    }
+}
+
+private func runAttributeProgram(
+    _ session: Session, _ request: AttributeRequest, _ output: inout ToolOutput
+) throws(CommandFailure) {
+    // Agents set values often: that needs no look at the present one.
+    if case .update(let text) = request.action, let name = request.name, request.pattern == nil {
+        return try change(name, to: text, session, request)
+    }
+    let present = try values(session, request)
+    switch request.action {
+    case .query: try show(present, session, request, &output)
+    case .update(let text):
+        if present.isEmpty, request.pattern == nil { throw .nothingThere }
+        for pair in present { try change(pair.name, to: text, session, request) }
+    case .delete:
+        if request.pattern == nil, present.count > 1 {
+            for line in matches(present) { output.remark(line) }
+            return
+        }
+        // A running cluster keeps the latter itself, and they have no id there.
+        let isTold = try !session.connection().isLive || !request.isTransient
+        let what = [.section(.clusterOptions), .tickets].contains(request.place) ? "option" : "attribute"
+        let set = request.set.map { "set=\($0) " } ?? ""
+        for pair in present {
+            try change(pair.name, to: nil, session, request)
+            guard isTold else { continue }
+            output.remark("Deleted \(request.scope) \(what): id=\(pair.id ?? "") \(set)name=\(pair.name)")
+        }
+    }
+}
+
+/// What several attributes of one name are told apart by.
+private func matches(_ present: [NameValue]) -> [String] {
+    ["Multiple attributes match name=\(present.first?.name ?? "")"]
+        + present.map { "  Value: \($0.value) \t(id=\($0.id ?? ""))" }
+}
+
+/// The attribute that is to be changed, of those that have its name; `nil` for a new one.
+private func only(_ present: [NameValue]) throws(CommandFailure) -> NameValue? {
+    if present.count < 2 { return present.first }
+    throw CommandFailure(
+        .notUnique, (["Please choose one of these by its id: --id ID"] + matches(present)).joined(separator: "\n"))
+}
+
+/// What is set now, of the names asked for.
+private func values(_ session: Session, _ request: AttributeRequest) throws(CommandFailure) -> [NameValue] {
+    let all: [NameValue]
+    switch request.place {
+    case .section(let section):
+        let element = try session.connection().query(xpath: "/cib/configuration/\(section.rawValue)").first
+        all = options(in: element, request)
+    case .tickets: all = options(in: try session.connection().query(xpath: "/cib/status/tickets").first, request)
+    case .node(let name, let setName): all = try session.nodeElement(name).values(in: setName)
+    case .transient(let node):
+        all = try session.transientAttributes(node: node).filter { $0.isUtilization == request.isUtilization }
+            .map { NameValue(name: $0.name, value: $0.value, id: $0.id) }
+    }
+    if let text = request.pattern {
+        guard let pattern = PatternExpression(text) else {
+            throw .usage("\"\(text)\" is no regular expression")
+        }
+        return all.filter { pattern.captures(in: $0.name) != nil }
+    }
+    return all.filter { request.means($0, request.name) }
+}
+
+private func show(
+    _ present: [NameValue], _ session: Session, _ request: AttributeRequest, _ output: inout ToolOutput
+) throws(CommandFailure) {
+    var present = present
+    if present.isEmpty, let fallback = request.fallback, let name = request.name {
+        present = [NameValue(name: name, value: fallback)]
+    }
+    guard !present.isEmpty else { throw .nothingThere }
+    let id = request.id.map { "id=\($0) " } ?? " "
+    for pair in present {
+        output.item(
+            request.isQuiet ? pair.value : "scope=\(request.scope) \(id)name=\(pair.name) value=\(pair.value)",
+            XMLElement(
+                "attribute", ["name": pair.name, "value": pair.value, "scope": request.scope, "id": request.id]))
+    }
+}
+
+private func change(
+    _ name: String, to value: String?, _ session: Session, _ request: AttributeRequest
+) throws(CommandFailure) {
+    let increment = value.flatMap { valueIncrement($0, of: name) }
+    switch request.place {
+    case .transient(let node):
+        var change = NodeAttributeChange(node: node, name: name, value: increment?.text ?? value, lifetime: .reboot)
+        (change.set, change.isUtilization) = (request.set, request.isUtilization)
+        try session.connection().perform(.setAttribute(change))
+    case .tickets:
+        let present = try only(values(session, request))
+        let set = present?.set ?? request.set ?? "status-tickets"
+        let id = present?.id ?? request.id ?? "\(set)-\(name)"
+        let pair = XMLElement(
+            "nvpair", ["id": id, "name": name, "value": increment?.applied(to: present?.value) ?? value])
+        let tickets = XMLElement(
+            "tickets", children: [XMLElement("instance_attributes", ["id": set], children: [pair])])
+        let edit: CIBOperation =
+            value == nil
+            ? .delete(pair, in: .section(.status)) : .modify(tickets, in: .section(.status), allowsCreation: true)
+        _ = try session.connection().change([edit], expecting: nil)
+    case .node(let node, let setName):
+        if increment == nil, let value, try changeStanding(name, value, session, request) { return }
+        try session.edit(checks: false) { draft throws(CommandFailure) in
+            let present = try only(draft.requireNode(node).values(in: setName).filter { request.means($0, name) })
+            let value = increment?.applied(to: present?.value) ?? value
+            try draft.setValue(name, value, in: setName, ofNode: node, setID: request.set, pairID: request.id)
+        }
+    case .section(let section):
+        try session.edit(checks: false) { draft throws(CommandFailure) in
+            let present = try only(
+                options(in: draft.configuration.child(section.rawValue), request).filter { request.means($0, name) })
+            let holder = request.set ?? present?.set
+            guard let value else {
+                return try draft.removeOptions([name], from: section, setID: holder, pairID: request.id)
+            }
+            let usual = section == .clusterOptions ? "cib-bootstrap-options" : "\(section.rawValue)-options"
+            let setName = section == .clusterOptions ? "cluster_property_set" : "meta_attributes"
+            let pair = XMLElement(
+                "nvpair", ["id": request.id, "name": name, "value": increment?.applied(to: present?.value) ?? value])
+            try draft.mergeOptions(XMLElement(setName, ["id": holder ?? usual], children: [pair]), into: section)
+        }
+    }
+}
+
+/// Gives a node's attribute that is there already another value. Agents do that again and again, and need not know the whole document for it.
+///
+/// - Returns: whether it is there.
+private func changeStanding(
+    _ name: String, _ value: String, _ session: Session, _ request: AttributeRequest
+) throws(CommandFailure) -> Bool {
+    guard !session.isBatch, request.set == nil, try session.connection().isLive else { return false }
+    guard let standing = try only(values(session, request)), standing.name == name, let id = standing.id else {
+        return false
+    }
+    if standing.value == value {
+        try session.connection().warnOfFailingDisks()
+        return true
+    }
+    do {
+        try session.changeOnTrial([.modify(XMLElement("nvpair", ["id": id, "value": value]))], expecting: nil)
+        return true
+    } catch {
+        // The attribute was removed meanwhile, or the value is not allowed: the full edit handles both.
+        guard [.noSuchObject, .dataError, .insufficientPrivileges].contains(error.code) else { throw error }
+        return false
+    }
+}
+
+/// `NAME++` or `NAME+=N`, also with the word `value` for the name; `nil` for a plain value.
+func valueIncrement(_ text: String, of name: String) -> ValueIncrement? {
+    ValueIncrement(text, of: name) ?? ValueIncrement(text, of: "value")
+}
+
+private func options(in section: XMLElement?, _ request: AttributeRequest) -> [NameValue] {
+    (section?.children ?? []).filter { request.set == nil || $0.id == request.set }.flatMap { set in
+        set.children("nvpair").map { pair in
+            NameValue(name: pair["name"] ?? "", value: pair["value"] ?? "", id: pair.id, set: set.id)
+        }
+    }
+}

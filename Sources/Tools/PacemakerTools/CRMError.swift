@@ -1,0 +1,55 @@
+internal import ClusterSession
+internal import CommandLineSupport
+internal import ToolReports
+internal import XMLTree
+
+/// `crm_error`: what the numbers mean with which tools end and which libraries return.
+///
+/// - Source: crm_error(8) of Pacemaker 2.1.5.
+let crmErrorProgram = Command(
+    "crm_error", "Say what the numbers of errors mean", usage: ["[-X|-r] [-n] NUMBER …", "[-X|-r] [-n] -l"],
+    options: [
+        CommandOption("name", "n", "Also what the sources call it"),
+        CommandOption("list", "l", "All that are known, as without a number"),
+        CommandOption("exit", "X", "They are exit statuses of tools"),
+        CommandOption("rc", "r", "They are what functions return"),
+    ] + formOptions + commonIncumbentOptions
+) { session, arguments in
+    let kind: ErrorMeaning.Kind = arguments.has("exit") ? .exitStatus : arguments.has("rc") ? .returnCode : .legacy
+    let showsNames = arguments.has("name")
+    var output = session.toolOutput(arguments)
+    func say(_ number: Int, _ line: String, _ meaning: ErrorMeaning) {
+        output.item(
+            line,
+            XMLElement(
+                "result-code",
+                [
+                    "code": String(number), "name": showsNames ? meaning.name : nil,
+                    "description": meaning.description,
+                ]))
+    }
+    if arguments.has("list") || arguments.words.isEmpty {
+        for number in kind.known {
+            let meaning = ErrorMeaning(number, kind)
+            let name = showsNames ? meaning.name.padded(to: 28) : ""
+            say(number, padded(number) + ": " + name + meaning.description, meaning)
+        }
+    } else {
+        for number in arguments.words.map(leadingNumber) {
+            let meaning = ErrorMeaning(number, kind)
+            say(number, (showsNames ? meaning.name + " - " : "") + meaning.description, meaning)
+        }
+    }
+    try session.show(&output, arguments)
+}
+
+private func padded(_ number: Int) -> String {
+    let text = String(number)
+    return String(repeating: " ", count: max(0, 5 - text.count)) + text
+}
+
+/// What a word begins with; the least number of 32 bits when that is none.
+private func leadingNumber(_ word: String) -> Int {
+    let digits = word.drop { $0 == "-" }.prefix { $0.isASCII && $0.isNumber }
+    return Int(word.prefix(word.count - word.drop { $0 == "-" }.count) + digits) ?? Int(Int32.min)
+}

@@ -1,0 +1,82 @@
+internal import APIMessages
+internal import CIB
+internal import ClusterCommands
+internal import ClusterSession
+internal import CommandLineSupport
+internal import Scheduler
+internal import ToolReports
+internal import XMLTree
+
+/// `crm_node`: names, ids and members, as agents ask for them.
+///
+/// - Source: crm_node(8); output and exit codes as Pacemaker 2.1.5 gives them.
+let crmNodeProgram = Command(
+    "crm_node", "Show names, ids and the members of the cluster", usage: ["-n|-i|-l|-p|-q|-N ID|-R NAME"],
+    options: [
+        CommandOption("name", "n", "This node's name"), CommandOption("cluster-id", "i", "This node's id"),
+        CommandOption("list", "l", "All nodes: id, name, member or lost"),
+        CommandOption("partition", "p", "The names of the members"),
+        CommandOption("quorum", "q", "1 with quorum, else 0"),
+        CommandOption("name-for-id", "N", value: "ID", "The name of the node with this id"),
+        CommandOption("remove", "R", value: "NAME", "Forget a node that is gone for good"),
+        CommandOption("force", "f", "Even when it is online"),
+        CommandOption("corosync", "C", "Accepted, has no effect"),
+    ] + commonIncumbentOptions
+) { session, arguments in
+    let questions = ["name", "cluster-id", "list", "partition", "quorum", "name-for-id", "remove"]
+    // Of several questions the last one counts: agents ask `crm_node -l -p` for the names of the members.
+    let question = arguments.values.last { questions.contains($0.option) }
+    let subject = question?.value ?? ""
+    switch question?.option {
+    case "name-for-id":
+        guard let node = try session.status().nodes.first(where: { $0.id == subject }) else {
+            session.console.plainError("Node is not known to cluster")
+            throw ProgramEnd(status: ExitCode.noHost.rawValue)
+        }
+        session.console.print(node.name)
+    case "remove":
+        guard arguments.has("force") else {
+            throw CommandFailure.usage("--remove forgets all that is known of the node: it needs --force")
+        }
+        // Who takes nodes out of a cluster asks this in any case, and what is gone already is no mistake.
+        do throws(CommandFailure) { try removeNode(subject, session, isForced: true) } catch {
+            guard error.code == .noSuchObject else { throw error }
+        }
+    case "cluster-id": session.console.print(try session.nodeElement(session.localNodeName()).id)
+    case "list": for line in try nodeLines(session) { session.console.print(line) }
+    case "partition": session.console.print(try members(session).map { $0 + " " }.joined())
+    case "quorum": session.console.print(try isQuorate(session) ? "1" : "0")
+    case "name": session.console.print(try session.localNodeName())
+    default:
+        session.console.write(session.dispatcher.help(for: crmNodeProgram, in: session))
+        throw ProgramEnd(status: ExitCode.usage.rawValue)
+    }
+}
+
+/// Agents ask for it often, and with many resources the whole status is long: only remote nodes make it necessary.
+private func nodeLines(_ session: Session) throws(CommandFailure) -> [String] {
+    let connection = try session.connection()
+    if let members = try connection.activity()?.members,
+        try connection.query(xpath: "/cib/status/node_state[@remote_node='true']").isEmpty
+    {
+        return try connection.query(xpath: "/cib/configuration/nodes/node").map { node in
+            let name = node["uname"] ?? ""
+            return "\(node.id ?? "") \(name) \(members.contains(name) ? "member" : "lost")"
+        }
+    }
+    return try session.status().nodes.map { "\($0.id) \($0.name) \($0.takesPart ? "member" : "lost")" }
+}
+
+private func members(_ session: Session) throws(CommandFailure) -> [String] {
+    if let activity = try session.connection().activity() { return activity.members }
+    return try session.status().nodes.filter(\.takesPart).map(\.name)
+}
+
+private func isQuorate(_ session: Session) throws(CommandFailure) -> Bool {
+    if let activity = try session.connection().activity() { return activity.isQuorate }
+    return try session.status().summary.isQuorate
+}
+
+extension NodeCondition {
+    fileprivate var takesPart: Bool { isMember || (isRemote && isOnline) }
+}

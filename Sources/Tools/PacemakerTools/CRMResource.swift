@@ -1,0 +1,352 @@
+internal import APIMessages
+internal import Agents
+internal import CIB
+internal import ClusterCommands
+internal import ClusterSession
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import ConfigurationLanguage
+internal import Scheduler
+internal import ToolReports
+internal import XMLTree
+
+/// `crm_resource`: where resources run, their values, cleaning up, moving.
+///
+/// - Source: crm_resource(8); what its queries print is as Pacemaker 2.1.5 prints it.
+let crmResourceProgram = Command(
+    "crm_resource", "Query and change resources",
+    usage: [
+        "-L|-l", "-r RESOURCE -W|-q|-w", "-r RESOURCE [-m|-z] -g|-d NAME, -p NAME -v VALUE", "-C|-R [-r RESOURCE]",
+        "-r RESOURCE -M|-B|-U [-N NODE]",
+    ],
+    options: [
+        CommandOption("resource", "r", value: "RESOURCE", "The resource"),
+        CommandOption("list", "L", "All resources with their state"),
+        CommandOption("list-raw", "l", "The ids of all instances"),
+        CommandOption("locate", "W", "The nodes that the resource runs on"),
+        CommandOption("query-xml", "q", "State and definition"), CommandOption("query-xml-raw", "w", "The same"),
+        CommandOption("constraints", "a", "The constraints that say where it may be"),
+        CommandOption("stack", "A", "The same, and those of what is placed with it"),
+        CommandOption("why", "Y", "Whether resources run, and why not"),
+        CommandOption("digests", "Digests of its parameters on the node of -N; others may follow as NAME=VALUE"),
+        CommandOption("delete", "D", "Remove it from the configuration; needs -t"),
+        CommandOption("resource-type", "t", value: "TYPE", "With -D and -S: primitive, group, clone or bundle"),
+        CommandOption("get-parameter", "g", value: "NAME", "Show a parameter"),
+        CommandOption("get-property", "G", value: "NAME", "Show its class, provider, type or description"),
+        CommandOption("set-property", "S", value: "NAME", "Set the like to the value of -v; needs -t"),
+        CommandOption("set-parameter", "p", value: "NAME", "Set a parameter to the value of -v"),
+        CommandOption("delete-parameter", "d", value: "NAME", "Remove a parameter"),
+        CommandOption("parameter-value", "v", value: "VALUE", "The value for -p"),
+        CommandOption("set-name", "s", value: "ID", "With -p and -d: only in this set"),
+        CommandOption("nvpair", "i", value: "ID", "With -p and -d: only the entry with this id"),
+        CommandOption("recursive", "With -m -p: also for what is placed with it; with -a: their constraints, too"),
+        CommandOption("meta", "m", "A meta attribute instead of a parameter"),
+        CommandOption("utilization", "z", "A utilization value instead of a parameter"),
+        CommandOption("cleanup", "C", "Forget failures"), CommandOption("refresh", "R", "Forget all, and look again"),
+        CommandOption("move", "M", "Move it to the node of -N, or away"),
+        CommandOption("ban", "B", "Keep it off a node"),
+        CommandOption("clear", "U", "Remove what -M and -B have set"),
+        CommandOption("lifetime", "u", value: "TIME", "How long -M and -B hold, as PT1H"),
+        CommandOption("promoted", "With -M and -B: only where it is promoted"),
+        CommandOption("master", "The same"),
+        CommandOption("expired", "e", "With -U: only what no longer holds"),
+        CommandOption("operation", "n", value: "OPERATION", "With -C: only if that has failed"),
+        CommandOption("interval", "I", value: "TIME", "With -C and -n: the operation's interval"),
+        CommandOption("fail", "F", "Have the cluster take it for failed on the node of -N"),
+        CommandOption("restart", "Stop it, then start it"),
+        CommandOption("wait", "Return when the cluster has settled"),
+        CommandOption("list-options", value: "SET", "Which options there are: primitive or fencing"),
+        CommandOption("all", "With --list-options: all of them, which is what it shows anyway"),
+        CommandOption("node", "N", value: "NODE", "The node"),
+        CommandOption("host-uname", "H", value: "NODE", "The same"),
+        CommandOption("force", "f", "In spite of warnings"),
+        CommandOption("timeout", "T", value: "SECONDS", "With --wait"),
+    ] + agentQueries + operationQueries + forcedOperations + commonIncumbentOptions, run: runResourceProgram)
+
+private func runResourceProgram(_ session: Session, _ arguments: Arguments) throws {
+    if !arguments.words.isEmpty, !arguments.has("digests") {
+        throw CommandFailure.usage("unexpected word \"\(arguments.words[0])\": --help lists the options")
+    }
+    if try answerOperationQuery(session, arguments) { return }
+    try forceOperationOfAgent(session, arguments)
+    var output = session.toolOutput(arguments)
+    if try !answerAgentQuery(session, arguments, &output),
+        try !OptionList.answer(OptionList.ofResources, arguments, &output),
+        try !answerAboutAll(session, arguments, &output)
+    {
+        try workOnResource(session, arguments, &output)
+    }
+    try session.show(&output, arguments)
+}
+
+/// What needs no resource; `false` when one must be named.
+private func answerAboutAll(_ session: Session, _ arguments: Arguments, _ output: inout ToolOutput) throws -> Bool {
+    let resource = arguments.value("resource")
+    let node = session.nodeOption(arguments)
+    let kinds = [("cleanup", HistoryKind.cleanup), ("refresh", .refresh)]
+    if let (_, kind) = kinds.first(where: { arguments.has($0.0) }) {
+        if let operation = arguments.value("operation"), kind == .cleanup {
+            let interval = arguments.value("interval").flatMap { Duration(intervalText: $0) } ?? .zero
+            let hasFailed = try session.status().failures.contains { failure in
+                failure.name.task == operation && failure.name.interval == UInt32(clamping: interval.milliseconds)
+                    && (resource.map { $0 == failure.name.resource } ?? true)
+                    && (node.map { $0 == failure.node } ?? true)
+            }
+            if !hasFailed { return true }
+        }
+        try session.speaking(arguments) {
+            try forgetHistory(kind, session, resource: resource, node: node, isAlone: arguments.has("force"))
+        }
+        let places = try resource == nil ? [node ?? "all nodes"] : node.map { [$0] } ?? session.currentDraft().nodeNames
+        for place in places {
+            output.remark("Cleaned up \(resource ?? "all resources") on \(place)")
+        }
+    } else if arguments.has("wait"), resource == nil {
+        try session.settle()
+    } else if arguments.has("why") {
+        if let resource { _ = try requireConfigured(resource, session) }
+        try reportReasons(session.status(), resource: resource, node: node, &output)
+    } else if arguments.has("list-raw") {
+        let names = try session.status().instances.map(\.id)
+        output.begin(nil, XMLElement("list", ["name": "resource names", "count": String(names.count)]))
+        for name in names { output.item(name, XMLElement("item", ["name": "resource"], text: name)) }
+        output.end()
+    } else if arguments.has("clear"), arguments.has("expired"), resource == nil {
+        let constraints = try session.currentDraft().configuration.child("constraints")?.children("rsc_location") ?? []
+        let moved = constraints.filter { $0.id?.hasPrefix("cli-") == true }.compactMap { $0["rsc"] }.uniqued
+        for resource in moved { try move("clear", resource, node, session, arguments, &output) }
+    } else if arguments.has("list")
+        || arguments.values.allSatisfy({ detailOptions.contains($0.option) || isForm($0.option) })
+    {
+        if output.form == .text(isFancy: false) { output = ToolOutput(.text(isFancy: true)) }
+        var view = StatusView()
+        (view.sections, view.showsInactive, view.namesPlaces) = (.resources, true, false)
+        output.report(try session.status(), view, clock: .local)
+    } else {
+        return false
+    }
+    return true
+}
+
+/// Options that say more of what is to be done, and nothing without it.
+private let detailOptions: Set<String> = [
+    "resource", "node", "host-uname", "resource-type", "parameter-value", "set-name", "nvpair", "meta", "utilization",
+    "recursive", "lifetime", "promoted", "master", "operation", "interval", "timeout", "force",
+]
+
+/// Whether an option only says how an answer looks.
+private func isForm(_ option: String) -> Bool {
+    formOptions.contains { $0.long == option } || commonIncumbentOptions.contains { $0.long == option }
+}
+
+extension Session {
+    /// Runs a command of ours whose words do not belong into a document.
+    fileprivate func speaking(_ arguments: Arguments, _ work: () throws -> Void) rethrows {
+        console.isMuted = arguments.value("output-as") == "xml"
+        defer { console.isMuted = false }
+        try work()
+    }
+}
+
+/// A resource of the configuration.
+private func requireConfigured(_ id: String, _ session: Session) throws(CommandFailure) -> XMLElement {
+    if let element = try session.currentDraft().resource(id), element.name != "template" { return element }
+    if !(try session.status().resources(named: id).isEmpty) {
+        throw CommandFailure(
+            .invalidParameter,
+            "Cannot operate on clone resource instance '\(id)'\nError performing operation: Invalid parameter")
+    }
+    throw CommandFailure(.noSuchObject, "Resource '\(id)' not found\nError performing operation: No such object")
+}
+
+private func workOnResource(_ session: Session, _ arguments: Arguments, _ output: inout ToolOutput) throws {
+    guard let id = arguments.value("resource") else {
+        throw CommandFailure.usage("Must supply a resource id with -r")
+    }
+    if id.contains(":"), arguments.has("query-xml"), try !session.status().resources(named: id).isEmpty {
+        return try showDefinition(id, raw: nil, session, &output)
+    }
+    if arguments.has("locate") { return try locate(id, session, arguments, &output) }
+    let element = try requireConfigured(id, session)
+    try forceOperation(on: element, id: id, session, arguments)
+    let node = session.nodeOption(arguments)
+    if arguments.has("constraints") || arguments.has("stack") {
+        let draft = try session.currentDraft()
+        let isRecursive = arguments.has("stack") || arguments.has("recursive")
+        // What is in a group or clone goes where that goes.
+        ResourceRelations(draft.configuration, isRecursive: isRecursive, at: session.facilities.now())
+            .report(arguments.has("force") ? id : draft.outermost(id), &output)
+    } else if arguments.has("digests") {
+        guard let node else { throw CommandFailure.usage("--digests needs a node: -N NODE") }
+        guard element.name == "primitive" else {
+            throw CommandFailure(.unimplemented, "only a primitive has parameters to be digested, not \(id)")
+        }
+        let input = try session.schedulerInput(session.connection().document())
+        try ResourceDigests(of: id, on: node, in: input, overrides: arguments.words).report(&output)
+    } else if arguments.has("fail") {
+        guard let node else { throw CommandFailure.usage("Must supply a node name with -N") }
+        guard element.name == "primitive" else {
+            throw CommandFailure(.invalidParameter, "We can only process primitive resources, not \(id)")
+        }
+        try session.connection().perform(.reportFailure(resource: id, node: node))
+    } else if arguments.has("restart") {
+        let status = try session.status()
+        let isThere = node.map { node in status.places(of: id).contains { $0.node == node } }
+        guard isThere ?? status.resources(named: id).contains(where: \.isPartlyActive) else {
+            let place = node.map { "on \($0)" } ?? "anywhere"
+            throw CommandFailure(
+                .noSuchObject,
+                "\(id) is not running \(place) and so cannot be restarted\nError performing operation: No such object")
+        }
+        try session.speaking(arguments) {
+            if let node, ["clone", "master", "bundle"].contains(element.name) {
+                try restartInstance(of: id, on: node, session)
+            } else {
+                try restartResources([id], session, wantedAsBefore: true)
+            }
+        }
+    } else if arguments.has("query-xml") || arguments.has("query-xml-raw") {
+        try showDefinition(id, raw: arguments.has("query-xml-raw") ? element : nil, session, &output)
+    } else if let command = ["move", "ban", "clear"].first(where: arguments.has) {
+        try move(command, id, node, session, arguments, &output)
+    } else if arguments.has("delete") {
+        guard let type = arguments.value("resource-type") else {
+            throw CommandFailure(.noSuchObject, "You need to specify a resource type with -t")
+        }
+        let deletion = CIBOperation.delete(XMLElement(type, ["id": id]), in: .section(.resources))
+        try judgingConfiguration { _ = try session.connection().change([deletion], expecting: nil) }
+    } else {
+        try workOnValue(of: element, id: id, session, arguments, &output)
+    }
+}
+
+private func locate(
+    _ id: String, _ session: Session, _ arguments: Arguments, _ output: inout ToolOutput
+) throws(CommandFailure) {
+    let status = try session.status()
+    let places = status.places(of: id)
+    if status.resources(named: id).isEmpty { _ = try requireConfigured(id, session) }
+    output.begin(nil, XMLElement("nodes", ["resource": id]))
+    // A document says it by having no node.
+    if places.isEmpty, !arguments.has("quiet"), output.form != .xml { output.problem("resource \(id) is NOT running") }
+    // The last instance of a clone comes first, as programs have always got it.
+    for place in places.reversed() {
+        output.item(
+            arguments.has("quiet")
+                ? place.node : "resource \(id) is running on: \(place.node)\(place.isPromoted ? " Promoted" : "")",
+            XMLElement("node", ["state": place.isPromoted ? "promoted" : nil], text: place.node))
+    }
+    output.end()
+}
+
+/// - Parameter raw: what is shown; `nil`: the definition after its template was applied.
+private func showDefinition(
+    _ id: String, raw: XMLElement?, _ session: Session, _ output: inout ToolOutput
+) throws(CommandFailure) {
+    var view = StatusView()
+    view.showsInactive = true
+    output.begin(nil, XMLElement("resource_config"))
+    let resource = try session.status().resources(named: id).first
+    if let resource { output.report(resource, view) }
+    // Without a template nothing is to be expanded, and the definition stands as it is written.
+    let written = try session.currentDraft().resource(id).flatMap { $0["template"] == nil ? $0 : nil }
+    let expanded = resource?.definition
+    let text = (raw ?? (expanded?["clone"] == nil ? written : nil) ?? expanded)?.withoutCommentsBefore.formatted() ?? ""
+    output.verbatim("Resource XML:\n" + text)
+    output.add(XMLElement("xml", text: text))
+    output.end()
+}
+
+/// Moves it, keeps it off a node, or ends both, and says which constraints come and go.
+private func move(
+    _ command: String, _ id: String, _ node: String?, _ session: Session, _ arguments: Arguments,
+    _ output: inout ToolOutput
+) throws {
+    var same = Arguments(words: [id] + [node, arguments.value("lifetime")].compactMap(\.self))
+    var isPromoted = arguments.has("promoted") || arguments.has("master")
+    if isPromoted, command == "move", try !session.status().resources(named: id).contains(where: \.isPromotable) {
+        output.problem("Ignoring --promoted option: \(id) is not promotable")
+        isPromoted = false
+    }
+    if isPromoted { same.set("promoted", "") }
+    if arguments.has("expired") { same.set("expired", "") }
+    if arguments.has("force") { if command == "clear" { same.set("force", "") } else { same.words.append("force") } }
+    if command == "move", let node, !arguments.has("force") {
+        if try session.status().seats(of: id, isPromoted: isPromoted) == [node] {
+            throw CommandFailure(.exists, "Error performing operation: Requested item already exists")
+        }
+    }
+    let ids = { () throws(CommandFailure) in
+        session.forgetDocument()
+        return try session.currentDraft().configuration.child("constraints")?.children.compactMap(\.id) ?? []
+    }
+    let before = try ids()
+    session.console.isMuted = true
+    defer { session.console.isMuted = false }
+    let commands = ["move": moveResource, "ban": banResource, "clear": clearResource]
+    try commands[command]?(session, same)
+    let after = try ids()
+    if arguments.has("lifetime") {
+        let constraints = try session.currentDraft().configuration.child("constraints")?.children("rsc_location") ?? []
+        let end = constraints.last { $0["rsc"] == id && $0.id?.hasPrefix("cli-") == true }?
+            .child("rule")?.child("date_expression")?["end"]
+        if let end { output.remark("Migration will take effect until: \(end)") }
+    }
+    if command == "clear" {
+        for gone in before where !after.contains(gone) { output.remark("Removing constraint: \(gone)") }
+    } else {
+        for new in after where !before.contains(new) && new.hasPrefix("cli-ban-") {
+            output.remark(
+                "WARNING: \(new) keeps \(id) off that node, even if it is the last one, until: crm_resource --clear -r \(id)"
+            )
+        }
+    }
+}
+
+private func workOnValue(
+    of element: XMLElement, id: String, _ session: Session, _ arguments: Arguments, _ output: inout ToolOutput
+) throws {
+    func change(_ name: String, to value: String?) throws(CommandFailure) {
+        try ResourceValue(name, arguments).change(
+            to: value, of: id, forces: arguments.has("force"), isRecursive: arguments.has("recursive"), session, &output
+        )
+    }
+    if let name = arguments.value("get-parameter") {
+        // What holds for the resource, wherever that is written.
+        let value: String?
+        if arguments.has("meta") {
+            value = try session.status().resources(named: id).first?.meta[name]
+        } else if arguments.has("utilization") {
+            let definition = try session.status().resources(named: id).first?.definition
+            value = definition?.values(in: "utilization").last { $0.name == name }?.value
+        } else {
+            value = readParameters(try session.schedulerInput(session.connection().document()), of: id)?[name]
+        }
+        guard let value else { return output.problem("Attribute '\(name)' not found for '\(id)'") }
+        output.begin(nil, XMLElement("list", ["name": "attributes", "count": "1"]))
+        output.item(value, XMLElement("item", ["name": name], text: value))
+        output.end()
+    } else if let name = arguments.value("get-property") {
+        // What it does not have is no failure, as with the incumbent.
+        guard let value = try session.status().resources(named: id).first?.definition[name] else { return }
+        output.begin(nil, XMLElement("list", ["name": "properties", "count": "1"]))
+        output.item(value, XMLElement("item", ["name": name], text: value))
+        output.end()
+    } else if let name = arguments.value("set-property") {
+        guard let type = arguments.value("resource-type") else {
+            throw CommandFailure(.noSuchObject, "You need to specify a resource type with -t")
+        }
+        guard name.isXMLName else { throw CommandFailure.usage("\"\(name)\" cannot be the name of a property") }
+        let change = XMLElement(type, ["id": id, name: arguments.value("parameter-value") ?? ""])
+        _ = try session.connection().change([.modify(change, in: .section(.resources))], expecting: nil)
+    } else if let name = arguments.value("set-parameter") {
+        guard let value = arguments.value("parameter-value") else {
+            throw CommandFailure.usage("-p needs a value: -v VALUE")
+        }
+        try change(name, to: value)
+    } else if let name = arguments.value("delete-parameter") {
+        try change(name, to: nil)
+    } else {
+        throw CommandFailure.usage("what is to be done with \(id)? --help lists the options")
+    }
+}

@@ -1,0 +1,105 @@
+internal import CIB
+internal import ClusterClient
+internal import ClusterCommands
+internal import ClusterSession
+internal import CommandLineSupport
+internal import Glibc
+internal import ToolReports
+internal import XMLTree
+
+/// `crm_shadow`: copies of the configuration that changes are tried on.
+///
+/// - Source: crm_shadow(8); output that scripts read and exit codes as Pacemaker 2.1.5 gives them.
+let crmShadowProgram = Command(
+    "crm_shadow", "Try changes of the configuration on a copy",
+    usage: ["-w|-p|-E|-d|-F", "-c|-e|-r|-s|-C|-D NAME [-b] [-f]"],
+    options: [
+        CommandOption("which", "w", "The name of the copy in use"),
+        CommandOption("display", "p", "Print it"), CommandOption("edit", "E", "Edit it in $EDITOR"),
+        CommandOption("diff", "d", "Print what it changes; the exit status is 1 when it changes something"),
+        CommandOption("file", "F", "Where it is"),
+        CommandOption("create", "c", value: "NAME", "Copy the cluster's configuration"),
+        CommandOption("create-empty", "e", value: "NAME", "Make an empty configuration"),
+        CommandOption("commit", "C", value: "NAME", "Make the cluster's configuration that of the copy"),
+        CommandOption("delete", "D", value: "NAME", "Delete the copy"),
+        CommandOption("reset", "r", value: "NAME", "Copy the cluster's configuration again"),
+        CommandOption("switch", "s", value: "NAME", "Use the copy"),
+        CommandOption("force", "f", "In spite of warnings"),
+        CommandOption("batch", "b", "Start no shell that uses the copy"),
+        CommandOption("all", "a", "With --commit: the whole document, status included"),
+        CommandOption("validate-with", "v", value: "SCHEMA", "With --create-empty: the schema"),
+    ] + commonIncumbentOptions
+) { session, arguments in
+    let active = session.environment["CIB_shadow"].flatMap { $0.isEmpty ? nil : $0 }
+    if let query = ["which", "display", "edit", "diff", "file"].first(where: arguments.has) {
+        guard let active else {
+            throw CommandFailure.noSuchObject("no shadow configuration is in use: CIB_shadow is not set")
+        }
+        return try answer(query, active, session)
+    }
+    let commands = ["create", "create-empty", "commit", "delete", "reset", "switch"]
+    guard let command = commands.first(where: arguments.has), let name = arguments.value(command) else {
+        session.console.write(session.dispatcher.help(for: crmShadowProgram, in: session))
+        throw ProgramEnd(status: ExitCode.usage.rawValue)
+    }
+    let isForced = session.options.forces
+    if !isForced, command == "commit" || command == "delete" {
+        throw CommandFailure.usage("--\(command) needs --force: it cannot be undone")
+    }
+    if !isForced, let active, active != name, command != "create", command != "switch" {
+        throw CommandFailure.usage("\(name) is not the shadow configuration in use, \(active): this needs --force")
+    }
+    switch command {
+    case "create": try session.makeShadow(name, replacing: isForced)
+    case "create-empty":
+        var root = CIBDocument().root
+        if let schema = arguments.value("validate-with") { root["validate-with"] = schema }
+        try session.makeShadow(name, of: try CIBDocument(root), replacing: isForced)
+    case "reset":
+        _ = try session.shadows.file(of: name)
+        try session.makeShadow(name, replacing: true)
+    case "commit": try session.putShadow(name, withStatus: arguments.has("all"))
+    case "delete": try session.shadows.delete(name)
+    default: _ = try session.shadows.file(of: name)
+    }
+    guard command != "commit", command != "delete" else {
+        session.console.print("To work on the cluster again, paste into your shell:\n  unset CIB_shadow")
+        return
+    }
+    if !arguments.has("batch"), session.console.isTerminal { startShell(using: name, session) }
+    session.console.print("To work on it, paste into your shell:\n  CIB_shadow=\(name) ; export CIB_shadow")
+}
+
+private func answer(_ query: String, _ name: String, _ session: Session) throws {
+    let shadows = session.shadows
+    switch query {
+    case "which": session.console.print(name)
+    case "file": session.console.print(shadows.folder.file(of: name))
+    case "display": session.console.write(try shadows.read(name).root.formatted())
+    case "edit":
+        guard let editor = session.environment["EDITOR"] else {
+            throw CommandFailure(.configuration, "no editor is set: EDITOR")
+        }
+        guard runEditor(editor, try shadows.file(of: name)) else {
+            throw CommandFailure(.failure, "the editor \"\(editor)\" failed")
+        }
+    default:
+        let patch = try session.changes(ofShadow: name)
+        guard !patch.changes.isEmpty else { return }
+        session.console.write(patch.text)
+        throw ProgramEnd(status: ExitCode.failure.rawValue)
+    }
+}
+
+/// Becomes a shell whose commands work on the copy; returns when there is none.
+private func startShell(using name: String, _ session: Session) {
+    guard let shell = session.environment["SHELL"] else { return }
+    session.console.print("Commands now work on \(name); Ctrl-D ends this.")
+    setenv("CIB_shadow", name, 1)
+    setenv("PS1", "shadow[\(name.prefix(40))] # ", 1)
+    // Its start-up files would set another prompt.
+    let options = shell.hasSuffix("bash") ? ["--norc", "--noprofile"] : []
+    let words: [UnsafeMutablePointer<CChar>?] = ([shell] + options).map { strdup($0) } + [nil]
+    execv(shell, words)
+    for word in words { free(word) }
+}

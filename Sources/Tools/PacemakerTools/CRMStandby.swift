@@ -1,0 +1,31 @@
+internal import ClusterSession
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import ConfigurationLanguage
+
+/// `crm_standby`: whether a node may run resources.
+///
+/// - Source: crm_standby(8).
+let crmStandbyProgram = Command(
+    "crm_standby", "Query or change whether a node is in standby",
+    usage: ["--query|--update on|--delete [-N NODE] [-l forever|reboot]"],
+    options: crmAttributeProgram.options
+) { session, arguments in
+    var arguments = arguments
+    arguments.set("name", "standby")
+    guard !arguments.has("lifetime") else { return try crmAttributeProgram.run(session, arguments) }
+    // Without a lifetime the permanent attribute is meant; a query shows the transient one when that is all there is.
+    let node = try arguments.value("node") ?? session.localNodeName()
+    if arguments.has("delete") {
+        for lifetime in ["reboot", "forever"] {
+            arguments.set("lifetime", lifetime)
+            try crmAttributeProgram.run(session, arguments)
+        }
+        return
+    }
+    let isQuery = !arguments.has("update")
+    let isPermanent = try session.nodeElement(node).values(in: "instance_attributes").contains { $0.name == "standby" }
+    arguments.set("lifetime", isQuery && !isPermanent ? "reboot" : "forever")
+    if isQuery, !isPermanent, !arguments.has("default") { arguments.set("default", "off") }
+    try crmAttributeProgram.run(session, arguments)
+}

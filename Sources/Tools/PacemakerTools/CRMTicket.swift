@@ -1,0 +1,209 @@
+internal import CIB
+package import ClusterSession
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import Scheduler
+internal import ToolReports
+internal import XMLTree
+
+/// `crm_ticket`: which tickets this site has; booth grants and revokes them by it.
+///
+/// - Source: crm_ticket(8); output and exit codes as Pacemaker 2.1.5 gives them.
+package let crmTicketProgram = Command(
+    "crm_ticket", "Show, grant and revoke tickets",
+    usage: ["-l|-L|-w|-q|-c [-t TICKET]", "-t TICKET -g|-r|-s|-a|-C", "-t TICKET -G|-D NAME, -S NAME -v VALUE"],
+    options: [
+        CommandOption("ticket", "t", value: "TICKET", "The ticket"),
+        CommandOption("info", "l", "Whether tickets are granted"),
+        CommandOption("details", "L", "The same, with all that is known"),
+        CommandOption("raw", "w", "The names of tickets"),
+        CommandOption("query-xml", "q", "The state of tickets as XML"),
+        CommandOption("constraints", "c", "The constraints that need tickets, as XML"),
+        CommandOption("grant", "g", "This site gets the ticket"),
+        CommandOption("revoke", "r", "This site loses it, and loss-policy applies"),
+        CommandOption("standby", "s", "What needs it is stopped in good order, although it is granted"),
+        CommandOption("activate", "a", "No longer"),
+        CommandOption("get-attr", "G", value: "NAME", "Show an attribute of the ticket"),
+        CommandOption("set-attr", "S", value: "NAME", "Set it to the value of -v"),
+        CommandOption("delete-attr", "D", value: "NAME", "Remove it"),
+        CommandOption("attr-value", "v", value: "VALUE", "The value for -S"),
+        CommandOption("default", "d", value: "VALUE", "What -G shows of an attribute that is not there"),
+        CommandOption("cleanup", "C", "Forget the state of the ticket"),
+        CommandOption("force", "f", "Grant and revoke without further questions"),
+        CommandOption("set-name", "n", value: "ID", "Accepted, has no effect"),
+        CommandOption("nvpair", "i", value: "ID", "Accepted, has no effect"),
+    ] + commonIncumbentOptions
+) { session, arguments in
+    let isQuery = ["info", "details", "raw", "query-xml", "constraints"].contains { arguments.has($0) }
+    if isQuery { return try showTickets(session, arguments) }
+    let change = try TicketChange(arguments)
+    let isForgotten = arguments.has("cleanup")
+    guard !change.isEmpty || isForgotten || arguments.has("get-attr") else {
+        throw CommandFailure.usage("Must supply a command")
+    }
+    guard let ticket = arguments.value("ticket") else { throw CommandFailure.usage("Must supply ticket ID with -t") }
+    let state = try session.ticketStates().first { $0.id == ticket }
+    if let name = arguments.value("get-attr") {
+        guard let value = state?[name] ?? arguments.value("default") else {
+            throw ProgramEnd(status: ExitCode.noSuchObject.rawValue)
+        }
+        session.console.print(value)
+    } else if isForgotten {
+        try forget(ticket, state, session, isForced: arguments.has("force"))
+    } else {
+        if !arguments.has("force") { try change.requireForce(ticket, session) }
+        guard let edit = change.edit(of: ticket, state, at: session.facilities.now()) else { return }
+        _ = try session.connection().change([edit], expecting: nil)
+    }
+}
+
+extension Session {
+    fileprivate func ticketStates() throws(CommandFailure) -> [XMLElement] {
+        try connection().query(xpath: "/cib/status/tickets/ticket_state")
+    }
+}
+
+// MARK: - Queries
+
+private func showTickets(_ session: Session, _ arguments: Arguments) throws {
+    let wanted = arguments.value("ticket")
+    func show(_ title: String, _ elements: [XMLElement]) throws(CommandFailure) {
+        guard let first = elements.first else { throw CommandFailure.nothingThere }
+        let shown = elements.count == 1 ? first : XMLElement("xpath-query", children: elements)
+        session.console.write("\(title) XML:\n\n" + shown.formatted())
+    }
+    if arguments.has("constraints") {
+        let constraints = try session.connection().query(xpath: "/cib/configuration/constraints//rsc_ticket")
+        return try show("Constraints", constraints.filter { wanted == nil || $0["ticket"] == wanted })
+    }
+    if arguments.has("query-xml") {
+        guard let wanted else { return try show("State", session.connection().query(xpath: "/cib/status/tickets")) }
+        return try show("State", session.ticketStates().filter { $0.id == wanted })
+    }
+    let tickets = try session.status(withDetails: true).tickets.filter { wanted == nil || $0.id == wanted }
+    if let wanted, tickets.isEmpty { throw CommandFailure(.noSuchObject, "No such ticket '\(wanted)'") }
+    let states = arguments.has("details") ? try session.ticketStates() : []
+    for ticket in tickets {
+        if arguments.has("raw") {
+            session.console.print(ticket.id)
+            continue
+        }
+        var line = ticket.id + (ticket.isGranted ? "\tgranted " : "\trevoked ")
+        line += ticket.isStandby ? "[standby]" : "         "
+        let details = states.first { $0.id == ticket.id }?.attributes.filter { $0.name != "id" } ?? []
+        if !details.isEmpty {
+            let table = details.map { (key: $0.name, value: $0.value) }
+            line +=
+                " (" + TableOrder.sorted(entries: table).map { "\($0)=\(detail($0, $1))" }.joined(separator: ", ") + ")"
+        } else if let time = ticket.lastGranted {
+            line += " last-granted='\(TimeText.local.local(time))'"
+        }
+        session.console.print(line)
+    }
+}
+
+/// Two attributes hold seconds since 1970; a text that is no number counts as 0.
+private func detail(_ name: String, _ value: String) -> String {
+    ["last-granted", "expires"].contains(name) ? "'\(TimeText.local.local(Int64(value) ?? 0))'" : value
+}
+
+// MARK: - Changes
+
+/// What the options make of a ticket's state. Those who grant tickets set several attributes at once.
+private struct TicketChange {
+    /// By name, the first one given first.
+    private var values: [(key: String, value: String)] = []
+    private var deletions: [String] = []
+
+    var isEmpty: Bool { values.isEmpty && deletions.isEmpty }
+
+    init(_ arguments: Arguments) throws(CommandFailure) {
+        var (name, value): (String?, String?)
+        for (option, text) in arguments.values {
+            switch option {
+            case "grant": set("granted", "true")
+            case "revoke": set("granted", "false")
+            case "standby": set("standby", "true")
+            case "activate": set("standby", "false")
+            case "set-attr": name = text
+            case "attr-value": value = text
+            case "delete-attr": deletions.append(text)
+            default: break
+            }
+            // Each -S has a -v, before or behind it.
+            if let known = name, let new = value {
+                set(known, new)
+                (name, value) = (nil, nil)
+            }
+        }
+        if let name { throw .usage("Must supply value with -v for -S \(name)") }
+        if let value, !isEmpty { throw .usage("Must supply attribute name with -S for -v \(value)") }
+    }
+
+    private mutating func set(_ name: String, _ value: String) {
+        if let index = values.firstIndex(where: { $0.key == name }) {
+            values[index].value = value
+        } else {
+            values.append((name, value))
+        }
+    }
+
+    /// Two sites with the same ticket run the same services; one that loses it may be fenced for that.
+    func requireForce(_ ticket: String, _ session: Session) throws(CommandFailure) {
+        let granted = values.first { $0.key == "granted" }?.value
+        if granted.flatMap({ Bool(flagText: $0) }) == true {
+            session.console.print(
+                "No other site may have '\(ticket)' now, and that cannot be seen from here. To grant it all the same: --force"
+            )
+        } else if granted != nil || deletions.contains("granted") {
+            warnOfLoss(ticket, session)
+        } else {
+            return
+        }
+        throw .notAllowed
+    }
+
+    /// - Returns: `nil` when there is nothing to do.
+    func edit(of ticket: String, _ former: XMLElement?, at time: WallTime) -> CIBOperation? {
+        var state = former ?? XMLElement("ticket_state", ["id": ticket])
+        for name in deletions where name != "id" { state[name] = nil }
+        for (name, value) in TableOrder.sorted(entries: values) where name != "id" {
+            state[name] = value
+            if name == "granted", Bool(flagText: value) == true, !isGranted(former) {
+                state["last-granted"] = String(time.seconds)
+            }
+        }
+        if state == former || former == nil && values.isEmpty { return nil }
+        if former != nil { return .replace(state, in: .section(.status)) }
+        return .modify(XMLElement("tickets", children: [state]), in: .section(.status), allowsCreation: true)
+    }
+}
+
+private func forget(_ ticket: String, _ state: XMLElement?, _ session: Session, isForced: Bool) throws {
+    if !isForced {
+        guard try session.status(withDetails: true).tickets.contains(where: { $0.id == ticket }) else {
+            throw CommandFailure(.noSuchObject, "No such ticket '\(ticket)'")
+        }
+        if isGranted(state) {
+            warnOfLoss(ticket, session)
+            throw CommandFailure.notAllowed
+        }
+    }
+    // A ticket that constraints name, and that nobody has granted yet, has no state.
+    guard state != nil else { return }
+    let deletion = CIBOperation.delete(XMLElement("ticket_state", ["id": ticket]), in: .section(.status))
+    _ = try session.connection().change([deletion], expecting: nil)
+    session.console.print("Cleaned up \(ticket)")
+}
+
+private func isGranted(_ state: XMLElement?) -> Bool { state?["granted"].flatMap { Bool(flagText: $0) } ?? false }
+
+private func warnOfLoss(_ ticket: String, _ session: Session) {
+    session.console.print(
+        "What needs '\(ticket)' is treated as its loss-policy says (see --constraints); --standby stops it in good order first. "
+            + "To revoke it now: --force")
+}
+
+extension CommandFailure {
+    fileprivate static let notAllowed = CommandFailure(.insufficientPrivileges, "Ticket modification not allowed")
+}

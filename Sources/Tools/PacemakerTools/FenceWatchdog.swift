@@ -1,0 +1,61 @@
+internal import ClusterSession
+internal import CommandLineSupport
+internal import ToolReports
+internal import XMLTree
+
+/// `fence_watchdog`: the agent of the fence device `watchdog`, which says in the configuration whose own watchdog resets a lost node.
+///
+/// There is nothing to call, so it only describes itself: shells read that before they configure the device.
+///
+/// - Source: fence_watchdog(8) of Pacemaker 2.1.5; Fence Agent API of ClusterLabs.
+let fenceWatchdogProgram = Command(
+    "fence_watchdog", "Describe the fence device that stands for the watchdogs of the nodes", usage: ["-o metadata"],
+    options: [
+        CommandOption("action", "o", value: "ACTION", "metadata; without it, the line action=ACTION on standard input"),
+        CommandOption("nodename", "N", value: "NODE", "Accepted, has no effect"),
+        CommandOption("plug", "n", value: "NODE", "Accepted, has no effect"),
+        CommandOption("version", "V", "Show the version"),
+    ]
+) { session, arguments in
+    var action = arguments.value("action")
+    if action == nil {
+        let lines = String(decoding: try readFile("-"), as: UTF8.self).split(whereSeparator: \.isNewline)
+        action = lines.first { $0.hasPrefix("action=") }.map { String($0.dropFirst("action=".count)) }
+    }
+    guard action == "metadata" else {
+        throw CommandFailure(.failure, "a watchdog resets its node when that has lost the others: nobody can call it")
+    }
+    session.console.write("<?xml version=\"1.0\"?>\n" + document.formatted())
+}
+
+private var document: XMLElement {
+    func parameter(_ name: String, _ purpose: String) -> XMLElement {
+        XMLElement(
+            "parameter", ["name": name, "unique": "0", "required": "0"],
+            children: [
+                XMLElement("getopt", ["mixed": "--\(name)=[\(name)]"]), XMLElement("content", ["type": "string"]),
+                XMLElement("shortdesc", ["lang": "en"], text: purpose),
+            ])
+    }
+    return XMLElement(
+        "resource-agent", ["name": "fence_watchdog", "shortdesc": "The watchdogs of the nodes"],
+        children: [
+            XMLElement(
+                "longdesc",
+                text:
+                    "Says which nodes are reset by their own watchdogs when they have lost the others. Nothing is called for it."
+            ),
+            XMLElement(
+                "parameters",
+                children: [
+                    parameter("action", "Fencing action"), parameter("nodename", "Not used"),
+                    parameter("plug", "Not used"),
+                ]),
+            XMLElement(
+                "actions",
+                children: ["on", "off", "reboot", "monitor", "list", "metadata"].map {
+                    XMLElement("action", ["name": $0])
+                }
+            ),
+        ])
+}

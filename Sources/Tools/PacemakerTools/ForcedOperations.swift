@@ -1,0 +1,198 @@
+package import Agents
+internal import ClusterCommands
+internal import ClusterConfiguration
+internal import ClusterSession
+internal import ClusterStore
+internal import ClusterTypes
+package import CommandLineSupport
+internal import ConfigurationLanguage
+internal import Scheduler
+internal import ToolReports
+package import XMLTree
+
+/// What `crm_resource` has an agent do on this machine, past the cluster: for who looks for a mistake, and for shells that want to know
+/// whether parameters are right.
+///
+/// - Source: crm_resource(8); output and exit codes as Pacemaker 2.1.5 gives them.
+let forcedOperations = [
+    CommandOption("force-check", value: "LEVEL", "Ask the agent of the resource how it is here").withOptionalValue,
+    CommandOption("force-start", "Have the agent start the resource here"),
+    CommandOption("force-stop", "Have the agent stop the resource here"),
+    CommandOption("force-promote", "Have the agent promote the resource here"),
+    CommandOption("force-demote", "Have the agent demote the resource here"),
+    CommandOption("validate", value: "LEVEL", "Have the agent check the parameters").withOptionalValue,
+    CommandOption("class", value: "CLASS", "With the above: the agent's class, instead of a resource"),
+    CommandOption("provider", value: "PROVIDER", "The agent's provider"),
+    CommandOption("agent", value: "TYPE", "The agent's type"),
+    CommandOption("option", value: "NAME=VALUE", "A parameter for that agent; may be repeated"),
+]
+
+/// An operation that is asked for by the name of an option.
+private struct ForcedOperation {
+    /// `force-check`, `validate`, …
+    var title: String
+    /// The depth of a check; empty for the usual one.
+    var level: String
+    var action: String
+
+    init?(_ arguments: Arguments) {
+        let actions = [
+            "force-check": "monitor", "force-start": "start", "force-stop": "stop", "force-promote": "promote",
+            "force-demote": "demote", "validate": "validate-all",
+        ]
+        guard let option = arguments.values.first(where: { actions[$0.option] != nil }),
+            let action = actions[option.option]
+        else { return nil }
+        (title, level, self.action) = (option.option, option.value, action)
+    }
+
+    /// Has the agent do it, and says what came of it.
+    ///
+    /// - Parameter resource: its id; `nil` for an agent alone.
+    /// - Throws: always: the end of the program with what the agent answers, or why it could not be asked.
+    func run(
+        _ agent: AgentReference, of resource: String?, _ parameters: [(name: String, value: String)],
+        _ session: Session, _ arguments: Arguments
+    ) throws -> Never {
+        var variables = operationVariables(of: resource ?? "test", parameters)
+        if !level.isEmpty { variables.append(("OCF_CHECK_LEVEL", level)) }
+        // `pcs resource debug-start --full` says it twice, and shows every step that the agent takes.
+        if arguments.values.filter({ $0.option == "verbose" }).count > 1 {
+            variables.append(("OCF_TRACE_RA", "1"))
+            variables.append(("OCF_TRACE_FILE", "/dev/stderr"))
+        }
+        guard agent.standard == .ocf else {
+            throw CommandFailure(
+                .unimplemented, "only agents of class ocf can be called past the cluster, and this is \(agent)")
+        }
+        guard let answer = session.agents.operate(agent, action, variables: variables) else {
+            if resource == nil { throw CommandFailure.usage("\(agent) is not a known resource") }
+            throw CommandFailure(.notInstalled, "\(agent) did not answer on this machine: is it installed?")
+        }
+        let code = ResultCode(rawValue: answer.status)
+        let said = String(decoding: answer.text, as: UTF8.self)
+        let reason = answer.exitReason
+        var output = session.toolOutput(arguments)
+        var element = XMLElement(
+            "resource-agent-action",
+            [
+                "action": title, "class": agent.standard.rawValue, "type": agent.type, "rsc": resource,
+                "provider": agent.provider,
+            ],
+            children: [
+                XMLElement("overrides"),
+                XMLElement(
+                    "agent-status",
+                    [
+                        "code": String(answer.status), "message": code.description, "execution_code": "0",
+                        "execution_message": "complete", "reason": reason,
+                    ]),
+            ])
+        if !said.isEmpty {
+            element.children.append(
+                XMLElement(
+                    "command", ["code": String(answer.status)],
+                    children: [XMLElement("output", ["source": "stderr"], text: said)]))
+        }
+        let subject = resource.map { "for \($0) " } ?? ""
+        output.remark(
+            "Operation \(title) \(subject)(\(agent)) returned \(answer.status) (\(code)\(reason.map { ": " + $0 } ?? ""))"
+        )
+        output.verbatim(said)
+        output.add(element)
+        let exit = ExitCode(rawValue: answer.status) ?? .failure
+        if exit != .ok { output.problem("crm_resource: Error performing operation: \(exit.message)") }
+        try session.show(&output, arguments, ending: exit)
+        throw ProgramEnd(status: exit.rawValue)
+    }
+}
+
+/// Carries out such an operation with an agent that is named by its parts, if one is.
+func forceOperationOfAgent(_ session: Session, _ arguments: Arguments) throws {
+    let parts = ["class", "provider", "agent"]
+    guard parts.contains(where: arguments.has) else { return }
+    guard arguments.value("resource") == nil else {
+        throw CommandFailure.usage("--resource cannot be used with --class, --agent, and --provider")
+    }
+    guard let operation = ForcedOperation(arguments) else {
+        throw CommandFailure.usage("--class, --agent, and --provider can only be used with --validate and --force-*")
+    }
+    let standard = arguments.value("class") ?? "ocf"
+    guard let type = arguments.value("agent"), let standard = AgentStandard(rawValue: standard) else {
+        throw CommandFailure.usage("an agent needs --class and --agent, and one of class ocf --provider")
+    }
+    // Parameters may also come as agents get them.
+    let prefix = "OCF_RESKEY_"
+    var parameters = session.environment.filter { $0.key.hasPrefix(prefix) }.map {
+        (name: String($0.key.dropFirst(prefix.count)), value: $0.value)
+    }
+    for option in arguments.values where option.option == "option" {
+        let sides = option.value.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+        guard sides.count == 2 else {
+            throw CommandFailure.usage("--option is \"\(option.value)\", expected NAME=VALUE")
+        }
+        parameters.append((name: sides[0], value: sides[1]))
+    }
+    let agent = AgentReference(standard, provider: arguments.value("provider"), type)
+    try operation.run(agent, of: nil, parameters, session, arguments)
+}
+
+/// Carries out such an operation with the agent of a resource, if one is asked for; of a clone with that of what is cloned.
+func forceOperation(on resource: XMLElement, id: String, _ session: Session, _ arguments: Arguments) throws {
+    guard let operation = ForcedOperation(arguments) else { return }
+    let isClone = ["clone", "master"].contains(resource.name)
+    let element = isClone ? resource.child("primitive") ?? resource : resource
+    guard element.name == "primitive" else {
+        throw CommandFailure(.unimplemented, "only a primitive has an agent, and \(id) is a \(element.name)")
+    }
+    if ["start", "demote", "promote"].contains(operation.action), !arguments.has("force") {
+        try requireNoInstance(of: element.id ?? id, session, for: operation.title)
+    }
+    let (agent, parameters) = try session.agentWithParameters(of: element)
+    try operation.run(agent, of: id, parameters, session, arguments)
+}
+
+extension Session {
+    /// The agent of a primitive, with what the cluster gives it, secrets of this node included.
+    package func agentWithParameters(
+        of primitive: XMLElement
+    ) throws(CommandFailure) -> (AgentReference, [(name: String, value: String)]) {
+        let draft = ConfigurationDraft(try connection().document())
+        let sources = [primitive] + [primitive["template"].flatMap { draft.resource($0) }].compactMap(\.self)
+        let id = primitive.id ?? ""
+        guard let agent = sources.lazy.compactMap(AgentReference.init(of:)).first else {
+            throw CommandFailure(.configuration, "\(id) names no agent")
+        }
+        let secrets = SecretFolder(path: NodeDirectory(root: root).secrets)
+        var known: Set<String> = []
+        var parameters: [(name: String, value: String)] = []
+        for value in sources.flatMap({ $0.values(in: "instance_attributes") }) where known.insert(value.name).inserted {
+            let isSecret = value.value == Secret.placeholder
+            parameters.append(
+                (value.name, isSecret ? secrets.value(of: value.name, ofResource: id) ?? "" : value.value))
+        }
+        return (agent, parameters)
+    }
+}
+
+/// What an agent finds in its environment when it is to operate a resource past the cluster; see `AgentSource.operate`.
+package func operationVariables(
+    of resource: String, _ parameters: [(name: String, value: String)], timeout: Duration = .seconds(20),
+    interval: Duration = .zero
+) -> [(name: String, value: String)] {
+    [
+        ("OCF_RESOURCE_INSTANCE", resource), ("OCF_RESKEY_CRM_meta_timeout", String(timeout.milliseconds)),
+        ("OCF_RESKEY_CRM_meta_interval", String(interval.milliseconds)),
+    ] + parameters.map { ("OCF_RESKEY_" + $0.name, $0.value) }
+}
+
+/// The cluster would see an instance of its own change under its hands.
+private func requireNoInstance(of id: String, _ session: Session, for option: String) throws {
+    let status = try session.status()
+    let name = try session.localNodeName()
+    let isInClone = status.resources(named: id).contains { !$0.owners.isEmpty && $0.id != id || $0.isPromotable }
+    guard isInClone, status.places(of: id).contains(where: { $0.node == name }) else { return }
+    throw CommandFailure(
+        .unsafe, "It is not safe to \(option.dropFirst("force-".count)) \(id) here: the cluster runs an instance of it",
+        advice: "To do it all the same: --force")
+}

@@ -1,0 +1,61 @@
+internal import Agents
+internal import CIB
+internal import ClusterCommands
+internal import ClusterSession
+internal import CommandLineSupport
+internal import Scheduler
+internal import ToolReports
+internal import XMLTree
+
+/// What `crm_resource` is asked about operations: agents look there for what ran before them.
+///
+/// - Source: crm_resource(8); output as Pacemaker 2.1.5 gives it.
+let operationQueries =
+    [
+        CommandOption("list-operations", "O", "Operations on active resources; with -r and -N only those"),
+        CommandOption("list-all-operations", "o", "The same, with those before the last start"),
+    ] + formOptions
+
+/// Answers such a query; `false` when it is none.
+func answerOperationQuery(_ session: Session, _ arguments: Arguments) throws(CommandFailure) -> Bool {
+    guard arguments.has("list-operations") || arguments.has("list-all-operations") else { return false }
+    let node = session.nodeOption(arguments)
+    let document = try session.connection().document()
+    let status = try session.status(of: document)
+    if let node, !status.nodes.contains(where: { $0.name == node }) { throw .noSuchObject("Node '\(node)' not found") }
+    var output = session.toolOutput(arguments)
+    output.begin(nil, XMLElement("operations"))
+    for state in document.status.children("node_state") {
+        guard let name = state["uname"], node == nil || node == name else { continue }
+        for recorded in state.child("lrm")?.child("lrm_resources")?.children ?? [] {
+            guard let id = recorded.id, arguments.value("resource").map({ $0 == id }) ?? true else { continue }
+            let operations = recorded.recordedOperations(sinceStart: !arguments.has("list-all-operations"))
+            let resource = status.resources(named: id).flatMap(\.instances).first
+            for operation in operations {
+                output.item(
+                    "\(resource?.heading ?? "Unknown resource \(id)"): \(operation.operationText(on: name))",
+                    element(operation, id, resource, on: name))
+            }
+        }
+    }
+    output.end()
+    try session.show(&output, arguments)
+    return true
+}
+
+private func element(
+    _ operation: XMLElement, _ id: String, _ resource: ResourceCondition?, on node: String
+) -> XMLElement {
+    var name: String?
+    if let resource, case .primitive(let agent) = resource.kind {
+        name = "\(agent.standard ?? ""):\(agent.provider ?? ""):\(agent.type ?? "")"
+    }
+    let time = Int64(operation["last-rc-change"] ?? "").flatMap { $0 > 0 ? TimeText.local.local($0) : nil }
+    return XMLElement(
+        "operation",
+        [
+            "op": operation["operation_key"] ?? operation.id, "node": node, "call": operation["call-id"],
+            "rc": operation["rc-code"], "status": OperationJudgement(recorded: operation).status.description, "rsc": id,
+            "agent": name, "last-rc-change": time, "exec-time": time == nil ? nil : operation["exec-time"] ?? "0",
+        ])
+}

@@ -1,0 +1,68 @@
+internal import Agents
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import Scheduler
+internal import ToolReports
+internal import XMLTree
+
+/// The digests of the parameters that a resource would be started with on a node: by them the cluster sees whether it must be restarted.
+/// Shells write them into the CIB's history when a change is known to need no restart.
+///
+/// - Source: `crm_resource --digests` of Pacemaker 2.1.5.
+struct ResourceDigests {
+    private let id: String
+    private let node: String
+    /// Between two runs of a recurring operation; zero for one that starts.
+    private let interval: Duration
+    private let parameters: [String: String]
+    /// What the node recorded when the resource was last started there.
+    private let entry: XMLElement?
+
+    /// - Parameter overrides: `NAME=VALUE` for parameters, `CRM_meta_interval` and `CRM_meta_timeout`.
+    init(of id: String, on node: String, in input: SchedulerInput, overrides: [String]) throws(CommandFailure) {
+        self.id = id
+        self.node = node
+        var parameters = readParameters(input, of: id, on: node) ?? [:]
+        for text in overrides {
+            let sides = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+            guard sides.count == 2 else { throw .usage("\"\(text)\" is no parameter, expected NAME=VALUE") }
+            parameters[sides[0]] = sides[1]
+        }
+        interval = Duration(intervalText: parameters["CRM_meta_interval"].map { $0 + "ms" } ?? "0") ?? .zero
+        let timeout = parameters["CRM_meta_timeout"]
+        parameters = parameters.filter { !$0.key.hasPrefix("CRM_meta_") }
+        if interval > .zero { parameters["CRM_meta_timeout"] = timeout }
+        self.parameters = parameters
+        let histories =
+            input.cib.child("status")?.children("node_state").first { $0["uname"] == node }?.child("lrm")?
+            .child("lrm_resources")?.children ?? []
+        let entries = histories.first { $0.id == id }?.children ?? []
+        entry = entries.first { $0["operation"] == "start" } ?? entries.first { $0["op-force-restart"] != nil }
+    }
+
+    func report(_ output: inout ToolOutput) {
+        output.begin(
+            nil,
+            XMLElement(
+                "digests",
+                ["resource": id, "node": node, "task": "start", "interval": "\(interval.milliseconds)ms"]))
+        report("all", "all parameters", parameters, &output)
+        let names = { (text: String?) in text.map { Set($0.split(separator: " ").map(String.init)) } }
+        let plain = parameters.filter { !$0.key.hasPrefix("CRM_meta_") }
+        if let secret = names(entry?["op-secure-params"]) {
+            report("nonprivate", "non-private parameters", plain.filter { !secret.contains($0.key) }, &output)
+        }
+        if let restarting = names(entry?["op-force-restart"]) {
+            let values = plain.filter { restarting.contains($0.key) }
+            report("nonreloadable", "non-reloadable parameters", values, &output)
+        }
+        output.end()
+    }
+
+    private func report(_ type: String, _ title: String, _ values: [String: String], _ output: inout ToolOutput) {
+        let digest = parameterDigest(values.map { ($0.key, $0.value) })
+        var element = XMLElement("parameters")
+        for (name, value) in values.sorted(by: { $0.key > $1.key }) { element[name] = value }
+        output.item("\(digest) (\(title))", XMLElement("digest", ["type": type, "hash": digest], children: [element]))
+    }
+}

@@ -1,0 +1,175 @@
+internal import ClusterCommands
+internal import ClusterSession
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import ConfigurationLanguage
+internal import Scheduler
+internal import ToolReports
+internal import XMLTree
+
+/// The constraints that say where a resource may be: its own, and those of what is placed with it.
+///
+/// - Source: `crm_resource --constraints` and `--stack` of Pacemaker 2.1.5.
+struct ResourceRelations {
+    /// Which node a resource likes how much, and the id of what says so.
+    private struct Preference {
+        var resource: String
+        var node: String
+        var score: String
+        var id: String
+    }
+
+    private let preferences: [Preference]
+    private let colocations: [ColocatedPair]
+    /// Whether what is placed with the others is shown, too.
+    private let isRecursive: Bool
+
+    init(_ configuration: XMLElement, isRecursive: Bool, at time: WallTime) {
+        let constraints = configuration.child("constraints")
+        let rules = PresentRules(configuration, clock: CivilClock(now: time, offset: 0))
+        let nodes = configuration.child("nodes")?.children.compactMap { $0["uname"] } ?? []
+        // The newest comes first, as the incumbent lists them.
+        let locations: [XMLElement] = (constraints?.children("rsc_location") ?? []).reversed()
+        preferences = locations.flatMap { location -> [Preference] in
+            var found: [Preference] = []
+            for (resource, score) in Self.resources(of: location, in: configuration) {
+                if let node = location["node"] {
+                    found.append(Preference(resource: resource, node: node, score: score, id: location.id ?? ""))
+                }
+                for rule in location.children("rule") {
+                    for node in nodes where rules.passes(rule, nodeAttributes: ["#uname": node]) {
+                        found.append(
+                            Preference(resource: resource, node: node, score: rule["score"] ?? "", id: rule.id ?? ""))
+                    }
+                }
+            }
+            return found
+        }
+        colocations = (constraints?.children("rsc_colocation") ?? []).flatMap(ColocatedPair.pairs(of:))
+        self.isRecursive = isRecursive
+    }
+
+    /// The resources that a location constraint is about, by name, by pattern or in sets, each with its score.
+    private static func resources(
+        of location: XMLElement, in configuration: XMLElement
+    ) -> [(resource: String, score: String)] {
+        let score = location["score"] ?? ""
+        var found: [(resource: String, score: String)] = []
+        if let resource = location["rsc"] { found.append((resource, score)) }
+        if let text = location["rsc-pattern"] {
+            guard let pattern = ResourcePattern(text) else { return [] }
+            for resource in configuration.child("resources")?.children ?? [] {
+                if let id = resource.id, pattern.captures(in: id) != nil { found.append((id, score)) }
+            }
+        }
+        for set in location.children("resource_set") {
+            for member in set.children {
+                if let id = member.id { found.append((id, set["score"] ?? score)) }
+            }
+        }
+        return found
+    }
+
+    private enum Direction: CaseIterable {
+        /// What wants to be near the resource.
+        case dependents
+        /// What the resource wants to be near.
+        case primaries
+
+        func own(_ pair: ColocatedPair) -> String { self == .dependents ? pair.primary : pair.dependent }
+        func other(_ pair: ColocatedPair) -> String { self == .dependents ? pair.dependent : pair.primary }
+
+        func title(_ id: String) -> String {
+            self == .dependents ? "Resources colocated with \(id)" : "Resources \(id) is colocated with"
+        }
+    }
+
+    /// The resources that want to be near one, or near one of those, each behind what it wants to be near.
+    func dependents(of id: String) -> [String] {
+        var found = [id]
+        func follow(_ id: String) {
+            for pair in colocations where pair.primary == id && TextValue.score(pair.score).map({ $0 > .zero }) == true
+            {
+                guard !found.contains(pair.dependent) else { continue }
+                found.append(pair.dependent)
+                follow(pair.dependent)
+            }
+        }
+        follow(id)
+        return Array(found.dropFirst())
+    }
+
+    func report(_ id: String, _ output: inout ToolOutput) {
+        output.begin(nil, XMLElement("constraints"))
+        reportLocations(of: id, depth: 0, &output)
+        for direction in Direction.allCases { follow(direction, from: id, passed: [id], depth: 0, &output) }
+        output.end()
+    }
+
+    private func reportLocations(of id: String, depth: Int, _ output: inout ToolOutput) {
+        let own = preferences.filter { $0.resource == id }
+        guard !own.isEmpty else { return }
+        title("Locations", depth, &output)
+        for one in own {
+            line("Node \(one.node) (score=\(one.score), id=\(one.id), rsc=\(id))", depth, &output)
+            output.add(XMLElement("rsc_location", ["node": one.node, "rsc": id, "id": one.id, "score": one.score]))
+        }
+    }
+
+    private func follow(
+        _ direction: Direction, from id: String, passed: Set<String>, depth: Int, _ output: inout ToolOutput
+    ) {
+        let next = colocations.filter { direction.own($0) == id }.sorted { direction.other($0) < direction.other($1) }
+        guard !next.isEmpty else { return }
+        title(direction.title(id), depth, &output)
+        for colocation in next {
+            let other = direction.other(colocation)
+            let isLoop = passed.contains(other)
+            var role = ""
+            if let primaryRole = colocation.primaryRole {
+                role = "\(direction == .dependents ? "needs" : "with") role=\(primaryRole), "
+            }
+            let reason = isLoop ? "id=\(colocation.id) - loop" : "score=\(colocation.score), \(role)id=\(colocation.id)"
+            line("\(other) (\(reason))", depth, &output)
+            output.add(colocation.element)
+            guard !isLoop else { continue }
+            reportLocations(of: other, depth: depth + 2, &output)
+            if isRecursive {
+                follow(direction, from: other, passed: passed.union([other]), depth: depth + 2, &output)
+            }
+        }
+    }
+
+    private func title(_ text: String, _ depth: Int, _ output: inout ToolOutput) {
+        output.verbatim(indented(text + ":\n", depth))
+    }
+
+    private func line(_ text: String, _ depth: Int, _ output: inout ToolOutput) {
+        output.verbatim(indented(text + "\n", depth + 1))
+    }
+
+    private func indented(_ text: String, _ depth: Int) -> String {
+        depth == 0 ? text : String(repeating: "  ", count: depth) + "* " + text
+    }
+}
+
+extension ResourceValue {
+    /// Sets it, or with `nil` deletes it, and says where.
+    ///
+    /// - Parameter isRecursive: whether what wants to be near the resource gets a meta attribute, too.
+    func change(
+        to value: String?, of id: String, forces: Bool, isRecursive: Bool, _ session: Session,
+        _ output: inout ToolOutput
+    ) throws(CommandFailure) {
+        var lines: [String] = []
+        try session.edit(checks: false) { draft throws(CommandFailure) in
+            lines = try change(to: value, of: id, forces: forces, &draft)
+            guard isRecursive, value != nil, setName == "meta_attributes" else { return }
+            let dependents = ResourceRelations(draft.configuration, isRecursive: true, at: session.facilities.now())
+                .dependents(of: id)
+            let usual = ResourceValue(name: name, setName: setName)
+            for dependent in dependents { lines += try usual.change(to: value, of: dependent, forces: forces, &draft) }
+        }
+        for line in lines { output.remark(line) }
+    }
+}

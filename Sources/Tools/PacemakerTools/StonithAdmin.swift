@@ -1,0 +1,212 @@
+internal import APIMessages
+internal import Agents
+internal import ClusterClient
+internal import ClusterSession
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import ConfigurationLanguage
+internal import Fencing
+internal import ToolReports
+internal import XMLTree
+
+/// `stonith_admin`: fences nodes, vouches for them, and tells of devices and of what was fenced.
+///
+/// - Source: stonith_admin(8); output and exit codes as Pacemaker 2.1.5 gives them.
+let stonithAdminProgram = Command(
+    "stonith_admin", "Fence nodes, and show fence devices and what was fenced",
+    usage: ["-B|-F|-U|-C NODE", "-H NODE [-V] [-c]", "--last NODE", "-L | -l NODE | -s DEVICE | -I | -M -a AGENT"],
+    options: [
+        CommandOption("reboot", "B", value: "NODE", "Have the node rebooted, and wait for it"),
+        CommandOption("fence", "F", value: "NODE", "Have the node switched off, and wait for it"),
+        CommandOption("unfence", "U", value: "NODE", "Have the node switched on, and wait for it"),
+        CommandOption("confirm", "C", value: "NODE", "Vouch that the node is down"),
+        CommandOption("history", "H", value: "NODE", "What was last fenced; * for all nodes"),
+        CommandOption("last", "h", value: "NODE", "When the node was last fenced"),
+        CommandOption("as-node-id", "n", "With --last: the node is given by its id"),
+        CommandOption("cleanup", "c", "With --history: forget it"),
+        CommandOption("broadcast", "b", "Accepted, has no effect: all nodes know the same"),
+        CommandOption("list-registered", "L", "The fence devices of the cluster"),
+        CommandOption("list", "l", value: "NODE", "Those that can fence the node"),
+        CommandOption("list-targets", "s", value: "DEVICE", "The nodes that the device is configured for"),
+        CommandOption("query", "Q", value: "DEVICE", "Whether the device answers, asked from this machine"),
+        CommandOption("validate", "K", "Let an agent check parameters: with --agent and --option"),
+        CommandOption("register", "R", value: "DEVICE", "Have all nodes know a device that the CIB does not have"),
+        CommandOption("deregister", "D", value: "DEVICE", "Have them forget it"),
+        CommandOption(
+            "register-level", "r", value: "TARGET", "The same for a level: of a node, @PATTERN or ATTRIBUTE=VALUE"),
+        CommandOption("deregister-level", "d", value: "TARGET", "Have them forget it"),
+        CommandOption("index", "i", value: "LEVEL", "The level's number, 1 to 9"),
+        CommandOption("device", "v", value: "DEVICE", "A device of the level; may be repeated"),
+        CommandOption("option", "o", value: "NAME=VALUE", "A parameter to validate or register; may be repeated"),
+        CommandOption("env-option", "e", value: "NAME", "The same, with the value of the variable OCF_RESKEY_NAME"),
+        CommandOption("list-installed", "I", "The fence agents of this machine"),
+        CommandOption("metadata", "M", "What an agent says about itself"),
+        CommandOption("agent", "a", value: "AGENT", "With --metadata, --validate and --register: the agent"),
+        CommandOption("tolerance", value: "SECONDS", "Do nothing when that succeeded so recently"),
+        CommandOption("timeout", "t", value: "SECONDS", "How long the devices may take, instead of stonith-timeout"),
+        CommandOption(
+            "delay", "y", value: "SECONDS", "Wait this long in addition to the device's delay; -1 for no delay at all"),
+        CommandOption("tag", "T", value: "TAG", "Accepted, has no effect"),
+        CommandOption("quiet", "q", "Show the time only, as seconds since 1970"),
+        CommandOption("verbose", "V", "With --history: all that is known"),
+        CommandOption("version", "$", "Show the version"),
+        CommandOption(
+            "output-as", value: "FORMAT", choices: ["text", "xml", "html", "none"], "text, xml, html or none"),
+    ] + formOptions.filter { $0.long != "output-as" } + pageOptions
+) { session, arguments in
+    var output = session.toolOutput(arguments)
+    if try !fence(session, arguments), try !registerFencing(session, arguments),
+        try !tellHistory(session, arguments, &output),
+        try !listDevices(session, arguments, &output), try !askDevice(session, arguments, &output)
+    {
+        throw CommandFailure.usage("expected what to do, such as --reboot NODE; see --help")
+    }
+    try session.show(&output, arguments)
+}
+
+/// Does what changes the state of a node; `false` when nothing of it is asked for.
+private func fence(_ session: Session, _ arguments: Arguments) throws(CommandFailure) -> Bool {
+    if let node = arguments.value("confirm") {
+        try session.connection().perform(.confirmFenced(node: node))
+        return true
+    }
+    for (option, action) in [("reboot", FencingAction.reboot), ("fence", .off), ("unfence", .on)] {
+        guard let node = arguments.value(option) else { continue }
+        if let text = arguments.value("tolerance") {
+            guard let tolerance = Duration(intervalText: text) else {
+                throw .usage("the tolerance is \"\(text)\", expected seconds")
+            }
+            let earliest = session.facilities.now().seconds - tolerance.milliseconds / 1000
+            let isDone = try session.connection().fencing().contains {
+                NodeName(node).matches($0.target) && $0.action == action.rawValue && $0.state == .succeeded
+                    && $0.completed ?? 0 >= earliest
+            }
+            if isDone { return true }
+        }
+        func seconds(_ option: String) throws(CommandFailure) -> String? {
+            if let text = arguments.value(option), Int64(text) == nil {
+                throw .usage("the \(option) is \"\(text)\", expected seconds")
+            }
+            return arguments.value(option)
+        }
+        let timeout = FencingRequest.time(seconds: try seconds("timeout"))
+        let delay = FencingRequest.delay(seconds: try seconds("delay"))
+        let began = session.facilities.now()
+        do {
+            try session.connection().perform(.fence(node: node, action: action, timeout: timeout, delay: delay))
+        } catch {
+            // Scripts tell a refusal from time that ran out by the status.
+            let spent = Duration.seconds(session.facilities.now().seconds - began.seconds)
+            let isLate = timeout.map { spent >= $0 + (delay ?? .zero) } ?? false
+            throw CommandFailure(
+                isLate ? .timeout : error.code, "Couldn't fence \(node): \(error.message)", advice: error.advice)
+        }
+        return true
+    }
+    return false
+}
+
+/// Tells what was fenced; `false` when nobody asks.
+private func tellHistory(
+    _ session: Session, _ arguments: Arguments, _ output: inout ToolOutput
+) throws(CommandFailure) -> Bool {
+    if let asked = arguments.value("last") {
+        let node = arguments.has("as-node-id") ? try session.nodeElement(asked).name : asked
+        let last = try session.connection().fencing().last {
+            NodeName(node).matches($0.target) && $0.state == .succeeded
+        }?.completed
+        let text = last.map { "last fenced at: \(TimeText.local.local($0))" }
+        output.item(
+            "Node \(asked) \(text ?? "has never been fenced")",
+            XMLElement(
+                "last-fenced", ["target": asked, "when": last.map { TimeText.local.zoned($0) }]))
+        return true
+    }
+    guard let target = arguments.value("history") else { return false }
+    let isForAll = target == "*" || target.isEmpty
+    if arguments.has("cleanup") {
+        try session.connection().perform(.forgetFencing(node: isForAll ? nil : target))
+        output.remark("cleaning up fencing-history for node \(target)")
+        return true
+    }
+    if arguments.has("broadcast") { output.remark("gather fencing-history from all nodes") }
+    var events = try session.connection().fencing().reversed().filter {
+        isForAll || NodeName(target).matches($0.target)
+    }
+    if arguments.has("quiet"), let last = events.first(where: { $0.completed != nil })?.completed {
+        output.verbatim("\(last)\n")
+        return true
+    }
+    let isComplete = arguments.has("verbose")
+    if !isComplete {
+        var seen: Set<String> = []
+        events = events.filter { $0.state == .succeeded && $0.action != "on" && seen.insert($0.target).inserted }
+    }
+    var view = StatusView()
+    view.showsDetails = true
+    if isComplete { view.sections = .fencing }
+    let report = FencingReport(events, view, .local)
+    output.begin(nil, XMLElement("list", ["name": "fencing history", "count": String(events.count)]))
+    for event in events { output.item(report.line(event), report.element(event)) }
+    output.end()
+    output.verbatim(counted(events.count, "event") + "\n")
+    return true
+}
+
+/// Tells of devices and agents; `false` when nobody asks.
+private func listDevices(
+    _ session: Session, _ arguments: Arguments, _ output: inout ToolOutput
+) throws(CommandFailure) -> Bool {
+    func list(_ names: [String], _ title: String, _ item: String?, _ what: String) {
+        output.begin(nil, XMLElement("list", ["name": title, "count": String(names.count)]))
+        for name in names { output.item(name, XMLElement("item", ["name": item], text: name)) }
+        output.end()
+        output.verbatim(counted(names.count, what) + "\n")
+    }
+    if arguments.has("metadata") {
+        guard let agent = arguments.value("agent") else { throw .usage("--metadata needs --agent AGENT") }
+        let text = try metadata(ofAgent: "stonith:\(agent)", session)
+        output.item(text, XMLElement("metadata", text: text))
+        return true
+    }
+    if arguments.has("list-installed") {
+        let agents = session.agents.catalogue.types(of: .stonith)
+        list(agents, "installed fence devices", "device", "fence device")
+        return true
+    }
+    let isAsked = ["list-registered", "list", "list-targets"].contains { arguments.has($0) }
+    guard isAsked else { return false }
+    let devices = try session.connection().fenceDevices().map(FenceDeviceElement.init)
+    if let id = arguments.value("list-targets") {
+        guard let device = devices.first(where: { $0.id == id }) else {
+            throw .noSuchObject("Couldn't list targets: No such device")
+        }
+        list(device.targets ?? [], "fence targets", nil, "fence target")
+    } else if let node = arguments.value("list") {
+        let able = devices.filter { $0.targets?.contains(where: NodeName(node).matches) ?? true }
+        list(able.map(\.id), "registered fence devices", "device", "fence device")
+    } else {
+        list(devices.map(\.id), "registered fence devices", "device", "fence device")
+    }
+    return true
+}
+
+private func counted(_ count: Int, _ what: String) -> String { "\(count) \(what)\(count == 1 ? "" : "s") found" }
+
+/// A fence device of the configuration, and whom it is for.
+private struct FenceDeviceElement {
+    var id: String
+    /// The nodes of `pcmk_host_list` and `pcmk_host_map`; `nil` when only the device itself knows.
+    var targets: [String]?
+
+    init(_ element: XMLElement) {
+        id = element.id ?? ""
+        let values = element.values(in: "instance_attributes")
+        func value(_ name: String) -> String? { values.first { $0.name == name }?.value }
+        let list = (value("pcmk_host_list") ?? "").split { " ,;\t".contains($0) }.map(String.init)
+        let map = (value("pcmk_host_map") ?? "").split { " ;\t".contains($0) }.compactMap {
+            $0.split(separator: ":").first.map(String.init)
+        }
+        targets = list.isEmpty && map.isEmpty ? nil : list + map
+    }
+}

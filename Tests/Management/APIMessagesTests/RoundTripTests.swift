@@ -1,0 +1,76 @@
+import APIMessages
+import CIB
+import ClusterTypes
+import Fencing
+import JSONText
+import Testing
+import XMLTree
+
+private let node = NamedNode(id: NodeID(2), name: "beta")
+private let element = XMLElement("primitive", ["id": "web"])
+
+private func attribute() -> NodeAttributeChange {
+    var change = NodeAttributeChange(node: "a b", name: "x", value: nil, lifetime: .reboot)
+    (change.part, change.delay, change.set) = (.both, .milliseconds(1500), "extra")
+    (change.isPrivate, change.isUtilization, change.mayBeForStranger) = (true, true, true)
+    return change
+}
+
+private let operations: [CIBOperation] = [
+    .create(element, in: .section(.resources)), .modify(element, in: .xpath("//a"), allowsCreation: true),
+    .replace(element), .delete(element), .deleteMatching(xpath: "//b", all: true), .erase, .bump, .upgrade(to: "x"),
+]
+
+private let fileChanges: [ClusterFileChange] = [
+    .init(.add(node, addresses: ["10.0.0.2"]), basis: 7), .init(.remove(node), basis: 7),
+    .init(.setAddresses(node, ["10.0.0.3"]), basis: 7), .init(.setName("web"), basis: 7),
+    .init(.setKey(Array(repeating: 9, count: 128)), basis: 7),
+]
+
+private let requests: [ClientRequest] = [
+    .status, .fencingHistory, .fencingConfiguration, .attributes, .queryCIB(xpath: nil),
+    .queryCIB(xpath: "//a[@b='c&d']"),
+    .registerFencing(element), .changeCIB(operations, expectedVersion: CIBVersion("0.5.3")),
+    .cleanup(resource: nil, node: nil), .refresh(resource: "web/1", node: "a b"),
+    .reportFailure(resource: "web", node: "a"), .setAttribute(attribute()), .shareSecrets, .shutDown,
+    .setSecret(resource: "web", parameter: "password", value: "x"), .fence(node: "b", action: .off),
+    .fence(node: "b", action: .reboot, isTrial: true, timeout: .seconds(9), delay: nil),
+    .fence(node: "b", action: .on, delay: .seconds(3)), .checkDevice("bmc", target: "b", from: "a"),
+    .forgetFencing(node: "b"), .confirmFenced(node: "b"),
+]
+
+/// Whatever one side of the local API encodes, the other side decodes to the same value.
+@Suite struct RoundTripTests {
+    @Test(arguments: requests + fileChanges.map(ClientRequest.changeFiles))
+    func theServerDecodesEveryRequest(_ request: ClientRequest) throws {
+        let encoded = try #require(EncodedRequest(request))
+        let route = try Route(method: encoded.method, target: encoded.target, body: encoded.body ?? [])
+        #expect(route == .request(request))
+    }
+
+    @Test func theClientDecodesEveryResponse() throws {
+        let disks = [DiskFailure(node: "beta", reason: "full")]
+        let failed = FencingOutcome.Result.failed(reason: "no route")
+        var status = NodeStatus(
+            node: node, phase: .leaving, members: [node], isQuorate: true, isWaitingForAll: true,
+            unreadableNodes: ["gamma"], controller: "beta", activity: .transition(id: 3, completed: 1, actions: 4),
+            pendingActions: [.init(operation: "web_stop_0", node: "beta")],
+            fencing: [
+                FencingProgress(target: "a", action: .off, state: .calling(device: "bmc", by: "beta")),
+                FencingProgress(
+                    target: "c", action: .on, state: .waiting(.seconds(4)), failures: 2, lastFailure: failed),
+            ])
+        (status.lacksDeviceVotes, status.protocolVersion, status.diskFailures) = (true, 1, disks)
+        (status.pacemakerNodes, status.excludedNodes, status.clockDifferences) = (["a"], ["c": "silent"], ["beta": -9])
+        let outcome = FencingOutcome(
+            requests: [], target: "a", action: .off, result: failed, executor: "beta", devices: [], origin: "beta",
+            client: "root", completed: WallTime(seconds: 60))
+        let pairs: [(ClientRequest, ClientResponse)] = [
+            (.status, .status(status)), (.fencingHistory, .fencingHistory([outcome])), (.shutDown, .done),
+            (.changeCIB([.bump], expectedVersion: nil), .changed(.initial, isLasting: false, diskFailures: disks)),
+        ]
+        for (request, response) in pairs {
+            #expect(ClientResponse(try JSON(parsing: Answer(response, to: request).body), to: request) == response)
+        }
+    }
+}
