@@ -1,5 +1,8 @@
+import APIMessages
+import CIB
 import JSONText
 import Testing
+import XMLTree
 
 @testable import ClusterClient
 

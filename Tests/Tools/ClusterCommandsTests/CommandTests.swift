@@ -5,6 +5,7 @@ import Testing
 import ToolReports
 import XMLTree
 
+@testable import ClusterSession
 @testable import ClusterShell
 
 /// Command lines as people type them, against a cluster in memory.

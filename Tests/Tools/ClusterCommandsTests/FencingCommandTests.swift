@@ -1,5 +1,6 @@
 import APIMessages
 import ClusterTypes
+import Fencing
 import Testing
 import ToolReports
 

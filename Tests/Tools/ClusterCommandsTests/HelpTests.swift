@@ -1,6 +1,7 @@
 import ClusterTypes
 import Testing
 
+@testable import ClusterSession
 @testable import ClusterShell
 
 @Suite struct HelpTests {

@@ -1,11 +1,12 @@
-import APIMessages
 import Agents
+import APIMessages
 import CIB
 import ClusterTypes
 import Testing
 import ToolReports
 import XMLTree
 
+@testable import ClusterSession
 @testable import ConfigurationLanguage
 @testable import PacemakerTools
 

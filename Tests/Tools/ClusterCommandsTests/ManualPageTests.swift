@@ -1,5 +1,6 @@
 import Testing
 
+@testable import ClusterSession
 @testable import ClusterShell
 
 /// The pages that an installation gets.

@@ -60,7 +60,7 @@ import XMLTree
             try attention(["property stonith-enabled=false"], activity).hasPrefix(
                 "  * Clocks differ: n2 is 3 days ahead of n1. "))
         // The one that was asked is wrong.
-        activity.members = ["n1", "n2", "n3"]
+        activity.memberNodes.append(NamedNode(id: NodeID(3), name: "n3"))
         activity.clockDifferences = ["n2": 90, "n3": 90]
         #expect(
             try attention(["property stonith-enabled=false"], activity).contains(

@@ -1,6 +1,8 @@
 import CIB
 import Testing
 
+@testable import ClusterCommands
+
 /// Two people changed copies of the same configuration: what each did is kept, what both did is done once, and what contradicts is named.
 @Suite struct RebasedPatchTests {
     private let a = #"<primitive id="a" class="lsb" type="x"/>"#

@@ -6,6 +6,7 @@ import Testing
 import ToolReports
 import XMLTree
 
+@testable import ClusterCommands
 @testable import ClusterSession
 @testable import ClusterShell
 @testable import CommandLineSupport

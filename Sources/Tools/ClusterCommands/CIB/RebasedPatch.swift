@@ -1,9 +1,9 @@
-internal import CIB
+package import CIB
 internal import XMLTree
 
 extension CIBPatch {
     /// What changes the configuration, free of versions: it fits every document that has these places.
-    var configurationOnly: CIBPatch {
+    package var configurationOnly: CIBPatch {
         var patch = self
         (patch.source, patch.target) = (nil, nil)
         patch.changes.removeAll { !Self.isAt($0.place, orBelow: "/cib/configuration") }
@@ -15,7 +15,7 @@ extension CIBPatch {
     /// What both do is left out.
     ///
     /// - Returns: the rest, which is good for nothing when there are conflicts: places that the two want to be different.
-    func rebased(onto other: CIBPatch) -> (rest: CIBPatch, conflicts: [String]) {
+    package func rebased(onto other: CIBPatch) -> (rest: CIBPatch, conflicts: [String]) {
         var rest = self
         var conflicts: [String] = []
         rest.changes = changes.compactMap { change in

@@ -1,8 +1,9 @@
-import APIMessages
 import Agents
+import APIMessages
 import CIB
 import ClusterClient
 import ClusterTypes
+import Fencing
 import ToolReports
 import XMLTree
 
