@@ -20,7 +20,7 @@ fi
 grep -q "corosync and lockstepd" "$scratch/demo.log" || fail "corosync did not take part: $(cat "$scratch/demo.log")"
 outage=$(sed -n 's/.*total outage \([0-9.]*\) s.*/\1/p' "$scratch/demo.log")
 [ -n "$outage" ] || { cat "$scratch/demo.log"; fail "the demonstration printed no outage"; }
-directory=$(sed -n 's|.*everything is below \(/[^ ]*\) .*|\1|p' "$scratch/demo.log")
+directory=$(sed -n 's|.*all files are in \(/[^ ]*\) .*|\1|p' "$scratch/demo.log")
 [ -n "$directory" ] || fail "the demonstration does not say where it is"
 [ ! -e "$directory" ] || fail "the demonstration left $directory"
 if grep -lzF "LOCKSTEP_ROOT=$directory/" /proc/[0-9]*/environ 2>/dev/null | grep -q .; then fail "the demonstration left processes"; fi

@@ -68,4 +68,4 @@ pkill_in() { ip netns pids "$(namespace_of "$1")" | while read -r pid; do
     [ "$(cat "/proc/$pid/comm")" != corosync ] || kill -9 "$pid"
 done; }
 pkill_in n2
-wait_for 10 "lockstepd on n2 to notice that corosync is gone" grep -q "messaging by corosync: .*broken" "$scratch/n2/daemon.log"
+wait_for 10 "lockstepd on n2 to notice that corosync is gone" grep -q "messaging by corosync: .*the connection to it was lost" "$scratch/n2/daemon.log"

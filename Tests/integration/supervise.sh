@@ -26,7 +26,7 @@ supervised 64 --check true --heartbeat -- true
 supervised 64
 supervised 1 --restarts 3 --pause 0s -- sh -c 'echo "instance $LOCKSTEP_INSTANCE"; exit 1'
 says "instance 4"
-says "3 restarts within 1min: given up"
+says "3 restarts within 1min: giving up"
 supervised 0 --pause 0s -- sh -c '[ "$LOCKSTEP_INSTANCE" = 2 ]'
 
 # Standard input and the directory are the command's.
@@ -35,12 +35,12 @@ supervised 0 --pause 0s -- sh -c '[ "$LOCKSTEP_INSTANCE" = 2 ]'
 
 # A check that fails is a failure, one that hangs as well; the command is warned, then killed.
 supervised 143 --recovery quit --check 'echo "I am ill" >&2; exit 3' --interval 100ms -- sleep 60
-says "the health check failed: status 3 (I am ill)"
+says "the health check failed: exit status 3 (I am ill)"
 supervised 143 --recovery quit --check 'sleep 60' --interval 100ms -- sleep 60
-says "not over after 100ms"
+says "timed out after 100ms"
 supervised 0 --check 'kill -0 $LOCKSTEP_PID && [ -d nowhere-else ] || [ -e /etc/passwd ]' --interval 50ms -- sleep 0.5
 supervised 137 --recovery quit --grace 200ms --check false --interval 50ms -- sh -c 'trap "" TERM; while :; do sleep 0.05; done'
-says "it does not end: killed"
+says "did not exit in time: sending SIGKILL"
 
 # Heartbeats: beats for half a second, then falls silent.
 supervised 143 --recovery quit --heartbeat --interval 300ms -- sh -c 'for i in 1 2 3 4 5; do echo x >&"$LOCKSTEP_HEARTBEAT_FD"; sleep 0.1; done; exec sleep 60'
@@ -87,7 +87,7 @@ for daemon in corosync lockstep; do
     ip netns exec "$(namespace_of n1)" "$bin/lockstep" supervise --quorum --check true --interval 200ms -- \
         sh -c 'trap "exit 4" TERM; echo "instance $LOCKSTEP_INSTANCE"; while :; do sleep 0.05; done' >"$said" 2>&1 &
     supervisor=$!
-    wait_for 5 "the supervisor to miss the daemon" grep -q "no daemon answers on this node" "$said"
+    wait_for 5 "the supervisor to miss the daemon" grep -q "cannot connect to lockstepd on this node" "$said"
     for node in n1 n2; do begin $node; done
     wait_for 20 "the first instance on $daemon" grep -q "instance 1" "$said"
     wait_for 5 "the state in the map of $daemon" key_is state running
@@ -96,7 +96,7 @@ for daemon in corosync lockstep; do
     wait_for 5 "a time in the map" key_is last_updated '[0-9]*'
     power_off n2
     wait_for 10 "the loss of quorum to be noticed" key_is state "waiting for quorum"
-    grep -q "quorum is lost" "$said" || fail "the loss of quorum is not said"
+    grep -q "quorum lost" "$said" || fail "the loss of quorum is not said"
     begin n2
     wait_for 20 "the second instance" grep -q "instance 2" "$said"
     wait_for 5 "the state in the map" key_is state running
@@ -105,7 +105,7 @@ for daemon in corosync lockstep; do
         case $(cat "/proc/$pid/comm") in corosync | lockstepd) kill -9 "$pid" ;; esac
     done; }
     power_off_daemon
-    wait_for 5 "the loss of the daemon to be noticed" sh -c "[ \$(grep -c 'quorum is lost' $said) = 2 ]"
+    wait_for 5 "the loss of the daemon to be noticed" sh -c "[ \$(grep -c 'quorum lost' $said) = 2 ]"
     begin n1
     wait_for 20 "the third instance" grep -q "instance 3" "$said"
     wait_for 5 "the state in the new daemon's map" key_is state running

@@ -53,7 +53,7 @@ elsewhere() { runs_on n1 d n1 || runs_on n1 d n2; }
 wait_for 30 "d on another node" elsewhere
 [ -e "$scratch/n3/reset" ] || fail "d started elsewhere before n3 was reset"
 for node in n1 n2; do [ ! -e "$scratch/$node/reset" ] || fail "$node was reset and has quorum"; done
-grep -q 'quorum is lost: the watchdog is not pinged' "$scratch/n3/daemon.log" || fail "n3 was reset for another reason"
+grep -q 'quorum lost: no longer pinging the watchdog' "$scratch/n3/daemon.log" || fail "n3 was reset for another reason"
 
 # Who is left has no majority when another one goes: it resets itself as well. One that ends in good order is not reset.
 on n2 stop-node

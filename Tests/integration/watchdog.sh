@@ -152,7 +152,7 @@ wait_for 10 "the end of n1" is_down
 start
 map n1 -s -- resources.system.load_15min.max dbl -1
 is resources.system.load_15min.state failed || fail "a load above its limit has not failed"
-wait_for 10 "the end of the pings" grep -q "is not pinged any more" "$scratch/n1/daemon.log"
+wait_for 10 "the end of the pings" grep -q "no longer pinging the watchdog" "$scratch/n1/daemon.log"
 no_pings "the load is above its limit"
 stop
 : >"$scratch/n1/daemon.log"
@@ -162,7 +162,7 @@ map n1 -s resources.process.7.recovery str quit
 map n1 -s resources.process.7.poll_period u64 1000
 map n1 -s resources.process.7.last_updated u64 1
 map n1 -s resources.process.7.state str running
-wait_for 10 "the end of the pings" grep -q "process.7 has failed" "$scratch/n1/daemon.log"
+wait_for 10 "the end of the pings" grep -q "reset this node: resources.process.7 has failed" "$scratch/n1/daemon.log"
 no_pings "a process is silent"
 stop
 
@@ -170,7 +170,7 @@ stop
 sed -i "s|watchdog_device: .*|watchdog_device: $scratch/none|" "$scratch/n1/etc/corosync.conf"
 : >"$scratch/n1/daemon.log"
 start
-wait_for 5 "a line in the log" grep -q "there is no watchdog for this node: $scratch/none" "$scratch/n1/daemon.log"
+wait_for 5 "a line in the log" grep -q "the watchdog is unavailable on this node: $scratch/none" "$scratch/n1/daemon.log"
 stop
 
 # 6. A device of the kernel's kind: what it is asked, in order. It has a timeout of its own.

@@ -28,7 +28,7 @@ sleep 5
 before="$(rings n1) $(rings n2)"
 sleep "$seconds"
 after="$(rings n1) $(rings n2)"
-grep -h 'loses packets\|no longer loses' "$scratch"/n?/daemon.log || true
+grep -h 'losing packets' "$scratch"/n?/daemon.log || true
 end_network
 [ "$before" = "$after" ] || fail "rings went from $before to $after within $seconds s at $loss % loss"
 echo "no ring ended within $seconds s at $loss % loss"

@@ -30,7 +30,8 @@ extension ClusterSettings {
     ) throws(ClusterFileFailure) -> String {
         let present = try parsed(text, file: file)
         guard present.nodeListDigest == change.basis else {
-            throw ClusterFileFailure("\(file): the node list is another one than where this change was made")
+            throw ClusterFileFailure(
+                "\(file): the nodelist differs from the one on the node that requested this change")
         }
         var editor = try ConfigurationEditor(text, file: file)
         switch change.step {
@@ -40,13 +41,15 @@ extension ClusterSettings {
                 after: present.nodes.map(\.line).max())
         case .remove(let node):
             guard let found = present.node(node.id) else {
-                throw ClusterFileFailure("\(file): there is no node \(node.name) with the id \(node.id)")
+                throw ClusterFileFailure("\(file): the nodelist has no node \(node.name) with nodeid \(node.id)")
             }
-            guard present.nodes.count > 1 else { throw ClusterFileFailure("\(node.name) is the only node") }
+            guard present.nodes.count > 1 else {
+                throw ClusterFileFailure("cannot remove \(node.name): it is the only node in the cluster")
+            }
             editor.removeSection(at: found.line)
         case .setAddresses(let node, let addresses):
             guard let found = present.node(node.id) else {
-                throw ClusterFileFailure("\(file): there is no node \(node.name) with the id \(node.id)")
+                throw ClusterFileFailure("\(file): the nodelist has no node \(node.name) with nodeid \(node.id)")
             }
             for entry in try present.entries(addresses, of: node) {
                 editor.set(entry.key, inSectionAt: found.line, to: entry.value)
@@ -78,7 +81,8 @@ extension ClusterSettings {
     ) throws(ClusterFileFailure) -> String {
         let parts = key.split(separator: ".").map(String.init)
         guard parts.count == 2, !value.contains(where: \.isNewline) else {
-            throw ClusterFileFailure("\"\(key)\" is no entry of a section, expected such as totem.token")
+            throw ClusterFileFailure(
+                "invalid key \"\(key)\": expected SECTION.KEY, such as totem.token, with a one-line value")
         }
         var editor = try ConfigurationEditor(text, file: file)
         editor.set(parts[1], in: parts[0], to: value, isNew: true)
@@ -94,7 +98,8 @@ extension ClusterSettings {
         let links = nodes.first?.addresses.map(\.link) ?? Array(addresses.indices)
         guard links.count == addresses.count else {
             throw ClusterFileFailure(
-                "\(file): every node has \(links.count) addresses, and \(node.name) has \(addresses.count)")
+                "\(file): every node needs one address per link (\(links.count)), but \(node.name) has \(addresses.count)"
+            )
         }
         return zip(links, addresses).map { ("ring\($0)_addr", $1) }
     }
@@ -140,7 +145,7 @@ private struct ConfigurationEditor {
             if words.hasPrefix("#") { continue }
             if words == "}" {
                 guard let begin = open.popLast() else {
-                    throw ClusterFileFailure("\(file):\(number + 1): '}' closes nothing")
+                    throw ClusterFileFailure("\(file):\(number + 1): unexpected '}': no section is open")
                 }
                 sections.append(Section(name: begin.name, lines: begin.line...number, depth: open.count))
             } else if words.hasSuffix("{"), !words.contains(":") {

@@ -21,7 +21,8 @@ extension ClusterSettings {
         let known = nodes.map(\.name).joined(separator: ", ")
         if let wanted = name ?? lockstep.localNodeName {
             guard let node = node(named: wanted) else {
-                throw LocalNodeFailure(description: "\(file): no node is named '\(wanted)'; the node list has \(known)")
+                throw LocalNodeFailure(
+                    description: "\(file): no node is named '\(wanted)'; the nodelist contains \(known)")
             }
             return node
         }
@@ -44,12 +45,12 @@ extension ClusterSettings {
             let several = byAddress.map(\.name).joined(separator: ", ")
             throw LocalNodeFailure(
                 description:
-                    "\(file): the addresses of \(several) are all local; say which node this is with --node NAME")
+                    "\(file): the addresses of \(several) are all local; specify the local node with --node NAME")
         }
         throw LocalNodeFailure(
             description:
-                "\(file): this machine ('\(hostName)', \(addresses.joined(separator: ", "))) is none of the nodes "
-                + "\(known); say which node this is with --node NAME, or correct ring0_addr or name")
+                "\(file): this host ('\(hostName)', \(addresses.joined(separator: ", "))) matches none of the nodes "
+                + "(\(known)); specify the local node with --node NAME, or correct its ring0_addr or name")
     }
     /// Calls a node that the file gives no name as its machine is called, unless another node has that name.
     ///

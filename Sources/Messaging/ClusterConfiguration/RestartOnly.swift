@@ -20,8 +20,8 @@ extension ClusterSettings {
             self[keyPath: path] = running[keyPath: path]
             let remedy =
                 isShared
-                ? "nodes with the old and the new value cannot hear each other: stop the cluster on all nodes, then start it"
-                : "a running node keeps the old value until it is restarted"
+                ? "nodes with different values cannot communicate, so stop the cluster on all nodes and then start it again"
+                : "the new value takes effect when lockstepd is restarted"
             refusals.append(RestartOnlyChange(key: key, description: "\(file): \(key) has changed; \(remedy)"))
         }
         keep("totem.cluster_name", \.totem.clusterName)

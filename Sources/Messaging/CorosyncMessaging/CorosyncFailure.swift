@@ -12,16 +12,16 @@ package struct CorosyncFailure: Error, Sendable, Equatable, CustomStringConverti
     /// - Source: `cs_error_t` of corotypes.h.
     private static func meaning(of code: UInt32) -> String {
         switch code {
-        case 2: "the connection to corosync is broken, or it does not run"
-        case 5: "corosync did not answer in time"
+        case 2: "corosync is not running, or the connection to it was lost"
+        case 5: "timed out waiting for corosync"
         case 6: "corosync is busy"
         case 9: "corosync has closed the connection"
-        case 11: "corosync does not permit it: root or a 'uidgid' section is needed"
-        case 12: "corosync does not know it"
-        case 14: "it exists already"
+        case 11: "corosync denied access; run as root or add a 'uidgid' section to corosync.conf"
+        case 12: "the requested object does not exist"
+        case 14: "the object already exists"
         case 18: "corosync is out of resources"
-        case 100: "corosync does not permit it for security"
-        default: "an error of corosync"
+        case 100: "corosync denied the request for security reasons"
+        default: "corosync returned an error"
         }
     }
 }

@@ -103,7 +103,7 @@ package final class CorosyncMessaging {
         let descriptors = try connection.begin()
         guard descriptors.localNode == settings.localNode else {
             throw CorosyncFailure(
-                "corosync is node \(descriptors.localNode), but the configuration says that this is node "
+                "corosync reports local node ID \(descriptors.localNode), but corosync.conf gives this node nodeid "
                     + "\(settings.localNode)")
         }
         outlets.connected(descriptors.localNode)

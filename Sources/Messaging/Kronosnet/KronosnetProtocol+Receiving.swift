@@ -92,7 +92,8 @@ extension KronosnetProtocol {
         guard header.compression == 0 else {
             effects.append(
                 .complain(
-                    "node \(header.node) compresses its packets: knet_compression_model must be the same on all nodes"))
+                    "node \(header.node) is sending compressed packets: knet_compression_model must be the same on all nodes"
+                ))
             return
         }
         peers[place].hasSentData = true

@@ -151,7 +151,7 @@ extension KronosnetProtocol {
             effects.append(
                 .report(
                     "link \(peers[index.peer].links[index.link].parameters.number) to node \(peers[index.peer].node) "
-                        + "cannot be used: not even small packets reach the other end in one piece"))
+                        + "is unusable: path MTU discovery failed even with small packets"))
         }
         updateRoutes(index.peer, now: now, into: &effects)
     }

@@ -41,8 +41,8 @@ package struct PingPatience {
 
     /// What the log says of a change.
     package static func report(_ isPatient: Bool, _ link: Int, _ node: NodeID, _ timeout: Duration) -> String {
-        "link \(link) to node \(node) \(isPatient ? "loses" : "no longer loses") packets: it counts as down after "
-            + "\(timeout.milliseconds) ms without an answer"
+        "link \(link) to node \(node) is \(isPatient ? "losing" : "no longer losing") packets; "
+            + "its ping timeout is now \(timeout.milliseconds) ms"
     }
 
     /// Looks at a link, several times while kronosnet would take it for down.

@@ -17,7 +17,7 @@ extension DatagramSocket {
             set(SOL_SOCKET, SO_BROADCAST, 1) && set(Int32(IPPROTO_IP), IP_MULTICAST_TTL, Int32(clamping: hops))
             && setsockopt(
                 descriptor, Int32(IPPROTO_IP), IP_MULTICAST_IF, &interface, socklen_t(MemoryLayout<in_addr>.size)) == 0
-        if !isSet { throw .latest("multicast from \(local)") }
+        if !isSet { throw .latest("cannot enable multicast on \(local)") }
     }
 
     /// Receives what comes to a multicast address over the network of `interface`; to a broadcast address it comes anyway.
@@ -27,7 +27,7 @@ extension DatagramSocket {
             imr_multiaddr: in_addr(s_addr: number), imr_interface: in_addr(s_addr: Self.number(interface)))
         let size = socklen_t(MemoryLayout<ip_mreq>.size)
         guard setsockopt(descriptor, Int32(IPPROTO_IP), IP_ADD_MEMBERSHIP, &request, size) == 0 else {
-            throw .latest("joining \(group) at \(interface)")
+            throw .latest("cannot join multicast group \(group) on \(interface)")
         }
     }
 

@@ -35,7 +35,7 @@ final class DatagramSocket {
         endpoint = local.endpoint
         // Kept only once it is bound: `deinit` runs also when a complete object throws, and would close it a second time.
         let descriptor = lockstep_open_datagrams(local.family, Self.bufferSize)
-        if descriptor < 0 { throw .latest("socket for \(local)") }
+        if descriptor < 0 { throw .latest("cannot create a socket for \(local)") }
         if waitsForAddress, !local.isLocal {
             var yes: Int32 = 1
             // ip(7); it applies to IPv6 sockets too. If it fails, so does `bind`, which reports it.
@@ -43,7 +43,7 @@ final class DatagramSocket {
         }
         let isBound = local.withAddress { bind(descriptor, $0, $1) == 0 }
         guard isBound else {
-            let failure = TransportFailure.latest("bind \(local)")
+            let failure = TransportFailure.latest("cannot bind to \(local)")
             Glibc.close(descriptor)
             // For its words, and not before: an agent that starts just then would keep the port of the check for a moment.
             try local.checkIsFree()

@@ -40,7 +40,7 @@ package final class DatagramTransport: PacketTransport {
         _ settings: TransportSettings, loop: EventLoop, receive: @escaping (TransportEvent) -> Void
     ) throws(TransportFailure) {
         guard let address = settings.ownAddresses[0] else {
-            throw TransportFailure("this node has no ring0_addr, the only address without kronosnet")
+            throw TransportFailure("this node has no ring0_addr, which the udp and udpu transports require")
         }
         self.settings = settings
         self.loop = loop
@@ -112,7 +112,7 @@ package final class DatagramTransport: PacketTransport {
         if source == own.local.addressBytes { return }  // What this node sent to all.
         let peer = settings.peers.first { $0.links.first?.remote.addressBytes == source }
         guard peer != nil || !settings.blocksUnlistedAddresses else {
-            let text = "Packet rejected from \(Endpoint(group.source)): not an address of the node list"
+            let text = "Packet rejected from \(Endpoint(group.source)): the address is not in the nodelist"
             if complaints.admits(text, at: .now()) { receiver.pass(.reported(.warning, text)) }
             return
         }
@@ -143,7 +143,7 @@ package final class DatagramTransport: PacketTransport {
         var failures: [TransportFailure] = []
         if changed.ownAddresses[0] != settings.ownAddresses[0] {
             failures.append(
-                TransportFailure("without kronosnet, this node takes another address or port only when it starts"))
+                TransportFailure("with transport udp or udpu, changing this node's address or port requires a restart"))
             changed.ownAddresses = settings.ownAddresses
         }
         settings = changed

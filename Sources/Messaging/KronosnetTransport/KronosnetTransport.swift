@@ -45,7 +45,7 @@ package final class KronosnetTransport: PacketTransport {
         _ settings: TransportSettings, loop: EventLoop, receive: @escaping (TransportEvent) -> Void
     ) throws(TransportFailure) {
         guard settings.isForKronosnetTransport else {
-            throw TransportFailure("compression and SCTP need libknet, and plain datagrams no kronosnet")
+            throw TransportFailure("the built-in knet transport does not support compression, SCTP, udp or udpu")
         }
         self.settings = settings
         self.loop = loop
@@ -185,7 +185,7 @@ package final class KronosnetTransport: PacketTransport {
         let source = Endpoint(group.source)
         if settings.blocksUnlistedAddresses {
             guard listedAddresses.contains(source.host) else {
-                complain("Packet rejected from \(source): not an address of the node list", .warning, now)
+                complain("Packet rejected from \(source): the address is not in the nodelist", .warning, now)
                 return nil
             }
         }
@@ -213,7 +213,8 @@ package final class KronosnetTransport: PacketTransport {
 
     private func complainOfKey(_ source: Endpoint, _ now: Instant) {
         let isNews = complain(
-            "packets from \(source) cannot be decrypted: key and encryption must be the same on all nodes", .error, now)
+            "packets from \(source) cannot be decrypted: all nodes must have the same authkey and crypto settings",
+            .error, now)
         let sender = settings.peers.first { $0.links.contains { $0.remote.endpoint.host == source.host } }
         if isNews, let sender { receiver.pass(.packetsUnreadable(from: sender.node)) }
     }

@@ -26,7 +26,7 @@ package struct SocketAddress: Sendable, Hashable, CustomStringConvertible {
                 return SocketAddress(bytes: bytes, description: "\(name) port \(port)")
             }
         }
-        throw TransportFailure("no address for '\(name)' (ip_version \(family.rawValue))")
+        throw TransportFailure("cannot resolve '\(name)' to an address (ip_version \(family.rawValue))")
     }
 
     private static func lookUp(_ name: String, port: UInt16, family: Int32) -> [UInt8]? {
@@ -89,7 +89,7 @@ package struct SocketAddress: Sendable, Hashable, CustomStringConvertible {
 
     private func check(_ bytes: [UInt8]) throws(TransportFailure) {
         let descriptor = socket(family, Int32(SOCK_DGRAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
-        if descriptor < 0 { throw .latest("socket for \(self)") }
+        if descriptor < 0 { throw .latest("cannot create a socket for \(self)") }
         defer { close(descriptor) }
         let result = SocketAddress(bytes: bytes, description: description).withStorage { storage in
             storage.withMemoryRebound(to: sockaddr.self, capacity: 1) {
@@ -104,10 +104,10 @@ package struct SocketAddress: Sendable, Hashable, CustomStringConvertible {
         }
         switch errno {
         case EADDRINUSE:
-            throw TransportFailure("\(self) is in use by another process; is a cluster daemon running already?")
+            throw TransportFailure("\(self) is in use by another process; is lockstepd or corosync already running?")
         case EADDRNOTAVAIL:
-            throw TransportFailure("\(self) is not an address of this machine")
-        default: throw .latest("bind \(self)")
+            throw TransportFailure("\(self) is not an address of this host")
+        default: throw .latest("cannot bind to \(self)")
         }
     }
 }

@@ -131,7 +131,7 @@ extension TransportSettings {
     /// A node's number in packets.
     package static func hostNumber(_ node: NodeID) throws(TransportFailure) -> UInt16 {
         guard let number = UInt16(exactly: node.rawValue), number > 0 else {
-            throw TransportFailure("node id \(node): kronosnet carries ids from 1 to \(nodeLimit)")
+            throw TransportFailure("nodeid \(node) is out of range: transport knet supports 1 to \(nodeLimit)")
         }
         return number
     }
@@ -153,11 +153,12 @@ extension TransportSettings {
         guard let choice = settings.totem.crypto.choice(hasKey: key != nil) else { return nil }
         guard let key else {
             throw TransportFailure(
-                "\(settings.file) asks for encryption, but there is no key; make one with lockstep keygen")
+                "\(settings.file) enables encryption, but there is no authkey; create one with: lockstep keygen")
         }
         guard keyLengths.contains(key.count) else {
             throw TransportFailure(
-                "the key has \(key.count) bytes; \(keyLengths.lowerBound) to \(keyLengths.upperBound) are expected")
+                "the authkey is \(key.count) bytes long; it must be \(keyLengths.lowerBound) to \(keyLengths.upperBound) bytes"
+            )
         }
         return Protection(choice: choice, key: key)
     }

@@ -14,7 +14,7 @@ extension KronosnetHandle {
 
     func removeNode(_ node: knet_node_id_t, links: [Int]) throws(TransportFailure) {
         for link in links { removeLink(UInt8(clamping: link), to: node) }
-        try check(knet_host_remove(handle, node), "removal of node \(node)")
+        try check(knet_host_remove(handle, node), "remove node \(node)")
     }
 
     func removeLink(_ link: UInt8, to node: knet_node_id_t) {
@@ -33,14 +33,14 @@ extension KronosnetHandle {
     func changeKeys(phase: UInt32) throws(TransportFailure) {
         switch (phase, stagedKeys) {
         case (1, .configuration(let number)?):
-            try check(knet_handle_crypto_use_config(handle, number), "use of the new keys")
-        case (1, StagedKeys.none?): try check(knet_handle_crypto_use_config(handle, 0), "sending without keys")
+            try check(knet_handle_crypto_use_config(handle, number), "switch to the new key")
+        case (1, StagedKeys.none?): try check(knet_handle_crypto_use_config(handle, 0), "disable encryption")
         case (2, .configuration(let number)?):
             let old: UInt8 = number == 1 ? 2 : 1
             if activeKeys == old { try forgetKeys(old) }
             try check(
                 knet_handle_crypto_rx_clear_traffic(handle, UInt8(KNET_CRYPTO_RX_DISALLOW_CLEAR_TRAFFIC)),
-                "refusal of plain packets")
+                "reject unencrypted packets")
             (activeKeys, stagedKeys) = (number, nil)
         case (2, StagedKeys.none?):
             if let old = activeKeys { try forgetKeys(old) }
@@ -54,6 +54,6 @@ extension KronosnetHandle {
         Self.copy("none".utf8, to: &none.crypto_model)
         Self.copy("none".utf8, to: &none.crypto_cipher_type)
         Self.copy("none".utf8, to: &none.crypto_hash_type)
-        try check(knet_handle_crypto_set_config(handle, &none, number), "removal of the old keys")
+        try check(knet_handle_crypto_set_config(handle, &none, number), "remove the old key")
     }
 }

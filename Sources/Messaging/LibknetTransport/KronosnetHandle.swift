@@ -27,7 +27,7 @@ final class KronosnetHandle {
         let privileged =
             geteuid() == 0 ? knet_handle_new_ex(node, log.writeEnd, level, UInt64(KNET_HANDLE_FLAG_PRIVILEGED)) : nil
         guard let handle = privileged ?? knet_handle_new_ex(node, log.writeEnd, level, 0) else {
-            throw .latest("knet_handle_new for node \(node)")
+            throw .latest("knet_handle_new failed for node \(node)")
         }
         self.handle = handle
         EqualPages.share(in: UnsafeMutableRawPointer(handle))
@@ -43,38 +43,39 @@ final class KronosnetHandle {
         // Where it tells of refused packets.
         _ = knet_log_set_loglevel(handle, UInt8(KNET_SUB_TRANSP_UDP), UInt8(KNET_LOG_DEBUG))
         try check(
-            knet_handle_enable_access_lists(handle, settings.blocksUnlistedAddresses ? 1 : 0), "access lists")
+            knet_handle_enable_access_lists(handle, settings.blocksUnlistedAddresses ? 1 : 0), "set access lists")
         let interval = UInt32(clamping: max(1, settings.pathMTUInterval.milliseconds / 1000))
-        try check(knet_handle_pmtud_setfreq(handle, interval), "path MTU interval")
-        try check(knet_handle_pmtud_set(handle, UInt32(clamping: settings.mtu)), "MTU \(settings.mtu)")
-        try check(knet_handle_enable_filter(handle, nil, DestinationFilter.callback), "destination filter")
+        try check(knet_handle_pmtud_setfreq(handle, interval), "set the path MTU discovery interval")
+        try check(knet_handle_pmtud_set(handle, UInt32(clamping: settings.mtu)), "set the MTU to \(settings.mtu)")
+        try check(knet_handle_enable_filter(handle, nil, DestinationFilter.callback), "set the destination filter")
     }
 
     /// Calls back on kronosnet's threads.
     func notify(_ relay: CallbackRelay) throws(TransportFailure) {
         let context = Unmanaged.passUnretained(relay).toOpaque()
-        try check(knet_handle_enable_sock_notify(handle, context, CallbackRelay.socketFailed), "socket notification")
+        try check(knet_handle_enable_sock_notify(handle, context, CallbackRelay.socketFailed), "report socket errors")
         try check(
-            knet_host_enable_status_change_notify(handle, context, CallbackRelay.hostChanged), "status notification")
-        try check(knet_handle_enable_pmtud_notify(handle, context, CallbackRelay.mtuChanged), "MTU notification")
+            knet_host_enable_status_change_notify(handle, context, CallbackRelay.hostChanged), "report node status")
+        try check(knet_handle_enable_pmtud_notify(handle, context, CallbackRelay.mtuChanged), "report MTU changes")
     }
 
     func openDataDescriptor() throws(TransportFailure) {
         var channel: Int8 = 0
-        try check(knet_handle_add_datafd(handle, &dataDescriptor, &channel), "data descriptor")
+        try check(knet_handle_add_datafd(handle, &dataDescriptor, &channel), "open its data socket")
     }
 
     func protect(_ protection: TransportSettings.Protection?) throws(TransportFailure) {
         guard let protection else {
             try check(
-                knet_handle_crypto_rx_clear_traffic(handle, UInt8(KNET_CRYPTO_RX_ALLOW_CLEAR_TRAFFIC)), "plain packets")
+                knet_handle_crypto_rx_clear_traffic(handle, UInt8(KNET_CRYPTO_RX_ALLOW_CLEAR_TRAFFIC)),
+                "accept unencrypted packets")
             return
         }
         try load(protection, as: 1)
-        try check(knet_handle_crypto_use_config(handle, 1), "use of the keys")
+        try check(knet_handle_crypto_use_config(handle, 1), "enable encryption")
         try check(
             knet_handle_crypto_rx_clear_traffic(handle, UInt8(KNET_CRYPTO_RX_DISALLOW_CLEAR_TRAFFIC)),
-            "refusal of plain packets")
+            "reject unencrypted packets")
         activeKeys = 1
     }
 
@@ -91,7 +92,8 @@ final class KronosnetHandle {
             if result == 0 { return }
             if model == models.last {
                 try check(
-                    result, "encryption \(choice.cipher.rawValue)/\(choice.hash.rawValue) by \(model.rawValue)")
+                    result, "set up encryption \(choice.cipher.rawValue)/\(choice.hash.rawValue) with \(model.rawValue)"
+                )
             }
             _ = log.takeAll()  // That a library is not there is no fault as long as another one is.
         }
@@ -115,18 +117,18 @@ final class KronosnetHandle {
         Self.copy(settings.model.utf8, to: &configuration.compress_model)
         configuration.compress_threshold = UInt32(clamping: settings.threshold)
         configuration.compress_level = Int32(clamping: settings.level)
-        try check(knet_handle_compress(handle, &configuration), "compression by \(settings.model)")
+        try check(knet_handle_compress(handle, &configuration), "set up compression with \(settings.model)")
     }
 
     /// Lets packets pass; when ended, kronosnet first sends what it still has.
     func forward(_ isOn: Bool) throws(TransportFailure) {
-        try check(knet_handle_setfwd(handle, isOn ? 1 : 0), "forwarding")
+        try check(knet_handle_setfwd(handle, isOn ? 1 : 0), "change packet forwarding")
     }
 
     // MARK: Nodes and links
 
     func addNode(_ node: knet_node_id_t, mode: TotemSettings.LinkMode) throws(TransportFailure) {
-        try check(knet_host_add(handle, node), "node \(node)")
+        try check(knet_host_add(handle, node), "add node \(node)")
         try setMode(mode, of: node)
     }
 
@@ -137,12 +139,12 @@ final class KronosnetHandle {
             case .active: KNET_LINK_POLICY_ACTIVE
             case .roundRobin: KNET_LINK_POLICY_RR
             }
-        try check(knet_host_set_policy(handle, node, UInt8(policy)), "link mode of node \(node)")
+        try check(knet_host_set_policy(handle, node, UInt8(policy)), "set link_mode for node \(node)")
     }
 
     func addLink(_ link: TransportSettings.Link, to node: knet_node_id_t) throws(TransportFailure) {
         let number = UInt8(clamping: link.number)
-        let name = "link \(number) to node \(node) (\(link.local) to \(link.remote))"
+        let name = "add link \(number) to node \(node) (\(link.local) to \(link.remote))"
         let kind =
             switch link.protocolName {
             case .udp: KNET_TRANSPORT_UDP
@@ -161,12 +163,14 @@ final class KronosnetHandle {
     func tune(_ link: TransportSettings.Link, to node: knet_node_id_t) throws(TransportFailure) {
         let number = UInt8(clamping: link.number)
         let name = "link \(number) to node \(node)"
-        try check(knet_link_set_priority(handle, node, number, link.priority), "priority of \(name)")
+        try check(knet_link_set_priority(handle, node, number, link.priority), "set the priority of \(name)")
         try check(
             knet_link_set_ping_timers(
                 handle, node, number, time_t(max(1, link.pingInterval.milliseconds)),
-                time_t(max(1, link.pingTimeout.milliseconds)), max(1, link.pingPrecision)), "ping timers of \(name)")
-        try check(knet_link_set_pong_count(handle, node, number, max(1, link.pongCount)), "pong count of \(name)")
+                time_t(max(1, link.pingTimeout.milliseconds)), max(1, link.pingPrecision)),
+            "set the ping timers of \(name)")
+        try check(
+            knet_link_set_pong_count(handle, node, number, max(1, link.pongCount)), "set the pong count of \(name)")
     }
 
     // MARK: Status
@@ -211,7 +215,7 @@ final class KronosnetHandle {
         // Kronosnet explains itself in its log only.
         let reasons = log.takeAll().filter { $0.severity == .error }.map(\.text)
         let reason = reasons.last ?? String(cString: strerror(code))
-        throw TransportFailure("kronosnet cannot set \(attempt): \(reason)")
+        throw TransportFailure("libknet could not \(attempt): \(reason)")
     }
 
     /// Copies text or a key into a C array, imported as a tuple, that was zeroed; the last byte of text stays 0.

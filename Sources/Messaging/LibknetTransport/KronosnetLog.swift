@@ -9,7 +9,7 @@ final class KronosnetLog {
 
     init() throws(TransportFailure) {
         var ends: [Int32] = [-1, -1]
-        if pipe(&ends) != 0 { throw .latest("pipe for kronosnet's log") }
+        if pipe(&ends) != 0 { throw .latest("cannot create a pipe for the libknet log") }
         (readEnd, writeEnd) = (ends[0], ends[1])
         for end in ends {
             _ = fcntl(end, F_SETFL, O_NONBLOCK)
@@ -63,7 +63,7 @@ final class KronosnetLog {
         let start = "Unable to decrypt packet from "
         guard text.hasPrefix(start) else { return nil }
         let sender = text.dropFirst(start.count).prefix { $0 != " " }
-        return "packets from \(sender) cannot be decrypted: key and encryption must be the same on all nodes"
+        return "packets from \(sender) cannot be decrypted: all nodes must have the same authkey and crypto settings"
     }
 
     /// Kronosnet's levels are its developers': a link that changes is worth a line, its inner life is not, and that a

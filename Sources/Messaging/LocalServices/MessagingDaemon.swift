@@ -286,7 +286,8 @@ extension MessagingDaemon {
             }
             guard let request = LocalRequest(requests[next]) else {
                 let size = requests[next].count
-                asked.append(.disconnect(client.id, reason: "it sent a request of \(size) bytes, less than a header"))
+                asked.append(
+                    .disconnect(client.id, reason: "its request (\(size) bytes) is shorter than a request header"))
                 return
             }
             answer(request, client)

@@ -32,7 +32,7 @@ extension MessagingNode {
     ) -> DeliveryRun? {
         let message: ServiceMessage
         do { message = try ServiceMessage(block[range]) } catch {
-            effects.append(.report(.init(.warning, "a message of node \(sender) cannot be read: \(error)")))
+            effects.append(.report(.init(.warning, "dropped a malformed message from node \(sender): \(error)")))
             return nil
         }
         switch message {

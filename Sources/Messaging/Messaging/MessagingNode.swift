@@ -175,7 +175,7 @@ extension MessagingNode {
 
     private mutating func request(_ change: QuorumChange, at now: Instant, into effects: inout [Effect]) {
         if let refusal = quorum.refusal(of: change) {
-            effects.append(.report(.init(.warning, "a change of votes was refused: \(refusal)")))
+            effects.append(.report(.init(.warning, "rejected a request to change votes: \(refusal)")))
         } else {
             perform(quorum.request(change), lane: .application, at: now, into: &effects)
         }
@@ -303,8 +303,8 @@ extension MessagingNode {
                 } else if quorum.isWaitingForAll {
                     .init(
                         .notice,
-                        "this partition has no quorum yet: it waits to see all nodes once (\(votes)); where one is gone for "
-                            + "good, type: corosync-cmapctl -s quorum.cancel_wait_for_all u8 1")
+                        "this partition has no quorum yet: waiting for all nodes to join (wait_for_all; \(votes)). If a node "
+                            + "is permanently down, run: corosync-cmapctl -s quorum.cancel_wait_for_all u8 1")
                 } else {
                     .init(.warning, "this partition has no quorum: \(votes)")
                 }

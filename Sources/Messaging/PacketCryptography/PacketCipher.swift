@@ -26,7 +26,7 @@ package final class PacketCipher {
     /// - Parameter key: at least as long as the cipher's key.
     package init(_ choice: CryptoSettings.Choice, key: [UInt8]) throws(CryptographyFailure) {
         guard choice.hash != .none || choice.cipher == .none else {
-            throw CryptographyFailure("encryption by \(choice.cipher.rawValue) needs a crypto_hash")
+            throw CryptographyFailure("crypto_cipher \(choice.cipher.rawValue) requires a crypto_hash")
         }
         code = try Self.code(choice.hash, key)
         digestSize = choice.hash.digestLength
@@ -53,7 +53,7 @@ package final class PacketCipher {
     ) throws(CryptographyFailure) -> OpaquePointer {
         guard let context = EVP_CIPHER_CTX_new(),
             EVP_CipherInit_ex(context, cipher, nil, key, nil, encrypts ? 1 : 0) == 1
-        else { throw CryptographyFailure("libcrypto does not offer the cipher") }
+        else { throw CryptographyFailure("libcrypto does not support the configured crypto_cipher") }
         return context
     }
 
@@ -64,7 +64,7 @@ package final class PacketCipher {
         let algorithm = EVP_MAC_fetch(nil, "HMAC", nil)
         defer { EVP_MAC_free(algorithm) }
         guard let algorithm, let context = EVP_MAC_CTX_new(algorithm) else {
-            throw CryptographyFailure("libcrypto does not offer HMAC")
+            throw CryptographyFailure("libcrypto does not support HMAC")
         }
         var name = Array(hash.rawValue.utf8CString)
         let isReady = name.withUnsafeMutableBufferPointer { name in
@@ -76,7 +76,7 @@ package final class PacketCipher {
         }
         guard isReady else {
             EVP_MAC_CTX_free(context)
-            throw CryptographyFailure("libcrypto does not offer HMAC with \(hash.rawValue)")
+            throw CryptographyFailure("libcrypto does not support HMAC with \(hash.rawValue)")
         }
         return context
     }

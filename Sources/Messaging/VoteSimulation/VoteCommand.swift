@@ -97,7 +97,7 @@ extension VoteCommand {
         var nodes: [NodeID] = []
         for word in words.flatMap({ $0.split(separator: ",") }) {
             guard let number = UInt32(word), number > 0 else {
-                throw VoteCommandFailure("'\(word)' is no node id: 1 to \(UInt32.max)")
+                throw VoteCommandFailure("'\(word)' is not a valid node ID (1 to \(UInt32.max))")
             }
             nodes.append(NodeID(number))
         }
@@ -106,7 +106,7 @@ extension VoteCommand {
 
     private static func partition(_ word: String) throws(VoteCommandFailure) -> Int {
         guard let number = Int(word), (0..<VoteSimulation.partitionCount).contains(number) else {
-            throw VoteCommandFailure("'\(word)' is no partition: 0 to \(VoteSimulation.partitionCount - 1)")
+            throw VoteCommandFailure("'\(word)' is not a valid partition (0 to \(VoteSimulation.partitionCount - 1))")
         }
         return number
     }
@@ -122,7 +122,7 @@ extension VoteCommand {
     private static func milliseconds(_ words: [String]) throws(VoteCommandFailure) -> UInt32 {
         guard let word = words.first else { throw .isIncomplete }
         guard let number = UInt32(word) else {
-            throw VoteCommandFailure("'\(word)' is no number of milliseconds")
+            throw VoteCommandFailure("'\(word)' is not a valid number of milliseconds")
         }
         return number
     }
@@ -130,7 +130,7 @@ extension VoteCommand {
     private static func nodeAndVotes(_ words: [String]) throws(VoteCommandFailure) -> (NodeID, UInt32) {
         guard words.count > 1 else { throw .isIncomplete }
         guard let node = try nodes([words[0]]).first, let votes = UInt32(words[1]) else {
-            throw VoteCommandFailure("'\(words[1])' is no number of votes")
+            throw VoteCommandFailure("'\(words[1])' is not a valid number of votes")
         }
         return (node, votes)
     }

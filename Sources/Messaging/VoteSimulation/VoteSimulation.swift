@@ -272,12 +272,12 @@ extension VoteSimulationFailure: CustomStringConvertible {
         case .alreadyUp(let node, let partition): "ERR: nodeid \(node) already exists in partition \(partition)"
         case .notUp(let node): "ERR: nodeid \(node) is not up"
         case .unknown(let node): "ERR: node \(node) does not exist"
-        case .tooManyNodes: "ERR: there are \(VoteSimulation.nodeLimit) nodes, and can be no more"
+        case .tooManyNodes: "ERR: cannot simulate more than \(VoteSimulation.nodeLimit) nodes"
         case .refused(let refusal): "ERR: \(refusal)"
         case .deviceRefused(let node, .otherDevice(let name)):
-            "ERR: nodeid \(node) has another quorum device, '\(name)'"
+            "ERR: nodeid \(node) already has a different quorum device, '\(name)'"
         case .deviceRefused(let node, _):
-            "ERR: nodeid \(node) allows no quorum device beside two_node, last_man_standing, auto_tie_breaker or allow_downscale"
+            "ERR: nodeid \(node) cannot use a quorum device with two_node, last_man_standing, auto_tie_breaker or allow_downscale"
         }
     }
 }

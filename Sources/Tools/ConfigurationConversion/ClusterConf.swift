@@ -8,7 +8,7 @@ extension ConvertedConfiguration {
         let root: XMLElement
         do { root = try XMLElement(parsing: text) } catch { throw ConversionFailure("\(error)") }
         guard root.name == "cluster" else {
-            throw ConversionFailure("expected the element <cluster> of a cluster.conf, found <\(root.name)>")
+            throw ConversionFailure("this is not a cluster.conf: the root element is <\(root.name)>, not <cluster>")
         }
         var result = ConvertedConfiguration()
         for attribute in root.attributes {
@@ -20,7 +20,7 @@ extension ConvertedConfiguration {
         }
         for child in root.children { result.take(child) }
         result.finishClusterConf()
-        guard !result.nodes.isEmpty else { throw ConversionFailure("there is no <clusternode> with a name") }
+        guard !result.nodes.isEmpty else { throw ConversionFailure("found no <clusternode> element with a name") }
         return result
     }
 
@@ -33,28 +33,28 @@ extension ConvertedConfiguration {
         case "fencedevices": for device in element.children { takeFenceDevice(device) }
         case "quorumd":
             drop(
-                element, "the quorum disk has no counterpart here: use two_node with fencing, or an odd number of nodes"
+                element, "quorum disks are not supported; use two_node with fencing, or an odd number of nodes"
             )
         case "fence_daemon":
-            drop(element, "its delays become pcmk_delay_base and pcmk_delay_max of the fence devices")
-        case "rm": drop(element, "resources, services and failover domains are configured with 'crm configure'")
+            drop(element, "set pcmk_delay_base or pcmk_delay_max on the fence devices to delay fencing")
+        case "rm": drop(element, "recreate resources, services and failover domains with 'crm configure'")
         case "dlm", "gfs_controld", "group", "groupd":
-            drop(element, "set the options of this daemon where it is started")
-        case "clvmd": drop(element, "set locking in lvm.conf")
-        case "uidgid": drop(element, "write it to a 'uidgid' section by hand")
-        default: drop(element, "has no counterpart")
+            drop(element, "set these options where the daemon is started")
+        case "clvmd": drop(element, "configure locking in lvm.conf")
+        case "uidgid": drop(element, "add a matching 'uidgid' section manually")
+        default: drop(element, "has no equivalent")
         }
     }
 
     private mutating func takeNode(_ element: XMLElement) {
         guard element.name == "clusternode", let name = element["name"], !name.isEmpty else {
-            return drop(element, "is no node with a name")
+            return drop(element, "is not a <clusternode> with a name")
         }
         var node = Node(
             id: element["nodeid"].flatMap { UInt32($0) } ?? 0, name: Self.cleaned(name), addresses: [Self.cleaned(name)]
         )
         node.votes = element["votes"].flatMap { Int($0) } ?? 1
-        if node.id == 0 { note(Int(element.line), "clusternode \(name) has no nodeid: it gets a free one") }
+        if node.id == 0 { note(Int(element.line), "clusternode \(name) has no nodeid; an unused one was assigned") }
         for attribute in element.attributes where !["name", "nodeid", "votes"].contains(attribute.name) {
             dropped(attribute, of: element)
         }
@@ -64,7 +64,7 @@ extension ConvertedConfiguration {
                 if let address = child["name"] { node.addresses.append(Self.cleaned(address)) }
                 for attribute in child.attributes where attribute.name != "name" { dropped(attribute, of: child) }
             case "fence": takeFence(child, of: name)
-            default: drop(child, "has no counterpart")
+            default: drop(child, "has no equivalent")
             }
         }
         nodes.append(node)
@@ -79,7 +79,7 @@ extension ConvertedConfiguration {
                 note(
                     Int(device.line),
                     "fencing of \(node), level \(level + 1): device '\(device["name"] ?? "?")'\(detail); "
-                        + "'crm configure fencing_topology' sets levels")
+                        + "define the levels with 'crm configure fencing_topology'")
             }
         }
     }
@@ -90,7 +90,7 @@ extension ConvertedConfiguration {
         let parameters = options.isEmpty ? "" : " params " + options.joined(separator: " ")
         note(
             Int(element.line),
-            "<\(element.name)>: enter it with 'crm configure primitive \(element["name"] ?? "fence") "
+            "<\(element.name)>: create it with 'crm configure primitive \(element["name"] ?? "fence") "
                 + "stonith:\(element["agent"] ?? "AGENT")\(parameters)'")
     }
 
@@ -110,11 +110,15 @@ extension ConvertedConfiguration {
             case "port": port = Self.cleaned(attribute.value)
             case "keyfile": totem.append(.init(key: "keyfile", value: Self.cleaned(attribute.value)))
             case "transport", "broadcast":
-                note(Int(element.line), "<cman> \(attribute.name)=\"\(attribute.value)\": kronosnet is used instead")
+                note(
+                    Int(element.line),
+                    "<cman> \(attribute.name)=\"\(attribute.value)\": the knet transport is used instead")
             default: dropped(attribute, of: element)
             }
         }
-        for child in element.children { drop(child, "kronosnet sends to each node by itself: no group address") }
+        for child in element.children {
+            drop(child, "the knet transport uses unicast, so it needs no multicast address")
+        }
     }
 
     private static let totemKeys = [
@@ -136,7 +140,7 @@ extension ConvertedConfiguration {
             default: dropped(attribute, of: element)
             }
         }
-        for child in element.children { drop(child, "links follow from the node list") }
+        for child in element.children { drop(child, "links are defined by the addresses in the nodelist") }
     }
 
     private mutating func takeLogging(_ element: XMLElement) {
@@ -151,17 +155,17 @@ extension ConvertedConfiguration {
             default: dropped(attribute, of: element)
             }
         }
-        for child in element.children { drop(child, "set the level of parts with 'logger_subsys' sections") }
+        for child in element.children { drop(child, "set per-subsystem log levels in 'logger_subsys' sections") }
     }
 
     private mutating func finishClusterConf() {
         numberNodes()
         let linkCount = nodes.map(\.addresses.count).max() ?? 1
         for node in nodes where node.addresses.count != linkCount {
-            note(0, "node \(node.name) has fewer addresses than others: give it \(linkCount) ringN_addr lines")
+            note(0, "node \(node.name) has fewer addresses than other nodes; it needs \(linkCount) ringN_addr lines")
         }
         if !totem.contains(where: { $0.key == "token" }) {
-            note(0, "no token timeout is set: CMAN's default was 10000 ms, here it is 1000 ms for two nodes")
+            note(0, "no token timeout is set: CMAN's default was 10000 ms, but Lockstep's is 1000 ms for two nodes")
         }
     }
 
@@ -173,6 +177,6 @@ extension ConvertedConfiguration {
     }
 
     private mutating func dropped(_ attribute: XMLElement.Attribute, of element: XMLElement) {
-        note(Int(element.line), "<\(element.name)> \(attribute.name)=\"\(attribute.value)\": has no counterpart")
+        note(Int(element.line), "<\(element.name)> \(attribute.name)=\"\(attribute.value)\": has no equivalent")
     }
 }

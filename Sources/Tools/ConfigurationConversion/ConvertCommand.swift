@@ -15,16 +15,18 @@ package func runConvertCommand(arguments: [String]) -> Int32 {
             print(convertHelp)
             return 0
         case "--output", "-o":
-            guard let path = rest.popFirst() else { return complain(64, "\(word) needs a file") }
+            guard let path = rest.popFirst() else { return complain(64, "\(word) requires a file name") }
             output = path
         case _ where word.hasPrefix("--output="): output = String(word.dropFirst("--output=".count))
         case _ where word.hasPrefix("-"): return complain(64, "unknown option '\(word)'; see lockstep convert --help")
         default:
-            guard input == nil else { return complain(64, "one file at a time, not '\(word)' as well") }
+            guard input == nil else {
+                return complain(64, "unexpected argument '\(word)': only one file can be converted")
+            }
             input = word
         }
     }
-    guard let input else { return complain(64, "expected a cluster.conf or an ha.cf; see lockstep convert --help") }
+    guard let input else { return complain(64, "expected a cluster.conf or ha.cf file; see lockstep convert --help") }
     guard let text = contents(of: input) else { return complain(66, "\(input): \(String(cString: strerror(errno)))") }
     let converted: ConvertedConfiguration
     do throws(ConversionFailure) { converted = try ConvertedConfiguration(converting: text) } catch {
@@ -34,7 +36,7 @@ package func runConvertCommand(arguments: [String]) -> Int32 {
     do throws(ConfigurationFailure) {
         let (_, warnings) = try ClusterSettings.parse(converted.text, file: output ?? "corosync.conf")
         for warning in warnings { tell(warning.description) }
-    } catch { tell("the result needs corrections:\n\(error)") }
+    } catch { tell("the generated configuration must be corrected before use:\n\(error)") }
     guard let output else {
         print(converted.text, terminator: "")
         return 0
@@ -45,10 +47,12 @@ package func runConvertCommand(arguments: [String]) -> Int32 {
 private let convertHelp = """
     Usage: lockstep convert FILE [--output FILE]
 
-    Makes a corosync.conf from the cluster.conf of CMAN (RHEL 5 and 6) or the ha.cf of Heartbeat. Every line that has
-    no counterpart is named on standard error, with what takes its place.
+    Converts a CMAN cluster.conf (RHEL 5 and 6) or a Heartbeat ha.cf to a
+    corosync.conf. Settings that have no equivalent are listed on standard error,
+    with advice on what to use instead.
 
-      -o, --output FILE  write to this file, which must not exist; standard output by default
+      -o, --output FILE  write to FILE, which must not already exist
+                         (default: standard output)
     """
 
 private func tell(_ text: String) {

@@ -22,7 +22,7 @@ extension ConvertedConfiguration {
         }
         guard !result.nodes.isEmpty else {
             throw ConversionFailure(
-                "no 'node' line: this is no ha.cf, or its nodes join by themselves; add 'node NAME …'")
+                "no 'node' line found: either this is not an ha.cf, or it relies on autojoin; add 'node NAME …'")
         }
         result.numberNodes()
         times.finish(&result)
@@ -30,9 +30,10 @@ extension ConvertedConfiguration {
         if networks.count > 1 {
             let names = networks.sorted().joined(separator: ", ")
             result.note(
-                0, "there were several media (\(names)): add ring1_addr … for each further network of the nodes")
+                0,
+                "the cluster used several media (\(names)); add ring1_addr, ring2_addr, … to each node for the others")
         }
-        result.note(0, "nodes are reached by their names: ring0_addr can be an address instead")
+        result.note(0, "ring0_addr is set to each node's name; you can replace it with an IP address")
         return result
     }
 
@@ -60,7 +61,7 @@ extension ConvertedConfiguration {
             if let bytes, !bytes.overflow {
                 totem.append(.init(key: "knet_compression_threshold", value: String(bytes.partialValue)))
             } else {
-                note(line, "\(directive) \(value): is no number of kilobytes")
+                note(line, "\(directive) \(value): is not a valid number of kilobytes")
             }
         default: note(line, "\(directive) \(value): \(Self.remedy(for: directive, value))")
         }
@@ -69,27 +70,27 @@ extension ConvertedConfiguration {
     /// What takes the place of a directive that has no counterpart.
     private static func remedy(for directive: String, _ value: String) -> String {
         switch directive {
-        case "keepalive": "kronosnet chooses its ping interval from the token timeout"
-        case "initdead": "nodes that start wait for each other when wait_for_all is set (two_node sets it)"
+        case "keepalive": "knet derives its ping interval from the token timeout"
+        case "initdead": "set wait_for_all to make nodes wait for each other at startup (two_node implies it)"
         case "deadping", "ping", "ping_group", "ping6": "use an ocf:pacemaker:ping resource and a location rule"
-        case "bcast", "mcast", "mcast6", "ucast", "ucast6": "kronosnet sends to the addresses in the node list"
+        case "bcast", "mcast", "mcast6", "ucast", "ucast6": "knet sends unicast to the addresses in the nodelist"
         case "serial", "baud": "serial lines are not supported; use a second network"
         case "auto_failback":
             value == "off"
                 ? "use 'crm configure rsc_defaults resource-stickiness=100'"
-                : "use 'crm configure location' with a score above the stickiness"
+                : "use 'crm configure location' with a score higher than resource-stickiness"
         case "crm", "pacemaker":
             ["no", "off", "false", "0"].contains(value)
-                ? "the resources of haresources must be entered with 'crm configure': a line becomes a group and a location"
-                : "the CIB is used as it is"
-        case "stonith", "stonith_host", "stonithd": "enter a fence device with 'crm configure primitive … stonith:…'"
-        case "watchdog": "set 'watchdog_device' in a section 'resources'"
-        case "respawn": "use 'lockstep supervise' or a service of systemd"
-        case "autojoin": "nodes are listed in the node list"
-        case "apiauth": "use 'uidgid' sections and the group of the local API"
-        case "realtime", "rtprio": "set 'sched_rr' and 'priority' in a section 'system'"
-        case "debugfile": "debugging messages go where all others go"
-        default: "has no counterpart"
+                ? "recreate the haresources entries with 'crm configure': each line becomes a group and a location constraint"
+                : "the existing CIB can be used unchanged"
+        case "stonith", "stonith_host", "stonithd": "create a fence device with 'crm configure primitive … stonith:…'"
+        case "watchdog": "set 'watchdog_device' in section 'resources'"
+        case "respawn": "use 'lockstep supervise' or a systemd service"
+        case "autojoin": "every node must be in the nodelist"
+        case "apiauth": "use 'uidgid' sections, and 'group' in section 'lockstep' for the local API"
+        case "realtime", "rtprio": "set 'sched_rr' and 'priority' in section 'system'"
+        case "debugfile": "debug messages go to the same log as all other messages"
+        default: "has no equivalent"
         }
     }
 }
@@ -111,7 +112,7 @@ struct HeartbeatTimes {
 
     func finish(_ result: inout ConvertedConfiguration) {
         guard let dead else {
-            return result.note(0, "no deadtime that can be read: the token timeout is the default, 1000 ms")
+            return result.note(0, "no valid deadtime found; using the default token timeout of 1000 ms")
         }
         result.totem.append(.init(key: "token", value: String(dead)))
         guard let warn, warn < dead else { return }

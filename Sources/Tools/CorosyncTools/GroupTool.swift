@@ -35,12 +35,12 @@ private struct GroupTool {
                     """
                     \(streams.shortName) [-d delimiter] [-e] [-n] [-h]
 
-                    Shows the process groups of the cluster and who is in them.
+                    Shows the cluster's CPG process groups and their members.
                     options:
-                    \t-d\tA line a member, with this character between its fields.
-                    \t-e\tGroup names as they are: characters that cannot be seen are not escaped.
-                    \t-n\tOnly the names of the groups.
-                    \t-h\tThis help.
+                    \t-d\tPrint one line per member, with this delimiter between fields.
+                    \t-e\tDo not escape unprintable characters in group names.
+                    \t-n\tShow only the group names.
+                    \t-h\tShow this help.
 
                     """)
                 throw ToolEnd.success

@@ -58,11 +58,12 @@ private struct KeyTool {
     private var help: String {
         """
         Usage: corosync-keygen [-k <keyfile>] [-s size] [-m <randomfile>] [-l] [-h]
-             -k / --key-file=<filename>     where the key goes (\(path))
-             -r / --random-file=<filename>  where its bytes come from (/dev/urandom)
-             -s / --size=<bytes>            how long it is, 128 to 4096 (256)
-             -l / --less-secure             accepted, has no effect
-             -h / --help                    this text
+             -k / --key-file=<filename>     write the key to this file
+                                            (default: \(path))
+             -r / --random-file=<filename>  source of randomness (default: /dev/urandom)
+             -s / --size=<bytes>            key size, 128 to 4096 (default: 256)
+             -l / --less-secure             accepted for compatibility; no effect
+             -h / --help                    show this help
 
         """
     }

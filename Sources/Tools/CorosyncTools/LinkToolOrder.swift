@@ -57,19 +57,20 @@ struct LinkToolOrder {
         corosync-cfgtool [[-i <interface ip>] [-b] -s] [-R] [-L] [-k nodeid]
                          [-a nodeid] [-h] [-H]
 
-        Shows how the nodes are linked, and changes what runs.
+        Shows the status of the cluster's links and controls running daemons.
         options:
-        \t-s\tThe links of this node, and the nodes on each.
-        \t-b\tWith -s: a digit a node, 1 for enabled plus 2 for connected, n: itself.
-        \t-n\tThe nodes that can be reached, and the links to each.
-        \t-i\tAccepted, has no effect.
-        \t-R\tAll nodes read corosync.conf again.
-        \t-L\tThis node opens its log files anew.
-        \t-k\tEnds the daemon of the node with this id.
-        \t-a\tThe addresses of the node with this id.
-        \t-H\tLeaves the cluster cleanly and ends the daemon; programs are asked first.
-        \t\t--force does it whatever they say
-        \t-h\tThis help.
+        \t-s\tShow the status of each link from this node to every other node.
+        \t-b\tWith -s, show one digit per node (1 = enabled, 3 = enabled and
+        \t\tconnected, n = this node).
+        \t-n\tShow the reachable nodes and the links to each.
+        \t-i\tAccepted for compatibility; no effect.
+        \t-R\tReload corosync.conf on all nodes.
+        \t-L\tReopen the log files on this node.
+        \t-k\tKill the daemon on the node with this node ID.
+        \t-a\tShow the addresses of the node with this node ID.
+        \t-H\tShut down cleanly on this node, unless a client vetoes it.
+        \t\tWith --force, shut down even if a client objects.
+        \t-h\tShow this help.
 
         """
 }

@@ -77,26 +77,26 @@ struct MapToolOrder {
 
         usage:  corosync-cmapctl [-b] [-DdghsqTCt] [-p filename] [-m map] [params...]
 
-            corosync-cmapctl [key_prefix...]        show the keys that begin so, or all
-            corosync-cmapctl -g key_name...         show keys
+            corosync-cmapctl [key_prefix...]        show all keys, or keys with a prefix
+            corosync-cmapctl -g key_name...         show the named keys
             corosync-cmapctl -s key_name type value set a key
-            corosync-cmapctl -d key_name...         delete keys
-            corosync-cmapctl -D key_prefix...       delete all keys that begin so
-            corosync-cmapctl -p filename            do what the lines of a file say
-            corosync-cmapctl -t key_name...         tell when keys come, go or change
-            corosync-cmapctl -T key_prefix...       the same for all keys that begin so
-            corosync-cmapctl -C part                set statistics back: knet, ipc,
+            corosync-cmapctl -d key_name...         delete the named keys
+            corosync-cmapctl -D key_prefix...       delete all keys with a prefix
+            corosync-cmapctl -p filename            apply the changes listed in a file
+            corosync-cmapctl -t key_name...         track changes to the named keys
+            corosync-cmapctl -T key_prefix...       track changes to keys with a prefix
+            corosync-cmapctl -C part                clear statistics: knet, ipc,
                                                     totem, schedmiss or all
 
-            -m map  icmap (configuration and state, the default) or stats (statistics
-                    of network and programs)
-            -b      show binary values as well
-            -q      values only
+            -m map  select icmap (configuration and runtime state, the default) or
+                    stats (network and client statistics)
+            -b      also show binary values
+            -q      show only values
 
-            Types are i8, u8, i16, u16, i32, u32, i64, u64, flt, dbl, str and bin; the
-            value of a bin is the name of a file, or - for standard input. A line of the
-            file for -p is "key type value", "^key" (delete) or "^^prefix" (delete all
-            that begin so); # begins a remark.
+            The types are i8, u8, i16, u16, i32, u32, i64, u64, flt, dbl, str and bin.
+            For bin, the value is a file name, or - for standard input. Each line of the
+            -p file is "key type value" (set), "^key" (delete) or "^^prefix" (delete all
+            keys with that prefix). Lines that start with # are comments.
 
 
         """

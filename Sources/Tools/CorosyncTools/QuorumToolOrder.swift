@@ -85,22 +85,22 @@ struct QuorumToolOrder {
         usage: 
         \(program) <options>
 
-          -s             quorum, votes and members (what happens without options)
-          -l             the members only
-          -m             the decision again with every change
-          -a             all names or addresses of each node
-          -i             addresses instead of names
-          -H             node ids in hexadecimal
-          -o <a|n|i>     members by address (as they come), name or id
-          -p             with -s or -l: columns that programs can count on
-          -e <expected>  changes the expected votes of the cluster (*)
-          -v <votes>     changes the votes of a node (*)
-          -n <nodeid>    which node -v means; this one when it is left out
-          -f             unregisters a quorum device by force (*)
-          -h             this help
-          -V             the version
+          -s             show quorum status, votes and members (the default)
+          -l             list only the members
+          -m             monitor quorum status and show it after every change
+          -a             show all names or addresses of each node
+          -i             show addresses instead of names
+          -H             show node IDs in hexadecimal
+          -o <a|n|i>     sort members by address (as delivered), name or node ID
+          -p             with -s or -l, use a fixed set of columns for parsing
+          -e <expected>  set the cluster's expected votes (*)
+          -v <votes>     set a node's votes (*)
+          -n <nodeid>    the node that -v applies to (default: this node)
+          -f             forcibly unregister the quorum device (*)
+          -h             show this help
+          -V             show the version
 
-          (*) only with votequorum
+          (*) requires the votequorum provider
 
 
         """

@@ -55,13 +55,13 @@ private struct VoteSimulatorTool {
             """
             \(streams.program) [-c FILE] [-o FILE] [-n] [-h]
 
-            Simulates the quorum of a cluster: commands come from the standard input,
-            'help' lists them.
+            Simulates a cluster's quorum decisions. Reads commands from standard input;
+            enter 'help' to list them.
             options:
-            \t-c\tThe configuration (\(configuration)).
-            \t-o\tWhere decisions are written; without it the standard output.
-            \t-n\tShow every decision as it is made, not all after each command.
-            \t-h\tThis help.
+            \t-c\tRead this configuration (default: \(configuration)).
+            \t-o\tWrite quorum states to this file instead of standard output.
+            \t-n\tShow each change as it happens, not all nodes after each command.
+            \t-h\tShow this help.
 
             """)
     }

@@ -26,11 +26,11 @@ private func chosenMessaging(_ arguments: [String]) throws(DemoFailure) -> DemoM
     while let word = rest.popFirst() {
         let name = word.prefix { $0 != "=" }
         guard name == "--messaging" else {
-            throw DemoFailure("unknown argument '\(word)'; lockstep help demo explains the command")
+            throw DemoFailure("unknown argument '\(word)'; see lockstep help demo")
         }
         let value = word == name ? rest.popFirst() ?? "" : String(word.dropFirst(name.count + 1))
         guard let kind = DemoMessaging(rawValue: value) else {
-            throw DemoFailure("--messaging is '\(value)', expected \(kinds)")
+            throw DemoFailure("--messaging must be \(kinds), not '\(value)'")
         }
         messaging = kind
     }
@@ -43,26 +43,26 @@ private func chosenMessaging(_ arguments: [String]) throws(DemoFailure) -> DemoM
 /// anew in one.
 private func becomeAbleToMount() throws(DemoFailure) {
     guard succeeds(["corosync", "-v"]) else {
-        throw DemoFailure("--messaging=corosync needs corosync itself (package corosync)")
+        throw DemoFailure("--messaging=corosync requires Corosync (package corosync)")
     }
     for library in ["libcpg.so.4", "libquorum.so.5"] where dlopen(library, RTLD_NOW) == nil {
-        throw DemoFailure("--messaging=corosync needs Corosync's client libraries (packages libcpg4 and libquorum5)")
+        throw DemoFailure("--messaging=corosync requires Corosync's client libraries (packages libcpg4 and libquorum5)")
     }
     if geteuid() == 0 {
         guard succeeds(["unshare", "--mount", "--uts", "true"]) else {
-            throw DemoFailure("--messaging=corosync needs namespaces, and unshare --mount --uts fails here")
+            throw DemoFailure("--messaging=corosync requires namespaces, but 'unshare --mount --uts' failed")
         }
         return
     }
     let namespace = ["unshare", "--user", "--map-root-user"]
     guard succeeds(namespace + ["--mount", "--uts", "true"]) else {
         throw DemoFailure(
-            "--messaging=corosync needs root, or user namespaces: unshare --user --map-root-user fails here")
+            "--messaging=corosync requires root or user namespaces, but 'unshare --user --map-root-user' failed")
     }
     let program = try DemoPrograms().command
     let words = namespace + [program, "demo", "--messaging=\(DemoMessaging.corosync.rawValue)"]
     withCStrings(words) { _ = execvp(words[0], $0) }
-    throw DemoFailure("unshare can't be started: \(String(cString: strerror(errno)))")
+    throw DemoFailure("cannot run unshare: \(String(cString: strerror(errno)))")
 }
 
 /// Whether a program, looked for in PATH and the folders of administrators, ends well; what it says goes nowhere.

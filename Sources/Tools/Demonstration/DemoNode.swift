@@ -67,13 +67,13 @@ struct DemoPrograms: Sendable {
         var buffer = [CChar](repeating: 0, count: 4096)
         let count = readlink("/proc/self/exe", &buffer, buffer.count)
         guard count > 0 else {
-            throw DemoFailure("/proc/self/exe can't be read, so lockstepd can't be found beside it")
+            throw DemoFailure("cannot locate lockstepd because /proc/self/exe is not readable")
         }
         command = String(decoding: buffer[0..<count].map { UInt8(bitPattern: $0) }, as: UTF8.self)
         let folder = command.split(separator: "/").dropLast().map { "/" + $0 }.joined()
         let candidates = [folder + "/lockstepd", folder + "/../sbin/lockstepd"]
         guard let found = candidates.first(where: { access($0, X_OK) == 0 }) else {
-            throw DemoFailure("lockstepd was expected at \(candidates.joined(separator: " or "))")
+            throw DemoFailure("cannot find lockstepd at \(candidates.joined(separator: " or "))")
         }
         daemon = found
     }

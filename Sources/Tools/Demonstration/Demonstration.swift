@@ -50,25 +50,25 @@ struct Demonstration {
     // MARK: - Chapters
 
     private func startPair() throws(DemoFailure) {
-        output.title("A pair of nodes, n1 and n2, on this machine's loopback")
-        output.note("everything is below \(cluster.directory) and goes when this ends")
+        output.title("Starting a two-node cluster (n1 and n2) on the loopback interface")
+        output.note("all files are in \(cluster.directory) and will be removed")
         try succeed(first, ["keygen"])
         try copyKey()
-        output.done("made a key and a configuration for each node: the links are encrypted")
+        output.done("generated corosync.conf for each node and a key to encrypt cluster traffic")
         let begin = MonotonicClock.now()
         for node in cluster.nodes { try node.start() }
-        try wait("the two nodes to find each other", cluster.messaging.formationLimit) {
+        try wait("both nodes to join the cluster", cluster.messaging.formationLimit) {
             first.isMember && second.isMember
         }
         output.done(
-            "started \(cluster.messaging.daemons) on n1 and n2; they formed a ring in "
+            "started \(cluster.messaging.daemons) on n1 and n2; the cluster formed in "
                 + DemoOutput.seconds(MonotonicClock.now() - begin))
         for line in cluster.configureLines { output.typed("crm configure \(line)") }
         try write(cluster.configureLines.joined(separator: "\n") + "\n", to: first.root + "/demo.crm")
         try succeed(first, ["configure", "load", "update", first.root + "/demo.crm"])
         let answer = try waitForAnswer(from: "n1", .seconds(30))
         output.done(
-            "http://127.0.0.1:\(cluster.port)/ answers from n1, \(DemoOutput.seconds(answer.at - begin)) after the start"
+            "http://127.0.0.1:\(cluster.port)/ responds from n1, \(DemoOutput.seconds(answer.at - begin)) after startup"
         )
         // The service answers before its agent has ended: the status would show it as starting, and its start would be told as if it
         // came after the death of its node.
@@ -77,10 +77,10 @@ struct Demonstration {
     }
 
     private func loseActiveNode() throws(DemoFailure) {
-        output.title("n1 loses its power: SIGKILL to its daemon and to everything it runs")
+        output.title("Simulating a power failure on n1: SIGKILL to its daemon and all its processes")
         var events: EventStream
         do { events = try second.client.events() } catch {
-            throw DemoFailure("the events of n2 can't be followed: \(error)")
+            throw DemoFailure("cannot subscribe to events on n2: \(error)")
         }
         var timeline = FailoverTimeline(death: MonotonicClock.wallSeconds())
         let death = MonotonicClock.now()
@@ -89,19 +89,19 @@ struct Demonstration {
         repeat {
             if Interruption.happened { throw DemoFailure("interrupted") }
             guard MonotonicClock.now() - death < .seconds(60) else {
-                throw DemoFailure("waited 60 s in vain for the service to answer from n2")
+                throw DemoFailure("timed out after 60 s waiting for the service to respond from n2")
             }
             timeline.collect(from: &events)
             answer = probe.ask()
         } while answer.body?.contains("Served by n2") != true
-        timeline.note(answer.at - death, "first answer from n2")
+        timeline.note(answer.at - death, "first response from n2")
         for _ in 0..<20 { timeline.collect(from: &events) }
         for line in timeline.lines { output.line("    " + line) }
-        output.done("the service answers from n2; total outage \(DemoOutput.seconds(answer.at - death))")
+        output.done("the service responds from n2; total outage \(DemoOutput.seconds(answer.at - death))")
     }
 
     private func bringNodeBack() throws(DemoFailure) {
-        output.title("n1 comes back")
+        output.title("Restarting n1")
         NodeProcesses.reap()
         try first.start()
         try wait("n1 to be online", .seconds(30)) {
@@ -111,19 +111,19 @@ struct Demonstration {
     }
 
     private func moveHome() throws(DemoFailure) {
-        output.title("The service moves home by command")
+        output.title("Moving the service back to n1")
         output.typed("crm resource move web n1")
         let begin = MonotonicClock.now()
         try succeed(first, ["resource", "move", "web", "n1"])
         let answer = try waitForAnswer(from: "n1", .seconds(30))
-        output.done("the service answers from n1, \(DemoOutput.seconds(answer.at - begin)) after the command")
+        output.done("the service responds from n1, \(DemoOutput.seconds(answer.at - begin)) after the command")
         try succeed(first, ["resource", "clear", "web"])
     }
 
     private func stopPair() throws(DemoFailure) {
         output.title("Cleaning up")
         cluster.remove()
-        output.done("ended both nodes and removed \(cluster.directory)")
+        output.done("stopped both nodes and removed \(cluster.directory)")
     }
 
     // MARK: - Steps
@@ -138,13 +138,13 @@ struct Demonstration {
 
     private func copyKey() throws(DemoFailure) {
         let key = readFile(first.directory.authKey, limit: 4096)
-        guard !key.isEmpty else { throw DemoFailure("\(first.directory.authKey) was not made") }
+        guard !key.isEmpty else { throw DemoFailure("lockstep keygen did not create \(first.directory.authKey)") }
         try write(key, to: second.directory.authKey)
     }
 
     private func waitForAnswer(from node: String, _ limit: Duration) throws(DemoFailure) -> ServiceAnswer {
         var answer = ServiceAnswer(body: nil, at: MonotonicClock.now())
-        try wait("the service to answer from \(node)", limit, every: .milliseconds(5)) {
+        try wait("the service to respond from \(node)", limit, every: .milliseconds(5)) {
             answer = probe.ask()
             return answer.body?.contains("Served by \(node)") == true
         }
@@ -158,7 +158,7 @@ struct Demonstration {
         while !condition() {
             if Interruption.happened { throw DemoFailure("interrupted") }
             guard MonotonicClock.now() - begin < limit else {
-                throw DemoFailure("waited \(DemoOutput.seconds(limit)) in vain for \(what)")
+                throw DemoFailure("timed out after \(DemoOutput.seconds(limit)) waiting for \(what)")
             }
             MonotonicClock.pause(pause)
         }
@@ -168,7 +168,7 @@ struct Demonstration {
         for node in cluster.nodes {
             let lines = String(decoding: readFile(node.root + "/daemon.log", limit: 1 << 20), as: UTF8.self)
                 .split(whereSeparator: \.isNewline)
-            output.note("the last messages of \(node.name):")
+            output.note("last log messages from \(node.name):")
             for line in lines.suffix(25) { output.note("  " + line) }
             let others = String(decoding: readFile(node.root + "/corosync.log", limit: 1 << 20), as: UTF8.self)
             for line in others.split(whereSeparator: \.isNewline).suffix(10) { output.note("  corosync: " + line) }

@@ -6,7 +6,7 @@ internal import JSONText
 package struct FailoverTimeline {
     /// Seconds since 1970 on the civil clock.
     private let death: Double
-    private var entries: [(offset: Double, words: String)] = [(0, "death: n1 killed")]
+    private var entries: [(offset: Double, words: String)] = [(0, "failure: n1 killed")]
 
     package init(death: Double) { self.death = death }
 
@@ -38,9 +38,9 @@ package struct FailoverTimeline {
     private func words(for event: TimelineEvent) -> String? {
         func field(_ name: String) -> String { event.fields[name]?.string ?? "?" }
         switch event.name {
-        case "node-lost": return "detected: \(field("node")) is lost"
+        case "node-lost": return "detected: \(field("node")) is unreachable"
         case "fencing-started": return "fencing \(field("target")) with \(field("device"))"
-        case "fencing-succeeded": return "fenced: \(field("target")) is certainly off"
+        case "fencing-succeeded": return "fenced: \(field("target")) is confirmed down"
         case "action-started" where field("operation").contains("_start_"): return "starting \(field("resource"))"
         case "action-finished" where field("operation").contains("_start_"):
             return "started: \(field("resource")) on \(field("node"))"

@@ -158,10 +158,10 @@ final class ClusterLink {
         guard !hasComplained else { return }
         hasComplained = true
         switch error {
-        case .library: tell(.unreachable("no daemon answers on this node"))
+        case .library: tell(.unreachable("cannot connect to lockstepd on this node"))
         case .access:
-            tell(.unreachable("the daemon of this node does not let this user in (section uidgid of corosync.conf)"))
-        default: tell(.unreachable("the daemon of this node: \(error.name)"))
+            tell(.unreachable("lockstepd denied access to this user; see section 'uidgid' in corosync.conf"))
+        default: tell(.unreachable("a request to lockstepd failed: \(error.name)"))
         }
     }
 }

@@ -95,7 +95,7 @@ package final class ProcessSupervisor {
         case .quorum(let isQuorate) where hasBegun: receive(.quorumChanged(isQuorate: isQuorate))
         case .quorum(let isQuorate): begin(isQuorate: isQuorate)
         case .unreachable(let text):
-            complain(text + (settings.followsQuorum ? "" : "; the configuration map is not told"))
+            complain(text + (settings.followsQuorum ? "" : "; the command's state is not published in the cmap"))
             if settings.followsQuorum, !hasBegun { begin(isQuorate: false) }
         case .ended: loop.stop()
         }
@@ -196,14 +196,14 @@ package final class ProcessSupervisor {
         let detail = said.map { " (\($0))" } ?? ""
         switch outcome.ending {
         case .exited(0): return nil
-        case .exited(let status): return "status \(status)\(detail)"
+        case .exited(let status): return "exit status \(status)\(detail)"
         case .signalled(let signal): return "killed by signal \(signal)\(detail)"
-        case .timedOut: return "not over after \(settings.interval.timeText)\(detail)"
-        case .terminated: return "ended before its time"
+        case .timedOut: return "timed out after \(settings.interval.timeText)\(detail)"
+        case .terminated: return "terminated before it finished"
         case .notStarted(.missing(let path)): return "\(path) is missing"
         case .notStarted(.notExecutable(let path)): return "\(path) cannot be executed"
         case .notStarted(.refused(let reason)): return reason
-        case .notStarted(.secretMissing(let parameter)): return "there is no secret \(parameter)"
+        case .notStarted(.secretMissing(let parameter)): return "the secret parameter \(parameter) is missing"
         }
     }
 }

@@ -39,7 +39,7 @@ final class SupervisedInstance {
     func start(_ command: [String], environment: [String: String], hasHeartbeat: Bool) -> (
         reason: String, status: Int32
     )? {
-        guard let name = command.first else { return ("no command", 127) }
+        guard let name = command.first else { return ("no command was given", 127) }
         var ends: [Int32] = [-1, -1]
         if hasHeartbeat, lockstep_pipe(&ends) != 0 { return ("pipe2: \(describeError())", 126) }
         defer { if ends[1] >= 0 { close(ends[1]) } }
@@ -63,7 +63,7 @@ final class SupervisedInstance {
             Glibc.kill(process, SIGKILL)
             waitpid(process, nil, 0)
             stopListening()
-            return ("\(name) cannot be watched: \(error)", 126)
+            return ("cannot monitor \(name): \(error)", 126)
         }
         state = .running(process, watch: descriptor)
         return nil

@@ -217,7 +217,7 @@ struct EffectiveClock {
             if let date = CivilTime(text) {
                 now = WallTime(seconds: date.epoch)
             } else {
-                complain("\(text) is not a date or time as in ISO 8601; the present is taken instead")
+                complain("\(text) is not a valid ISO 8601 date or time; using the current time instead")
             }
         } else if let saved = document["execution-date"].flatMap({ Int64($0) }), saved != 0 {
             now = WallTime(seconds: saved)

@@ -64,7 +64,7 @@ package struct Supervisor: Sendable {
     private mutating func startWhenQuorate() {
         if settings.followsQuorum, !isQuorate {
             phase = .waitingForQuorum
-            effects += [.say("not quorate: waiting"), .publish(.waitingForQuorum)]
+            effects += [.say("not quorate: waiting for quorum"), .publish(.waitingForQuorum)]
             return
         }
         instance += 1
@@ -120,7 +120,7 @@ package struct Supervisor: Sendable {
         case .waitingForQuorum where isQuorate:
             effects.append(.say("quorate"))
             startWhenQuorate()
-        case .running where !isQuorate: beginEnding(.quorumLost, saying: "quorum is lost")
+        case .running where !isQuorate: beginEnding(.quorumLost, saying: "quorum lost: stopping the command")
         case .waitingForQuorum, .running, .pausing, .ending, .over: break
         }
     }
@@ -154,7 +154,7 @@ package struct Supervisor: Sendable {
         case .health: healthTimerExpired()
         case .grace:
             guard case .ending = phase else { return }
-            effects.append(.say("it does not end: killed"))
+            effects.append(.say("the command did not exit in time: sending SIGKILL"))
             kill()
         case .pause: if phase == .pausing { startWhenQuorate() }
         }
@@ -193,7 +193,7 @@ package struct Supervisor: Sendable {
         if let limit = settings.restartLimit {
             restarts.removeAll { now - $0 >= limit.window }
             if restarts.count >= limit.count {
-                effects.append(.say("\(limit.count) restarts within \(limit.window.timeText): given up"))
+                effects.append(.say("\(limit.count) restarts within \(limit.window.timeText): giving up"))
                 return finish(status, .failed)
             }
             restarts.append(now)
@@ -218,8 +218,8 @@ package struct Supervisor: Sendable {
 extension InstanceEnd {
     fileprivate var words: String {
         switch self {
-        case .exited(let status): "it ended with status \(status)"
-        case .killed(let signal): "it was killed by signal \(signal)"
+        case .exited(let status): "the command exited with status \(status)"
+        case .killed(let signal): "the command was killed by signal \(signal)"
         }
     }
 

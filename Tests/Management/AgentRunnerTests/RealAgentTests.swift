@@ -108,7 +108,7 @@ private final class Node {
         let node = try Node()
         let agent = AgentReference(.ocf, provider: "lockstep", "Dummy")
         let result = try node.operate("start", of: "d", agent, [.init("fail_start_on", "n1")])
-        #expect(result.code == .genericError && result.exitReason == "told to fail on n1")
+        #expect(result.code == .genericError && result.exitReason == "configured to fail on n1")
         #expect(result.digests.restartParameters == "  state  ")
     }
 

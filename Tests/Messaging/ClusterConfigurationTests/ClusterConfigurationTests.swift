@@ -259,17 +259,17 @@ private func problems(_ text: String) -> [String] {
     }
 
     @Test(arguments: [
-        ("nodeid: 2", "nodeid: 1", "c:18: error: nodeid 1 is already taken by the node at line 12"),
+        ("nodeid: 2", "nodeid: 1", "c:18: error: nodeid 1 is already used by the node at line 12"),
         ("nodeid: 2", "nodeid: 0", "c:22: error: nodeid must be a number from 1 to 4294967295, not '0'"),
-        ("nodeid: 2", "", "c:18: error: expected 'nodeid: NUMBER' in this node, found none"),
-        ("name: bert", "name: anna", "c:18: error: the name 'anna' is already taken by the node at line 12"),
+        ("nodeid: 2", "", "c:18: error: this node is missing 'nodeid: NUMBER'"),
+        ("name: bert", "name: anna", "c:18: error: the name 'anna' is already used by the node at line 12"),
         (
             "ring0_addr: 10.0.0.2", "ring0_addr: 10.0.0.1",
-            "c:18: error: ring0_addr 10.0.0.1 is already used at the same port by the node at line 12"
+            "c:18: error: ring0_addr 10.0.0.1 is already used with the same port by the node at line 12"
         ),
         (
             "ring1_addr: 10.1.0.2", "",
-            "c:18: error: node 'bert' must have an address on the same links as 'anna': ring0_addr, ring1_addr"
+            "c:18: error: node 'bert' must have addresses on the same links as 'anna': ring0_addr, ring1_addr"
         ),
         ("version: 2", "version: 3", "c:3: error: version must be a number from 2 to 2, not '3'"),
         (
@@ -278,7 +278,7 @@ private func problems(_ text: String) -> [String] {
         ("two_node: 1", "two_node: maybe", "c:27: error: two_node must be yes or no, not 'maybe'"),
         (
             "two_node: 1", "two_node: 1\n\texpected_votes: 3",
-            "c:25: error: two_node needs exactly 2 expected votes, not 3"
+            "c:25: error: two_node requires exactly 2 expected votes, not 3"
         ),
         (
             "cluster_name: pair", "token: 99999999999999999999",
@@ -291,10 +291,10 @@ private func problems(_ text: String) -> [String] {
             "cluster_name: pair", "token_retransmit: 10",
             "c:4: error: token_retransmit must be at least 30 ms, not 10 ms"
         ),
-        ("cluster_name: pair", "join: 1300", "c:4: error: join (1300 ms) must not be above consensus (1200 ms)"),
+        ("cluster_name: pair", "join: 1300", "c:4: error: join (1300 ms) must not be greater than consensus (1200 ms)"),
         (
             "cluster_name: pair", "token_retransmits_before_loss_const: 40",
-            "c:4: error: a token of 1000 ms cannot be sent again 40 times: every 24 ms would be too often; "
+            "c:4: error: a token timeout of 1000 ms is too short for 40 retransmissions (one every 24 ms); "
                 + "raise token or lower token_retransmits_before_loss_const"
         ),
         (
@@ -352,13 +352,13 @@ private func problems(_ text: String) -> [String] {
         let failure = #expect(throws: ConfigurationFailure.self) {
             try settings.admit("uidgid {\n uid: x\n", file: "d")
         }
-        #expect(failure?.description == "d:1: error: section 'uidgid' is not closed by '}'")
+        #expect(failure?.description == "d:1: error: section 'uidgid' has no closing '}'")
         #expect(settings.lockstep.allowedUsers == ["anna"])
     }
 
     @Test func bracesMustMatch() {
-        #expect(problems("totem {\nversion: 2\n").contains("c:1: error: section 'totem' is not closed by '}'"))
-        #expect(problems("}\n").contains("c:1: error: '}' closes nothing: no section is open here"))
+        #expect(problems("totem {\nversion: 2\n").contains("c:1: error: section 'totem' has no closing '}'"))
+        #expect(problems("}\n").contains("c:1: error: unexpected '}': no section is open"))
         #expect(!problems(String(repeating: "a {\n", count: 100_000)).isEmpty)
     }
 

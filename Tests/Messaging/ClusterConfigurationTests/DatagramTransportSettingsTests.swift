@@ -44,7 +44,7 @@ import Testing
         #expect(try totem("interface {\nbroadcast: yes\n}").sharedAddress == .broadcast)
         // As corosync 3.1.7 has it in its configuration map.
         #expect(try totem("cluster_name: x").sharedAddress == SharedAddress("239.192.0.120"))
-        #expect(errors(file("transport: udp")).first?.contains("needs 'mcastaddr") == true)
+        #expect(errors(file("transport: udp")).first?.contains("requires 'mcastaddr") == true)
         #expect(
             errors(file("transport: udp\ninterface {\nmcastaddr: 10.0.0.9\n}")).first?.contains("224.0.0.0") == true)
     }
@@ -57,14 +57,14 @@ import Testing
         }
         #expect(try numbers("transport: udpu") == [0xC000_0001, 0xC000_0002])
         #expect(try numbers("transport: udpu\nclear_node_high_bit: yes") == [0x4000_0001, 0x4000_0002])
-        #expect(errors(file("", nodes: ["", ""])).allSatisfy { $0.hasPrefix("expected 'nodeid") })
+        #expect(errors(file("", nodes: ["", ""])).allSatisfy { $0.hasPrefix("this node is missing 'nodeid") })
     }
 
     @Test func whatOnlyKronosnetDoesItDoes() throws {
         for extra in ["secauth: on", "crypto_hash: sha1"] {
             let (settings, warnings) = try ClusterSettings.parse(file("transport: udpu\n" + extra), file: "c")
             #expect(settings.totem.transport == .knet)
-            #expect(warnings.contains { $0.message.contains("kronosnet is used") })
+            #expect(warnings.contains { $0.message.contains("using 'transport: knet' instead") })
         }
         let two = file(
             "transport: udpu", nodes: ["nodeid: 1\nring1_addr: 10.1.0.1", "nodeid: 2\nring1_addr: 10.1.0.2"])
@@ -73,7 +73,8 @@ import Testing
             try ClusterSettings.parse(file("transport: udpu\nsecauth: off"), file: "c").settings.totem.transport
                 == .udpu)
         #expect(
-            errors(file("transport: udpu\nsecauth: on", nodes: ["", ""])).first?.contains("kronosnet needs") == true)
+            errors(file("transport: udpu\nsecauth: on", nodes: ["", ""])).first?.contains("transport knet requires")
+                == true)
     }
 
     @Test func aNodeWithoutANameIsCalledAsItsMachine() throws {

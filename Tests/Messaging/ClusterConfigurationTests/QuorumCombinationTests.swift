@@ -43,7 +43,7 @@ import Testing
         #expect(settings?.waitsForAll == true)
         #expect(settings?.tieBreaker == .lowestNode)
         #expect(problems.count == 1)
-        #expect(problems.first?.hasPrefix("c:1: warning: two_node has no effect beside auto_tie_breaker") == true)
+        #expect(problems.first?.hasPrefix("c:1: warning: two_node has no effect when auto_tie_breaker is set") == true)
     }
 
     @Test func anOddNumberNeedsWaitForAllToBreakTies() {
@@ -55,11 +55,11 @@ import Testing
 
     @Test(arguments: [
         ("last_man_standing: 1\nwait_for_all: 1", [2, 1, 1], "last_man_standing has no effect"),
-        ("last_man_standing: 1", [1, 1, 1], "last_man_standing without wait_for_all: 1"),
+        ("last_man_standing: 1", [1, 1, 1], "last_man_standing is unsafe without 'wait_for_all: 1'"),
         ("auto_tie_breaker_node: 2", [1, 1, 1, 1], "auto_tie_breaker_node has no effect without auto_tie_breaker: 1"),
         ("auto_tie_breaker: 1\nauto_tie_breaker_node: 9", [1, 1, 1, 1], "auto_tie_breaker_node 9 is not in the node"),
-        ("expected_votes: 2", [1, 1, 1, 1, 1], "expected_votes 2 is less than the 5 votes of all nodes"),
-        ("", [1, 1], "two nodes without two_node: 1"),
+        ("expected_votes: 2", [1, 1, 1, 1, 1], "expected_votes 2 is less than the total votes of all nodes (5)"),
+        ("", [1, 1], "without 'two_node: 1', a two-node cluster"),
     ])
     func doubtfulChoicesAreWarnings(quorum: String, votes: [Int], message: String) {
         let (settings, problems) = read(quorum, votes: votes)
@@ -68,12 +68,15 @@ import Testing
     }
 
     @Test(arguments: [
-        ("two_node: 1", [1, 1, 1], "two_node needs exactly 2 expected votes, not 3"),
+        ("two_node: 1", [1, 1, 1], "two_node requires exactly 2 expected votes, not 3"),
         ("auto_tie_breaker: 1\nauto_tie_breaker_node: last", [1, 1], "auto_tie_breaker_node must be lowest, highest"),
         ("", [0, 0], "no node has a vote"),
-        ("two_node: 1\ndevice {\nmodel: net\n}", [1, 1], "two_node and a quorum device exclude each other"),
-        ("device {\nmodel: net\n}", [2, 1], "section 'device' needs 'votes'"),
-        ("expected_votes: 2\ndevice {\nmodel: net\nvotes: 1\n}", [1, 1], "expected_votes 2 must be at least 2 more"),
+        ("two_node: 1\ndevice {\nmodel: net\n}", [1, 1], "two_node cannot be used with a quorum device"),
+        ("device {\nmodel: net\n}", [2, 1], "section 'device' requires 'votes'"),
+        (
+            "expected_votes: 2\ndevice {\nmodel: net\nvotes: 1\n}", [1, 1],
+            "expected_votes 2 must exceed the quorum device's votes (1) by at least 2"
+        ),
     ])
     func unsafeChoicesAreErrors(quorum: String, votes: [Int], message: String) {
         let (settings, problems) = read(quorum, votes: votes)

@@ -42,7 +42,7 @@ private func monitor(_ lines: String) -> String {
         ("watchdog_device: watchdog", "c:13: error: watchdog_device must be an absolute path or off, not 'watchdog'"),
         (
             "watchdog_timeout: 6000",
-            "c:13: warning: watchdog_timeout 6000 has no effect: it is in seconds, from 2 to 120; 6 holds"
+            "c:13: warning: watchdog_timeout 6000 is ignored: it must be from 2 to 120 seconds; using the default of 6"
         ),
         ("watchdog_timeout: soon", "c:13: error: watchdog_timeout must be a number from 0 to 4294967295, not 'soon'"),
         (
@@ -52,16 +52,19 @@ private func monitor(_ lines: String) -> String {
         (monitor("max: much"), "c:16: error: max must be a number, not 'much'"),
         (
             monitor("poll_period: 100"),
-            "c:16: warning: poll_period 100 has no effect: it is from 500 to 120000; 3000 holds"
+            "c:16: warning: poll_period 100 is ignored: it must be from 500 to 120000 ms; using the default of 3000"
         ),
-        (monitor("recovery: reboot"), "c:16: warning: recovery 'reboot' has no effect: there are none and watchdog"),
+        (
+            monitor("recovery: reboot"),
+            "c:16: warning: recovery 'reboot' has no effect: the supported values are none and watchdog"
+        ),
         (
             "system {\nload_5min {\n}\n}",
             "c:14: warning: unknown section 'load_5min' in section 'system'; did you mean 'load_15min'?"
         ),
         (
             "system {\nmemory_used {\nrecovery: watchdog\n}\n}",
-            "c:15: warning: recovery by the watchdog needs a watchdog_device"
+            "c:15: warning: 'recovery: watchdog' requires watchdog_device"
         ),
     ])
     func `a mistake is named with its line`(resources: String, problem: String) {

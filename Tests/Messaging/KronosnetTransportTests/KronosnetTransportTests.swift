@@ -317,7 +317,7 @@ import Testing
         let foreign = #expect(throws: TransportFailure.self) {
             _ = try KronosnetTransport(TransportSettings(file, local: local, key: nil), loop: loop) { _ in }
         }
-        #expect(foreign?.description.contains("is not an address of this machine") == true)
+        #expect(foreign?.description.contains("is not an address of this host") == true)
         let large = #expect(throws: TransportFailure.self) {
             _ = try KronosnetTransport(TransportSettings(node: NodeID(70_000)), loop: loop) { _ in }
         }

@@ -96,7 +96,7 @@ import Testing
         cluster.form([1, 2])
         cluster.change(.cancelWaitForAll, on: 1)
         #expect(cluster.quorate == [1, 2])
-        #expect(cluster.reports.contains("node 1 ended the wait for all nodes"))
+        #expect(cluster.reports.contains("node 1 cancelled wait_for_all"))
     }
 }
 
@@ -250,7 +250,7 @@ import Testing
         }
         #expect(cluster.numbers(3) == [4, 4, 3])
         #expect(cluster.status(1)?.waitsForAll == false)
-        #expect(cluster.reports.first == "changed with the next start only: wait_for_all")
+        #expect(cluster.reports.first == "these changes take effect only after a restart: wait_for_all")
     }
 
     /// Its services would stop, and start again.

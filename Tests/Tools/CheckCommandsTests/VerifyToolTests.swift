@@ -65,7 +65,7 @@ private let faulty = "crm_verify: Errors found during check: config not valid\n"
         ),
         (
             cib(schema: "pacemaker-9.9"),
-            "cib.xml:1: cib has validate-with=\"pacemaker-9.9\", a schema that is not known here", true
+            "cib.xml:1: cib has validate-with=\"pacemaker-9.9\", which is not a known schema", true
         ),
     ])
     func whatBreaksTheLanguageIsNamed(_ text: String, _ first: String, _ isXML: Bool) {

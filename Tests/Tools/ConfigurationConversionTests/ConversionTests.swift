@@ -73,7 +73,7 @@ private let heartbeat = """
         for start in [
             "line 3: <cman> transport=\"udpu\"", "line 4: <multicast>",
             "line 11: fencing of db1, level 1: device 'ipmi-db1'",
-            "line 14: clusternode db2 has no nodeid", "line 19: <fencedevice>: enter it with 'crm configure primitive",
+            "line 14: clusternode db2 has no nodeid", "line 19: <fencedevice>: create it with 'crm configure primitive",
             "line 22: <quorumd>", "line 23: <rm>", "line 24: <service> 'mysql'", "line 24: <ip>",
         ] {
             #expect(notes.contains { $0.hasPrefix(start) }, "\(start)")
@@ -98,8 +98,9 @@ private let heartbeat = """
         let notes = try ConvertedConfiguration(converting: heartbeat).notes.map(\.description)
         for start in [
             "line 3: keepalive 500ms", "line 6: initdead 60", "line 8: bcast eth0", "line 9: ucast eth1 10.1.0.2",
-            "line 10: auto_failback off", "line 13: ping 10.0.0.254", "line 16: crm no: the resources of haresources",
-            "there were several media (eth0, eth1)",
+            "line 10: auto_failback off", "line 13: ping 10.0.0.254",
+            "line 16: crm no: recreate the haresources entries",
+            "the cluster used several media (eth0, eth1)",
         ] {
             #expect(notes.contains { $0.hasPrefix(start) }, "\(start)")
         }

@@ -22,15 +22,15 @@ import Testing
 
     @Test func tellsTheStoryInTheOrderOfTime() {
         var timeline = FailoverTimeline(death: 100)
-        timeline.note(.milliseconds(900), "first answer from n2")
+        timeline.note(.milliseconds(900), "first response from n2")
         timeline.note(event(100.5, "fencing-succeeded", ["target": .string("n1")]))
         timeline.note(event(100.025, "node-lost", ["node": .string("n1")]))
         timeline.note(event(100.6, "quorum-changed", ["quorate": .bool(true)]))
         timeline.note(event(99, "node-lost", ["node": .string("n3")]))
         #expect(
             timeline.lines == [
-                "+0.000 s  death: n1 killed", "+0.025 s  detected: n1 is lost",
-                "+0.500 s  fenced: n1 is certainly off", "+0.900 s  first answer from n2",
+                "+0.000 s  failure: n1 killed", "+0.025 s  detected: n1 is unreachable",
+                "+0.500 s  fenced: n1 is confirmed down", "+0.900 s  first response from n2",
             ])
     }
 }

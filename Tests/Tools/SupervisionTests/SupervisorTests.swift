@@ -46,7 +46,9 @@ private let done: [SupervisorEffect] = SupervisorTimer.allCases.map { .cancelTim
         story.begin()
         #expect(
             story.tell(.instanceEnded(.exited(3)))
-                == tidied + [.say("it ended with status 3"), .publish(.stopped), .setTimer(.pause, after: .seconds(1))])
+                == tidied + [
+                    .say("the command exited with status 3"), .publish(.stopped), .setTimer(.pause, after: .seconds(1)),
+                ])
         #expect(story.tell(.timerExpired(.pause)) == [.startInstance(number: 2)])
     }
 
@@ -55,7 +57,9 @@ private let done: [SupervisorEffect] = SupervisorTimer.allCases.map { .cancelTim
         story.begin()
         #expect(
             story.tell(.instanceEnded(.killed(signal: 9)))
-                == tidied + [.say("it was killed by signal 9")] + done + [.publish(.failed), .end(status: 137)])
+                == tidied + [.say("the command was killed by signal 9")] + done + [
+                    .publish(.failed), .end(status: 137),
+                ])
     }
 
     @Test func tooManyRestartsWithinTheWindowAreTheEnd() {
@@ -67,7 +71,7 @@ private let done: [SupervisorEffect] = SupervisorTimer.allCases.map { .cancelTim
             _ = story.tell(.instanceStarted)
         }
         let end = story.tell(.instanceEnded(.exited(4)), after: .seconds(59))
-        #expect(end.contains(.say("2 restarts within 1min: given up")))
+        #expect(end.contains(.say("2 restarts within 1min: giving up")))
         #expect(end.suffix(2) == [.publish(.failed), .end(status: 4)])
     }
 
@@ -112,7 +116,9 @@ private let done: [SupervisorEffect] = SupervisorTimer.allCases.map { .cancelTim
                 ])
         #expect(story.tell(.heartbeatCame).isEmpty, "too late")
         #expect(
-            story.tell(.timerExpired(.grace)) == [.say("it does not end: killed"), .cancelTimer(.grace), .kill])
+            story.tell(.timerExpired(.grace)) == [
+                .say("the command did not exit in time: sending SIGKILL"), .cancelTimer(.grace), .kill,
+            ])
         #expect(
             story.tell(.instanceEnded(.killed(signal: 9)))
                 == tidied + [.publish(.stopped), .setTimer(.pause, after: .seconds(1))])
@@ -157,7 +163,9 @@ private let done: [SupervisorEffect] = SupervisorTimer.allCases.map { .cancelTim
     @Test func withoutQuorumTheCommandWaits() {
         var story = Story { $0.followsQuorum = true }
         #expect(
-            story.tell(.began(isQuorate: false)) == [.say("not quorate: waiting"), .publish(.waitingForQuorum)])
+            story.tell(.began(isQuorate: false)) == [
+                .say("not quorate: waiting for quorum"), .publish(.waitingForQuorum),
+            ])
         #expect(story.tell(.quorumChanged(isQuorate: true)) == [.say("quorate"), .startInstance(number: 1)])
     }
 
@@ -167,7 +175,7 @@ private let done: [SupervisorEffect] = SupervisorTimer.allCases.map { .cancelTim
         #expect(story.tell(.quorumChanged(isQuorate: false)).contains(.sendSignal(15)))
         #expect(
             story.tell(.instanceEnded(.killed(signal: 15)))
-                == tidied + [.say("not quorate: waiting"), .publish(.waitingForQuorum)])
+                == tidied + [.say("not quorate: waiting for quorum"), .publish(.waitingForQuorum)])
         #expect(story.tell(.quorumChanged(isQuorate: true)).last == .startInstance(number: 2))
     }
 

@@ -33,14 +33,15 @@ extension ConfigurationSection {
             case .sectionStart(let name):
                 if open.count > depthLimit {
                     problems.append(
-                        .init(.error, file: file, line: number, "sections may be nested \(depthLimit) deep at most"))
+                        .init(
+                            .error, file: file, line: number, "sections cannot be nested more than \(depthLimit) deep"))
                     return open[0]
                 }
                 open.append(ConfigurationSection(name: name, line: number))
             case .sectionEnd:
                 guard open.count > 1, let closed = open.popLast() else {
                     problems.append(
-                        .init(.error, file: file, line: number, "'}' closes nothing: no section is open here"))
+                        .init(.error, file: file, line: number, "unexpected '}': no section is open"))
                     continue
                 }
                 open[open.count - 1].sections.append(closed)
@@ -55,7 +56,7 @@ extension ConfigurationSection {
         }
         while open.count > 1, let unclosed = open.popLast() {
             problems.append(
-                .init(.error, file: file, line: unclosed.line, "section '\(unclosed.name)' is not closed by '}'"))
+                .init(.error, file: file, line: unclosed.line, "section '\(unclosed.name)' has no closing '}'"))
             open[open.count - 1].sections.append(unclosed)
         }
         return open[0]

@@ -105,7 +105,7 @@ struct SectionReader {
             asked.append(key)
             let all = section.entries.filter { $0.key == key }
             for earlier in all.dropLast() {
-                report(.warning, at: earlier.line, "\(key) is set again below; only the last value counts")
+                report(.warning, at: earlier.line, "\(key) is set again below; only the last value is used")
             }
         }
         return section.entries.last { $0.key == key }

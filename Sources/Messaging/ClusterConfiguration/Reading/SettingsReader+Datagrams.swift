@@ -30,7 +30,7 @@ extension SettingsReader {
         if let clusterName { return SharedAddress(SharedAddress.derived(from: clusterName), hops: hops) }
         report(
             .error, line,
-            "transport udp needs 'mcastaddr: ADDRESS' in section 'interface', or 'cluster_name: NAME' in 'totem'")
+            "transport udp requires 'mcastaddr: ADDRESS' in section 'interface' or 'cluster_name: NAME' in 'totem'")
         return nil
     }
 
@@ -46,16 +46,16 @@ extension SettingsReader {
         let transport = settings.totem.transport
         guard transport != .knet else { return }
         var reasons: [String] = []
-        if settings.links.count > 1 { reasons.append("several links") }
+        if settings.links.count > 1 { reasons.append("multiple links") }
         if settings.totem.crypto.isRequested { reasons.append("encryption") }
         if reasons.isEmpty { return }
         settings.totem.transport = .knet
         report(
             .warning, line,
-            "transport \(transport.rawValue) knows neither several links nor encryption, and this file has "
-                + reasons.joined(separator: " and ") + ": kronosnet is used, as with 'transport: knet'")
+            "transport \(transport.rawValue) does not support \(reasons.joined(separator: " or ")), "
+                + "which this file configures; using 'transport: knet' instead")
         for node in settings.nodes where node.id.rawValue > UInt32(UInt16.max) {
-            report(.error, node.line, "kronosnet needs 'nodeid: NUMBER' in this node, from 1 to \(UInt16.max)")
+            report(.error, node.line, "transport knet requires this node to have a nodeid from 1 to \(UInt16.max)")
         }
     }
 }

@@ -14,11 +14,12 @@ extension SettingsReader {
         settings.debug = reader.choice("debug", of: LoggingSettings.Debug.self) ?? settings.debug
         settings.timestamp = reader.choice("timestamp", of: LoggingSettings.Timestamp.self) ?? .highResolution
         for key in ["fileline", "function_name"] where reader.flag(key) == true {
-            reader.report(.warning, at: reader.line(of: key), "\(key) has no effect: lines name no place in the source")
+            reader.report(
+                .warning, at: reader.line(of: key), "\(key) has no effect: log lines do not include source locations")
         }
         if reader.flag("blackbox") == true {
             reader.report(
-                .warning, at: reader.line(of: "blackbox"), "blackbox has no effect: there is no flight recorder")
+                .warning, at: reader.line(of: "blackbox"), "blackbox has no effect: Lockstep has no flight recorder")
         }
         for kind in ["logger_subsys", "logging_daemon"] {
             for nested in section.sections(named: kind) {
@@ -38,22 +39,23 @@ extension SettingsReader {
             [
                 "to_stderr", "to_syslog", "to_logfile", "logfile", "logfile_priority", "syslog_facility",
                 "syslog_priority",
-            ], because: "all parts write to the same places")
+            ], because: "all subsystems log to the same destinations")
         let name = part.text("subsys")
         if section.name == "logging_daemon" {
             guard let daemon = part.text("name") else {
-                part.report(.error, at: section.line, "expected 'name: DAEMON' in section 'logging_daemon', found none")
+                part.report(.error, at: section.line, "section 'logging_daemon' is missing 'name: DAEMON'")
                 return nil
             }
             guard daemon == "corosync" else {
                 part.report(
-                    .warning, at: section.line, "section 'logging_daemon' has no effect: there is no \(daemon) here")
+                    .warning, at: section.line,
+                    "section 'logging_daemon' has no effect: Lockstep has no daemon named \(daemon)")
                 return nil
             }
             return .init(name: name ?? daemon, debug: debug)
         }
         if let name { return .init(name: name, debug: debug) }
-        part.report(.error, at: section.line, "expected 'subsys: NAME' in section 'logger_subsys', found none")
+        part.report(.error, at: section.line, "section 'logger_subsys' is missing 'subsys: NAME'")
         return nil
     }
 }

@@ -6,11 +6,12 @@ extension SettingsReader {
         problems += reader.finish(subsections: ["node"])
         let sections = nodelist.sections(named: "node")
         if sections.isEmpty {
-            report(.error, nodelist.line, "expected at least one 'node { … }' in section 'nodelist', found none")
+            report(.error, nodelist.line, "section 'nodelist' must contain at least one 'node { … }'")
         }
         if sections.count > ConfiguredNode.countLimit {
             report(
-                .error, nodelist.line, "a cluster has \(ConfiguredNode.countLimit) nodes at most, not \(sections.count)"
+                .error, nodelist.line,
+                "a cluster can have at most \(ConfiguredNode.countLimit) nodes, not \(sections.count)"
             )
             return []
         }
@@ -38,10 +39,10 @@ extension SettingsReader {
         let name = reader.text("name")
         let votes = reader.integer("quorum_votes", in: 0...1000) ?? 1
         if !hasID, id == nil {
-            reader.report(.error, at: section.line, "expected 'nodeid: NUMBER' in this node, found none")
+            reader.report(.error, at: section.line, "this node is missing 'nodeid: NUMBER'")
         }
         if addresses.isEmpty {
-            reader.report(.error, at: section.line, "expected 'ring0_addr: ADDRESS' in this node, found none")
+            reader.report(.error, at: section.line, "this node is missing 'ring0_addr: ADDRESS'")
         }
         problems += reader.finish()
         guard let id, let first = addresses.first else { return nil }
@@ -58,17 +59,17 @@ extension SettingsReader {
         var endpoints: [String: Int] = [:]
         for node in settings.nodes.sorted(by: { $0.line < $1.line }) {
             if let earlier = ids.updateValue(node.line, forKey: node.id) {
-                report(.error, node.line, "nodeid \(node.id) is already taken by the node at line \(earlier)")
+                report(.error, node.line, "nodeid \(node.id) is already used by the node at line \(earlier)")
             }
             if let earlier = names.updateValue(node.line, forKey: NodeName(node.name)) {
-                report(.error, node.line, "the name '\(node.name)' is already taken by the node at line \(earlier)")
+                report(.error, node.line, "the name '\(node.name)' is already used by the node at line \(earlier)")
             }
             for address in node.addresses {
                 let port = settings.links.first { $0.number == address.link }?.port ?? 0
                 if let earlier = endpoints.updateValue(node.line, forKey: "\(address.address)|\(port)") {
                     report(
                         .error, node.line,
-                        "ring\(address.link)_addr \(address.address) is already used at the same port "
+                        "ring\(address.link)_addr \(address.address) is already used with the same port "
                             + "by the node at line \(earlier)")
                 }
             }
@@ -77,7 +78,7 @@ extension SettingsReader {
         for node in settings.nodes where node.addresses.map(\.link) != first.addresses.map(\.link) {
             report(
                 .error, node.line,
-                "node '\(node.name)' must have an address on the same links as '\(first.name)': "
+                "node '\(node.name)' must have addresses on the same links as '\(first.name)': "
                     + first.addresses.map { "ring\($0.link)_addr" }.joined(separator: ", "))
         }
     }

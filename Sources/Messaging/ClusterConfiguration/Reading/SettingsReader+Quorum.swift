@@ -13,8 +13,8 @@ extension SettingsReader {
         settings.allowsDownscale = reader.flag("allow_downscale") ?? false
         settings.tracksExpectedVotes = reader.flag("expected_votes_tracking") ?? false
         settings.tieBreaker = readTieBreaker(&reader)
-        reader.ignore(["votes"], because: "each node of the node list has its quorum_votes")
-        reader.ignore(["leaving_timeout"], because: "it has none in corosync 3 either")
+        reader.ignore(["votes"], because: "votes are set per node, with quorum_votes in the nodelist")
+        reader.ignore(["leaving_timeout"], because: "Corosync 3 ignores it too")
         problems += reader.finish(subsections: ["device"])
         if let device = single("device", in: section) { settings.device = readQuorumDevice(device) }
         return settings
@@ -39,7 +39,7 @@ extension SettingsReader {
             if known.isEmpty || known.count != ids.count {
                 reader.report(
                     .error, at: line,
-                    "auto_tie_breaker_node must be lowest, highest or a list of node ids, not '\(choice)'")
+                    "auto_tie_breaker_node must be lowest, highest or a list of node IDs, not '\(choice)'")
             }
             return .listed(known.map { NodeID($0) })
         }
@@ -53,7 +53,7 @@ extension SettingsReader {
             if !settings.nodes.isEmpty, settings.nodes.count > 1 {
                 report(
                     .warning, line,
-                    "no 'provider: corosync_votequorum' in section 'quorum': every partition acts as if quorate")
+                    "section 'quorum' has no 'provider: corosync_votequorum', so every partition is treated as quorate")
             }
             return
         }
@@ -63,13 +63,13 @@ extension SettingsReader {
         checkQuorumDevice(settings, line: line)
         let votes = settings.nodes.reduce(0) { $0 + $1.votes }
         if settings.expectedVotes == 0 {
-            report(.error, line, "no node has a vote: at least one quorum_votes must be above 0")
+            report(.error, line, "no node has a vote: quorum_votes must be greater than 0 for at least one node")
         }
         if settings.expectedVotes < votes, !quorum.allowsDownscale, !quorum.tracksExpectedVotes {
             report(
                 .warning, line,
-                "expected_votes \(settings.expectedVotes) is less than the \(votes) votes of all nodes: after a start, "
-                    + "several partitions can be quorate at once")
+                "expected_votes \(settings.expectedVotes) is less than the total votes of all nodes (\(votes)), so "
+                    + "several partitions can be quorate at once after startup (split brain)")
         }
     }
 
@@ -77,19 +77,20 @@ extension SettingsReader {
         if settings.quorum.isTwoNode, settings.quorum.tieBreaker != .none {
             report(
                 .warning, line,
-                "two_node has no effect beside auto_tie_breaker: either fencing or the tie breaker decides a split")
+                "two_node has no effect when auto_tie_breaker is set: the tie breaker decides which node keeps quorum")
             let waits = settings.quorum.waitsForAll
             settings.quorum.isTwoNode = false
             settings.quorum.waitForAll = waits
         }
         if settings.quorum.isTwoNode, settings.quorum.device == nil, settings.expectedVotes != 2 {
-            report(.error, line, "two_node needs exactly 2 expected votes, not \(settings.expectedVotes)")
+            report(.error, line, "two_node requires exactly 2 expected votes, not \(settings.expectedVotes)")
         }
         if !settings.quorum.isTwoNode, settings.quorum.tieBreaker == .none, settings.quorum.device == nil,
             settings.nodes.count == 2,
             settings.nodes.allSatisfy({ $0.votes == 1 })
         {
-            report(.warning, line, "two nodes without two_node: 1 lose quorum as soon as one of them fails")
+            report(
+                .warning, line, "without 'two_node: 1', a two-node cluster loses quorum as soon as either node fails")
         }
     }
 
@@ -97,7 +98,7 @@ extension SettingsReader {
         let quorum = settings.quorum
         if case .listed(let listed) = quorum.tieBreaker {
             for node in listed where settings.node(node) == nil {
-                report(.warning, line, "auto_tie_breaker_node \(node) is not in the node list")
+                report(.warning, line, "auto_tie_breaker_node \(node) is not in the nodelist")
             }
         }
         let votes = settings.nodes.reduce(0) { $0 + $1.votes }
@@ -105,11 +106,11 @@ extension SettingsReader {
         if quorum.lastManStanding {
             report(
                 .error, line,
-                "auto_tie_breaker and last_man_standing with an odd number of votes (\(votes)) need wait_for_all: 1")
+                "auto_tie_breaker and last_man_standing with an odd number of votes (\(votes)) require wait_for_all: 1")
         } else {
             report(
                 .warning, line,
-                "auto_tie_breaker has no effect with an odd number of votes (\(votes)) unless wait_for_all: 1")
+                "auto_tie_breaker has no effect with an odd number of votes (\(votes)) unless wait_for_all is set")
             settings.quorum.tieBreaker = .none
         }
     }
@@ -119,12 +120,13 @@ extension SettingsReader {
         if let node = settings.nodes.first(where: { $0.votes > 1 }) {
             report(
                 .warning, line,
-                "last_man_standing has no effect: it needs one vote a node, and '\(node.name)' has \(node.votes)")
+                "last_man_standing has no effect: it requires one vote per node, but '\(node.name)' has \(node.votes)")
         }
         if !settings.quorum.waitsForAll {
             report(
                 .warning, line,
-                "last_man_standing without wait_for_all: 1: nodes that were cut off can become quorate among themselves"
+                "last_man_standing is unsafe without 'wait_for_all: 1': nodes that were cut off can form a second "
+                    + "quorate partition (split brain)"
             )
         }
     }

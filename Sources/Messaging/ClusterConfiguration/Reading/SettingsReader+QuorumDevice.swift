@@ -14,18 +14,19 @@ extension SettingsReader {
         if let model, model != "net" {
             reader.report(
                 .warning, at: reader.line(of: "model"),
-                "model '\(model)' is unknown to corosync-qdevice, which asks for the votes: expected 'net'")
+                "corosync-qdevice does not support model '\(model)'; expected 'net'")
         }
         problems += reader.finish(subsections: ["net", "heuristics"])
         if let net = single("net", in: section) {
             readDeviceNetwork(net, into: &settings)
         } else if model == "net" {
             report(
-                .warning, section.line, "section 'net' is missing: corosync-qdevice needs its 'host' and 'algorithm'")
+                .warning, section.line,
+                "section 'net' is missing: corosync-qdevice requires it, with 'host' and 'algorithm'")
         }
         if let heuristics = single("heuristics", in: section) { readHeuristics(heuristics) }
         if model == nil {
-            report(.warning, section.line, "section 'device' has no effect: it has no 'model: net'")
+            report(.warning, section.line, "section 'device' has no effect without 'model: net'")
             return nil
         }
         return settings
@@ -47,14 +48,16 @@ extension SettingsReader {
         reader.accept([
             "port", "tls", "connect_timeout", "force_ip_version", "keep_active_partition_tie_breaker",
         ])
-        if host == nil { reader.report(.warning, at: section.line, "corosync-qdevice needs a 'host' to ask") }
+        if host == nil {
+            reader.report(.warning, at: section.line, "corosync-qdevice requires 'host', the corosync-qnetd server")
+        }
         if algorithm == nil {
-            reader.report(.warning, at: section.line, "corosync-qdevice needs an 'algorithm': ffsplit or lms")
+            reader.report(.warning, at: section.line, "corosync-qdevice requires 'algorithm': ffsplit or lms")
         }
         if algorithm == .evenSplit, settings.votes != 1 {
             reader.report(
                 .warning, at: reader.line(of: "algorithm"),
-                "corosync-qdevice refuses 'algorithm: ffsplit' without 'votes: 1' in section 'device'")
+                "corosync-qdevice requires 'votes: 1' in section 'device' for 'algorithm: ffsplit'")
         }
         problems += reader.finish()
     }
@@ -75,17 +78,17 @@ extension SettingsReader {
             (quorum.tieBreaker != .none, "auto_tie_breaker"), (quorum.allowsDownscale, "allow_downscale"),
         ]
         for (isOn, key) in others where isOn {
-            report(.error, line, "\(key) and a quorum device exclude each other: remove \(key) or section 'device'")
+            report(.error, line, "\(key) cannot be used with a quorum device: remove \(key) or section 'device'")
         }
         if device.votes == nil, quorum.expectedVotes != nil || settings.nodes.contains(where: { $0.votes != 1 }) {
             report(
                 .error, line,
-                "section 'device' needs 'votes' beside expected_votes, and where a node has not exactly one vote")
+                "section 'device' requires 'votes' if expected_votes is set or any node has quorum_votes other than 1")
         }
         if let expected = quorum.expectedVotes, let votes = device.votes, votes > 0, expected - votes < 2 {
             report(
                 .error, line,
-                "expected_votes \(expected) must be at least 2 more than the \(votes) votes of the quorum device")
+                "expected_votes \(expected) must exceed the quorum device's votes (\(votes)) by at least 2")
         }
     }
 }

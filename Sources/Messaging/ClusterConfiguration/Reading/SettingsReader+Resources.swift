@@ -13,7 +13,7 @@ extension SettingsReader {
         }
         settings.fencesByWatchdog = reader.flag("watchdog_fencing") ?? false
         if settings.fencesByWatchdog, settings.watchdogDevice == nil {
-            reader.report(.error, at: reader.line(of: "watchdog_fencing"), "watchdog_fencing needs a watchdog_device")
+            reader.report(.error, at: reader.line(of: "watchdog_fencing"), "watchdog_fencing requires watchdog_device")
         }
         let limits = ResourceSettings.watchdogTimeouts
         let seconds = reader.integer("watchdog_timeout", in: 0...Int(UInt32.max))
@@ -22,9 +22,9 @@ extension SettingsReader {
         } else if let seconds {
             reader.report(
                 .warning, at: reader.line(of: "watchdog_timeout"),
-                "watchdog_timeout \(seconds) has no effect: it is in seconds, from \(limits.lowerBound.milliseconds / 1000) "
-                    + "to \(limits.upperBound.milliseconds / 1000); "
-                    + "\(ResourceSettings.watchdogTimeout.milliseconds / 1000) holds")
+                "watchdog_timeout \(seconds) is ignored: it must be from \(limits.lowerBound.milliseconds / 1000) "
+                    + "to \(limits.upperBound.milliseconds / 1000) seconds; "
+                    + "using the default of \(ResourceSettings.watchdogTimeout.milliseconds / 1000)")
         }
         problems += reader.finish(subsections: ["system"])
         for system in section.sections(named: "system") { readSystemResources(system, settings) }
@@ -48,20 +48,21 @@ extension SettingsReader {
         if let period = reader.milliseconds("poll_period", in: 0...Int(Int32.max)), !periods.contains(period) {
             reader.report(
                 .warning, at: reader.line(of: "poll_period"),
-                "poll_period \(period.milliseconds) has no effect: it is from \(periods.lowerBound.milliseconds) to "
-                    + "\(periods.upperBound.milliseconds); \(SystemResource.pollPeriod.milliseconds) holds")
+                "poll_period \(period.milliseconds) is ignored: it must be from \(periods.lowerBound.milliseconds) to "
+                    + "\(periods.upperBound.milliseconds) ms; using the default of \(SystemResource.pollPeriod.milliseconds)"
+            )
         }
         switch reader.text("recovery") {
         case nil, "none": break
         case "watchdog":
             if settings.watchdogDevice == nil {
                 reader.report(
-                    .warning, at: reader.line(of: "recovery"), "recovery by the watchdog needs a watchdog_device")
+                    .warning, at: reader.line(of: "recovery"), "'recovery: watchdog' requires watchdog_device")
             }
         case let other?:
             reader.report(
                 .warning, at: reader.line(of: "recovery"),
-                "recovery '\(other)' has no effect: there are none and watchdog")
+                "recovery '\(other)' has no effect: the supported values are none and watchdog")
         }
         problems += reader.finish()
     }

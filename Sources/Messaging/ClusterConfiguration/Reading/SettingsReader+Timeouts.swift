@@ -25,8 +25,8 @@ extension SettingsReader {
         } else if retransmit < Self.shortest, token >= Self.shortest {
             report(
                 .error, reader.line(of: "token_retransmits_before_loss_const"),
-                "a token of \(token.milliseconds) ms cannot be sent again \(totem.tokenRetransmitsBeforeLoss) times: "
-                    + "every \(retransmit.milliseconds) ms would be too often; raise token or lower "
+                "a token timeout of \(token.milliseconds) ms is too short for \(totem.tokenRetransmitsBeforeLoss) "
+                    + "retransmissions (one every \(retransmit.milliseconds) ms); raise token or lower "
                     + "token_retransmits_before_loss_const")
         }
         if let hold = totem.hold, hold < Self.shortestHold {
@@ -51,12 +51,12 @@ extension SettingsReader {
         if consensus < join {
             report(
                 .error, reader.line(of: "join"),
-                "join (\(join.milliseconds) ms) must not be above consensus (\(consensus.milliseconds) ms)")
+                "join (\(join.milliseconds) ms) must not be greater than consensus (\(consensus.milliseconds) ms)")
         } else if consensus < token {
             report(
                 .warning, reader.line(of: "consensus"),
-                "consensus (\(consensus.milliseconds) ms) should not be below the token timeout "
-                    + "(\(token.milliseconds) ms): nodes would be given up before their tokens are missed")
+                "consensus (\(consensus.milliseconds) ms) should not be less than the token timeout "
+                    + "(\(token.milliseconds) ms): nodes could be excluded before they notice that the token is lost")
         }
     }
 }

@@ -7,7 +7,7 @@ extension SettingsReader {
         if reader.text("version") != nil {
             _ = reader.integer("version", in: 2...2)
         } else {
-            reader.report(.error, at: section.line, "expected 'version: 2' in section 'totem', found none")
+            reader.report(.error, at: section.line, "section 'totem' is missing 'version: 2'")
         }
         settings.clusterName = reader.text("cluster_name")
         settings.configVersion = reader.integer("config_version", in: 0...Int.max).map { UInt64($0) } ?? 0
@@ -24,7 +24,7 @@ extension SettingsReader {
         reader.ignore(
             ["threads", "vsftype", "ssl", "autojoin", "rrp_mode", "nodeid"]
                 + (settings.transport == .knet ? ["clear_node_high_bit"] : []),
-            because: "the transport and the node list decide this")
+            because: "it is determined by the transport and the nodelist")
         problems += reader.finish(subsections: ["interface"])
         let interfaces = section.sections(named: "interface")
         settings.links = readLinks(interfaces, settings.transport)
@@ -91,7 +91,7 @@ extension SettingsReader {
         if let cipher = crypto.cipher, cipher != .none, crypto.hash == CryptoSettings.Hash.none {
             reader.report(
                 .error, at: reader.line(of: "crypto_cipher"),
-                "crypto_cipher \(cipher.rawValue) needs a crypto_hash other than none: packets would not be authenticated"
+                "crypto_cipher \(cipher.rawValue) requires a crypto_hash other than none, to authenticate packets"
             )
         }
         return crypto
@@ -110,7 +110,7 @@ extension SettingsReader {
                 report(
                     .warning, section.line,
                     "link \(number) already has an interface section, at line \(merged[place].section.line); "
-                        + "both count")
+                        + "the sections are merged")
             } else {
                 merged.append((number, section))
             }
@@ -136,7 +136,7 @@ extension SettingsReader {
         let shared = ["mcastaddr", "broadcast", "ttl"]
         if transport == .udp { reader.accept(shared) }
         reader.ignore(
-            ["bindnetaddr"] + (transport == .udp ? [] : shared), because: "addresses are taken from the node list")
+            ["bindnetaddr"] + (transport == .udp ? [] : shared), because: "addresses are taken from the nodelist")
         problems += reader.finish(subsections: ["member"])
         return link
     }
@@ -145,7 +145,7 @@ extension SettingsReader {
         if settings.maxMessages > settings.windowSize {
             report(
                 .warning, reader.line(of: "max_messages"),
-                "max_messages (\(settings.maxMessages)) above window_size (\(settings.windowSize)) has no effect")
+                "max_messages (\(settings.maxMessages)) has no effect above window_size (\(settings.windowSize))")
         }
     }
 }

@@ -70,7 +70,7 @@ struct SettingsReader {
     ) -> ConfigurationSection? {
         let all = document.sections(named: name)
         guard var merged = all.first else {
-            if isRequired { report(.error, 0, "expected a section '\(name) { … }', found none") }
+            if isRequired { report(.error, 0, "the required section '\(name) { … }' is missing") }
             return nil
         }
         for further in all.dropFirst() {
@@ -139,13 +139,14 @@ struct SettingsReader {
         if let kind = reader.choice("qb_ipc_type", of: IPCKind.self), kind == .socket {
             reader.report(
                 .warning, at: reader.line(of: "qb_ipc_type"),
-                "qb_ipc_type has no effect: programs are served through shared memory")
+                "qb_ipc_type has no effect: client IPC always uses shared memory")
         }
-        reader.ignore(["move_to_root_cgroup"], because: "real-time priority is taken where the system permits it")
+        reader.ignore(["move_to_root_cgroup"], because: "real-time priority is used only if the system allows it")
         reader.ignore(
-            ["allow_knet_handle_fallback"], because: "a handle without privileges is always tried when needed")
+            ["allow_knet_handle_fallback"], because: "Lockstep always falls back to an unprivileged knet handle")
         reader.ignore(
-            ["state_dir", "run_dir"], because: "state is in var/lib/lockstep and sockets in run, see lockstepd --root")
+            ["state_dir", "run_dir"], because: "Lockstep uses /var/lib/lockstep and /run/lockstep; see lockstepd --root"
+        )
         problems += reader.finish()
         return settings
     }
@@ -155,8 +156,8 @@ struct SettingsReader {
     /// Sections of corosync.conf(5) that mean nothing here, with the reason.
     private mutating func readIgnored(_ document: ConfigurationSection) {
         let reasons = [
-            ("nozzle", "Lockstep makes no virtual network interface"),
-            ("qb", "the kind of IPC is fixed"),
+            ("nozzle", "Lockstep does not create virtual network interfaces"),
+            ("qb", "the IPC type is not configurable"),
         ]
         for (name, reason) in reasons {
             for section in document.sections(named: name) {

@@ -132,15 +132,16 @@ extension ConfigurationService {
         switch message {
         case .killNode(let node, let reason):
             guard node == localNode else {
-                effects.append(.report(.init(.notice, "node \(sender) ends the daemon of node \(node): \(reason)")))
+                effects.append(
+                    .report(.init(.notice, "node \(sender) is killing the daemon on node \(node): \(reason)")))
                 break
             }
-            effects.append(.daemon(.end(reason: "ended by node \(sender): \(reason)")))
+            effects.append(.daemon(.end(reason: "killed by node \(sender): \(reason)")))
         case .shutDown:
-            effects.append(.report(.init(.notice, "node \(sender) was shut down by its administrator")))
+            effects.append(.report(.init(.notice, "node \(sender) was shut down by an administrator")))
             if sender == localNode { effects.append(.daemon(.leave)) }
         case .reload(let requester):
-            effects.append(.report(.init(.notice, "node \(sender) asks all nodes to read their configuration again")))
+            effects.append(.report(.init(.notice, "node \(sender) requested a reload of corosync.conf on all nodes")))
             keyChange.began()
             effects.append(.daemon(.reload(requester: sender == localNode ? requester : 0)))
         case .changeKeys(let phase):
@@ -149,7 +150,7 @@ extension ConfigurationService {
             if phase == 1, !missing.isEmpty {
                 let names = missing.joined(separator: ", ")
                 effects.append(
-                    .report(.init(.notice, "new keys are used when these nodes have them as well: \(names)")))
+                    .report(.init(.notice, "the new authkey will be used once these nodes have loaded it: \(names)")))
             }
             advanceKeys(into: &effects)
         case .reenableLinks: break
@@ -239,7 +240,7 @@ extension ConfigurationService {
             return ConfigurationAnswer.addresses(node.links.map { isLocal ? $0.source : $0.destination })
         case .reenableLinks, .killNode, .tryShutdown, .replyToShutdown, .localNode, .reload, .reopenLogs,
             .startTracking, .stopTracking:
-            preconditionFailure("answered at once")
+            preconditionFailure("this request is answered immediately and never waits for the transport")
         }
     }
 }

@@ -183,7 +183,9 @@ package struct ProcessGroupService: LocalService {
         }
         if !mayMulticast || !isSound {
             effects.append(
-                .report(.init(.warning, "a local program sent a message to a group in which it is not, or of no size")))
+                .report(
+                    .init(.warning, "dropped a CPG message: the client has not joined a group, or the size is invalid"))
+            )
         }
         return next - first
     }

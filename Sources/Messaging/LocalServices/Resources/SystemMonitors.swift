@@ -44,7 +44,8 @@ struct SystemMonitors: Sendable {
             effects.append(
                 .report(
                     .warning,
-                    "\(resource.key("poll_period")) cannot be \(value.rendered): \(monitor.period.milliseconds) holds"))
+                    "ignoring invalid \(resource.key("poll_period")) \(value.rendered); using \(monitor.period.milliseconds)"
+                ))
         }
         if let limit = SystemResource.limit(map[resource.key("max")]) {
             monitor.limit = limit
@@ -72,12 +73,13 @@ struct SystemMonitors: Sendable {
             if reading > monitor.limit, monitor.state != .failed {
                 effects.append(
                     .report(
-                        .warning, "resource \(resource.rawValue) failed: \(reading) is more than \(monitor.limit)"))
+                        .warning,
+                        "system resource \(resource.rawValue) failed: \(reading) exceeds max (\(monitor.limit))"))
                 enter(.failed, resource, &monitor, into: &effects)
             }
         } else if !monitor.hasComplained {
             monitor.hasComplained = true
-            effects.append(.report(.error, "the system does not say what resource \(resource.rawValue) is"))
+            effects.append(.report(.error, "cannot read the current value of system resource \(resource.rawValue)"))
         }
         monitors[resource] = monitor
         effects.append(.arm(.systemMonitor(resource), after: monitor.period))

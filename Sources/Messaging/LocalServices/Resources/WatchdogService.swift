@@ -62,7 +62,7 @@ struct WatchdogService: Sendable {
             effects.append(
                 .report(
                     .error,
-                    "the previous daemon left the watchdog armed: it resets this machine unless this node gets quorum first"
+                    "the previous lockstepd left the watchdog armed: it will reset this node unless the node gains quorum first"
                 ))
         } else {
             open(path, into: &effects)
@@ -87,7 +87,7 @@ struct WatchdogService: Sendable {
             device = .armed(timeout: timeout)
             pingTimerFired(at: now, into: &effects)
         case .failed(let reason):
-            effects.append(.report(.error, "there is no watchdog for this node: \(reason)"))
+            effects.append(.report(.error, "the watchdog is unavailable on this node: \(reason)"))
             effects.append(.cancel(.watchdogPing))
             for prefix in watched.keys.sorted() { effects.append(.cancel(.watchedResource(prefix))) }
             watched = [:]
@@ -129,12 +129,15 @@ struct WatchdogService: Sendable {
         }
         isWithheld.toggle()
         if isWithheld {
-            let reason = lease.isQuorate ? "no quorate ring has formed for \(lease.grace.timeText)" : "quorum is lost"
+            let reason =
+                lease.isQuorate ? "no quorate membership has formed for \(lease.grace.timeText)" : "quorum lost"
             effects.append(.cancel(.watchdogPing))
             effects.append(
-                .report(.error, "\(reason): the watchdog is not pinged, and resets this machine unless quorum returns"))
+                .report(
+                    .error,
+                    "\(reason): no longer pinging the watchdog, which will reset this node unless quorum returns"))
         } else {
-            effects.append(.report(.notice, "quorum is back: the watchdog is pinged again"))
+            effects.append(.report(.notice, "quorum regained: pinging the watchdog again"))
             if case .leftArmed(let path) = device { return open(path, into: &effects) }
             pingTimerFired(at: now, into: &effects)
         }
@@ -166,7 +169,7 @@ struct WatchdogService: Sendable {
     ) {
         if lease != nil {
             guard map.watchdogTimeout != timeout else { return }
-            effects.append(.report(.warning, "\(change.key) only changes with a restart: the other nodes rely on it"))
+            effects.append(.report(.warning, "changing \(change.key) requires a restart when watchdog_fencing is set"))
             effects.append(.put(change.key, .uint32(UInt32(clamping: timeout.milliseconds / 1000))))
         } else if let timeout = map.watchdogTimeout {
             self.timeout = timeout
@@ -178,7 +181,7 @@ struct WatchdogService: Sendable {
             effects.append(
                 .report(
                     .warning,
-                    "\(change.key) cannot be \(change.new?.rendered ?? "deleted"): it is a number of seconds, type u32, "
+                    "\(change.key) cannot be \(change.new?.rendered ?? "deleted"): it must be a number of seconds (type u32) "
                         + "from \(limits.lowerBound.milliseconds / 1000) to \(limits.upperBound.milliseconds / 1000)"))
             effects.append(.put(change.key, .uint32(UInt32(clamping: timeout.milliseconds / 1000))))
         }
@@ -240,13 +243,13 @@ struct WatchdogService: Sendable {
         watched[prefix]?.state = .failed
         let recovery = map[prefix + "recovery"]?.text ?? "none"
         let name = prefix.dropLast()
-        effects.append(.report(.error, "\(name) is not in order: \(fault) (recovery: \(recovery))"))
+        effects.append(.report(.error, "\(name) has failed: \(fault) (recovery: \(recovery))"))
         switch recovery {
         case "watchdog", "quit", "reboot", "shutdown":
             device = .abandoned
             effects.append(.cancel(.watchdogPing))
             effects.append(
-                .report(.error, "the watchdog is not pinged any more, and will reset this machine: \(name) has failed"))
+                .report(.error, "no longer pinging the watchdog, which will reset this node: \(name) has failed"))
         default: break
         }
     }

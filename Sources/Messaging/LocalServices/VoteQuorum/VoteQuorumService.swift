@@ -48,7 +48,7 @@ package struct VoteQuorumService: LocalService {
             return VoteQuorumResponse.information(about ?? localNode, node.quorumStatus)
         case .change(let change):
             if let refusal = node.refusal(of: change) {
-                effects.append(.report(.init(.notice, "a program's change of votes is refused: \(refusal)")))
+                effects.append(.report(.init(.notice, "rejected a client's request to change votes: \(refusal)")))
                 return VoteQuorumResponse.status(Self.error(refusal))
             }
             effects.append(.messaging(.quorumChangeRequested(change)))
@@ -90,9 +90,9 @@ package struct VoteQuorumService: LocalService {
     private static func text(_ refusal: QuorumDeviceRefusal) -> String? {
         switch refusal {
         case .notWithTheseRules:
-            "a quorum device is refused: it goes with none of two_node, last_man_standing, auto_tie_breaker and "
-                + "allow_downscale; change the section 'quorum' of corosync.conf and start the daemon again"
-        case .otherDevice(let name): "a quorum device is refused: this cluster has another one, '\(name)'"
+            "rejected the quorum device: it cannot be used with two_node, last_man_standing, auto_tie_breaker or "
+                + "allow_downscale. Change section 'quorum' in corosync.conf and restart lockstepd"
+        case .otherDevice(let name): "rejected the quorum device: this cluster already has a different one, '\(name)'"
         case .notRegistered, .otherRing: nil
         }
     }

@@ -76,7 +76,7 @@ extension ProcessGroupMessage {
             try reader.align()
             let number = try reader.uint32()
             guard let place = GroupMessagePiece.Place(rawValue: number) else {
-                throw .invalidValue(field: "type of a piece", value: UInt64(number))
+                throw .invalidValue(field: "fragment type", value: UInt64(number))
             }
             try reader.align()
             _ = try reader.take(16)

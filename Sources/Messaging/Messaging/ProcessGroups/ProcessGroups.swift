@@ -62,7 +62,7 @@ struct ProcessGroups: Sendable {
 extension ProcessGroups {
     mutating func join(_ group: GroupName, processID: UInt32) -> [Effect] {
         guard index(of: group, processID) == nil else {
-            return [.report(.init(.warning, "process \(processID) asked to join \(group) twice"))]
+            return [.report(.init(.warning, "process \(processID) tried to join group \(group) twice"))]
         }
         clients.append(ClientGroup(processID: processID, group: group, state: .joining))
         return [.multicast(.join(group, processID: processID, reason: GroupChangeReason.joined.rawValue))]
@@ -70,7 +70,7 @@ extension ProcessGroups {
 
     mutating func leave(_ group: GroupName, processID: UInt32) -> [Effect] {
         guard let index = index(of: group, processID), clients[index].state != .leaving else {
-            return [.report(.init(.warning, "process \(processID) asked to leave \(group), in which it is not"))]
+            return [.report(.init(.warning, "process \(processID) tried to leave group \(group) but is not a member"))]
         }
         clients[index].state = .leaving
         return [.multicast(.leave(group, processID: processID, reason: GroupChangeReason.left.rawValue))]
@@ -78,7 +78,7 @@ extension ProcessGroups {
 
     mutating func multicast(_ payloads: ByteStrings, to group: GroupName, processID: UInt32) -> [Effect] {
         guard let index = index(of: group, processID), clients[index].state != .leaving else {
-            return [.report(.init(.warning, "process \(processID) sent to \(group), in which it is not: dropped"))]
+            return [.report(.init(.warning, "dropped a message from process \(processID): not a member of \(group)"))]
         }
         if payloads.ranges.allSatisfy({ $0.count <= MessageLimits.payload }) {
             return [.multicastRun(group, processID: processID, payloads)]
@@ -90,8 +90,8 @@ extension ProcessGroups {
             return .report(
                 .init(
                     .error,
-                    "process \(processID) sent \(payload.count) bytes to \(group), over the limit of "
-                        + "\(MessageLimits.payload): dropped"))
+                    "dropped a message from process \(processID) to \(group): \(payload.count) bytes is over the limit of "
+                        + "\(MessageLimits.payload)"))
         }
     }
 
@@ -172,7 +172,7 @@ extension ProcessGroups {
     ) -> [Effect] {
         guard groups[group]?.contains(sender) == true else {
             // Sent in an older configuration, before the sender and this node saw each other in the group.
-            return [.report(.init(.debug, "a message of \(sender) to \(group) came before the sender: dropped"))]
+            return [.report(.init(.debug, "dropped a message from \(sender): not yet a member of \(group)"))]
         }
         var receivers: [UInt32] = []
         for client in clients where client.group == group && client.state != .joining {

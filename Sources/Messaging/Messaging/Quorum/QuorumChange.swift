@@ -24,11 +24,12 @@ package enum QuorumRefusal: Error, Sendable, Equatable, CustomStringConvertible 
     package var description: String {
         switch self {
         case .noProvider: "no quorum provider is configured"
-        case .unknownNode(let node): "node \(node) has never been seen"
+        case .unknownNode(let node): "node \(node) has never joined the cluster"
         case .expectedVotesOutOfRange(let votes, let total):
-            "\(votes) expected votes do not fit: \(total) are present, and a quorate partition must stay quorate"
+            "cannot set expected votes to \(votes): the value must be at least the \(total) votes present, and must not "
+                + "make this partition lose quorum"
         case .votesOutOfRange(let votes, let total, let quorum):
-            "\(votes) votes do not fit: \(quorum) of \(total) votes would be needed"
+            "cannot set the node's votes to \(votes): quorum would need \(quorum) votes, with \(total) present"
         }
     }
 }

@@ -172,7 +172,9 @@ extension VoteQuorum {
         if isChanged { told += request(.expectedVotes(expected)) }
         if !fixed.isEmpty {
             told.append(
-                .report(.init(.warning, "changed with the next start only: \(fixed.joined(separator: ", "))")))
+                .report(
+                    .init(.warning, "these changes take effect only after a restart: \(fixed.joined(separator: ", "))"))
+            )
         }
         return told
     }

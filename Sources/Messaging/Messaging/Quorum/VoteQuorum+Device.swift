@@ -78,7 +78,8 @@ extension VoteQuorum {
         guard device.word.contains(.isAlive) else { return endWaiting() }
         device.word.subtract([.isAlive, .castsVote])
         let report = MessagingReport(
-            .warning, "lost contact with the quorum device \(device.name): only other nodes know now whom it votes for")
+            .warning,
+            "lost contact with the quorum device \(device.name): its votes count only if another node still has them")
         return [.report(report), tellOwnWord()] + endWaiting()
     }
 
@@ -137,7 +138,7 @@ extension VoteQuorum {
                 .report(
                     .init(
                         .warning,
-                        "node \(sender) has the quorum device '\(name)', this node knows '\(device.name)'"
+                        "node \(sender) registered the quorum device '\(name)', but this node has '\(device.name)'"
                     )))
         }
     }

@@ -129,10 +129,10 @@ package struct VoteQuorum: Sendable {
             voters[index].votes = value
             decideWhenComplete(allowsDecrease: true)
         case .reconfigure(VoteQuorumMessage.Parameter.cancelWaitForAll, let node, _):
-            if isWaitingForAll { effects.append(.report(.init(.notice, "node \(node) ended the wait for all nodes"))) }
+            if isWaitingForAll { effects.append(.report(.init(.notice, "node \(node) cancelled wait_for_all"))) }
             isWaitingForAll = false
             decideWhenComplete()
-        case .reconfigure: effects.append(.report(.init(.warning, "\(sender) asked for an unknown change of votes")))
+        case .reconfigure: effects.append(.report(.init(.warning, "node \(sender) requested an unknown vote change")))
         case .deviceRegistration(let isOn, let name): deviceRegistrationTold(isOn: isOn, name: name, by: sender)
         case .deviceRenaming(let name, let next): if device.name == name { device.name = next }
         }
@@ -231,7 +231,7 @@ extension VoteQuorum {
             .report(
                 .init(
                     .warning,
-                    "last_man_standing is off until the next start: it needs one vote a node, and node \(node) has \(votes)"
+                    "last_man_standing is disabled until restart: it requires one vote per node, but node \(node) has \(votes)"
                 )))
     }
 }

@@ -15,10 +15,10 @@ package enum MessageFailure: Error, Sendable, Equatable {
 extension MessageFailure: CustomStringConvertible {
     package var description: String {
         switch self {
-        case .truncated(let offset): "it ends before byte \(offset)"
-        case .limitExceeded(let field, let value, let limit): "\(field) is \(value), the limit is \(limit)"
+        case .truncated(let offset): "the message is truncated before byte \(offset)"
+        case .limitExceeded(let field, let value, let limit): "\(field) is \(value), but the limit is \(limit)"
         case .unknownFunction(let service, let function): "service \(service) has no function \(function)"
-        case .invalidValue(let field, let value): "\(field) cannot be \(value)"
+        case .invalidValue(let field, let value): "\(value) is not a valid value for \(field)"
         }
     }
 }

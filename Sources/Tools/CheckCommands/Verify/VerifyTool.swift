@@ -157,7 +157,7 @@ private struct VerifyTool {
     private func schemaFailure(_ root: XMLElement) -> CIBFailure? {
         if case .unknown(let name) = StatedSchema(root) {
             return CIBFailure(
-                .unknownSchema, "cib has validate-with=\"\(name)\", a schema that is not known here",
+                .unknownSchema, "cib has validate-with=\"\(name)\", which is not a known schema",
                 line: Int(root.line))
         }
         do throws(CIBFailure) {

@@ -28,7 +28,7 @@ func readInput(_ source: SimulateOptions.Source) throws(InputFailure) -> XMLElem
     }
     if document.child("status") == nil { document.children.append(XMLElement("status")) }
     if case .unknown(let name) = StatedSchema(document) {
-        throw InputFailure(message: "\(place): the schema \"\(name)\" is not known here", exit: .configuration)
+        throw InputFailure(message: "\(place): unknown schema \"\(name)\"", exit: .configuration)
     }
     do throws(CIBFailure) {
         var (root, warnings) = try CIBDocument.readableForm(of: document)

@@ -121,7 +121,7 @@ import Testing
             }
             #expect(answer?.error == error)
         }
-        #expect(world.requests == [.end(reason: "ended by node 1: because")])
+        #expect(world.requests == [.end(reason: "killed by node 1: because")])
     }
 
     @Test func aShutdownAsksThoseWhoTrack() {

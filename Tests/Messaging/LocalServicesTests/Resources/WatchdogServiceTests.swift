@@ -124,7 +124,7 @@ import Testing
         world.device = { _ in .failed("/dev/watchdog: No such file or directory") }
         world.start()
         supervise(&world)
-        #expect(world.reports == ["there is no watchdog for this node: /dev/watchdog: No such file or directory"])
+        #expect(world.reports == ["the watchdog is unavailable on this node: /dev/watchdog: No such file or directory"])
         #expect(!isPinged(&world) && world.timers.isEmpty)
     }
 
@@ -227,7 +227,7 @@ import Testing
         }
         #expect(world.reports.isEmpty && !world.pings.isEmpty)
         world.run(for: .seconds(5))
-        #expect(world.reports.contains { $0.contains("process.7 has failed") })
+        #expect(world.reports.contains { $0.contains("reset this node: resources.process.7 has failed") })
     }
 
     @Test func `the pings end when the device is disarmed`() {
