@@ -1,13 +1,13 @@
 package import ClusterTypes
 
-/// Why a corosync.conf(5), or the cluster's key, cannot be changed as asked.
+/// The reason why corosync.conf(5) or the cluster's authkey cannot be changed as requested.
 package struct ClusterFileFailure: Error, Sendable, Equatable, CustomStringConvertible {
     package let description: String
     package init(_ description: String) { self.description = description }
 }
 
 extension ClusterSettings {
-    /// Tells node lists apart: equal where ids, names, addresses and votes are.
+    /// A hash of the nodelist. Two nodelists have the same digest if their node IDs, names, addresses and votes match.
     package var nodeListDigest: UInt64 {
         var digest = FNV1a()
         for node in nodes {
@@ -21,10 +21,11 @@ extension ClusterSettings {
         return digest.value
     }
 
-    /// The text of a corosync.conf(5) after a change. Everything else in it stays as people wrote it, but what follows from
-    /// the number of nodes: `two_node`, `expected_votes`, and `config_version` where there is one. A new key leaves it as it is.
+    /// Returns the text of a corosync.conf(5) with a change applied. The rest of the file is preserved, except for
+    /// `two_node` and `expected_votes`, which depend on the number of nodes, and `config_version`, which is incremented
+    /// if present. An authkey change leaves the text unchanged.
     ///
-    /// - Throws: in words, when the change was made for another list, or the result would be no valid configuration.
+    /// - Throws: if the change was based on a different nodelist, or the result would be an invalid configuration.
     package static func text(
         _ text: String, file: String, after change: ClusterFileChange
     ) throws(ClusterFileFailure) -> String {
@@ -73,9 +74,10 @@ extension ClusterSettings {
         return result
     }
 
-    /// The text of a corosync.conf(5) with another value for one entry, such as `totem.token`. Everything else in it stays.
+    /// Returns the text of a corosync.conf(5) with one setting, such as `totem.token`, changed. The rest of the file is
+    /// preserved.
     ///
-    /// - Throws: in words, when the key is none of a section, or the result would be no valid configuration.
+    /// - Throws: if the key is not of the form `SECTION.KEY`, or the result would be an invalid configuration.
     package static func text(
         _ text: String, file: String, setting key: String, to value: String
     ) throws(ClusterFileFailure) -> String {
@@ -91,7 +93,7 @@ extension ClusterSettings {
         return result
     }
 
-    /// A node's addresses as the file has them.
+    /// Returns the `ringN_addr` entries for a node's addresses.
     private func entries(
         _ addresses: [String], of node: NamedNode
     ) throws(ClusterFileFailure) -> [(key: String, value: String)] {
@@ -113,7 +115,7 @@ extension ClusterSettings {
 }
 
 extension ClusterFileChange {
-    /// How many nodes and votes there are more.
+    /// The number of nodes and votes that this change adds; negative for a removal.
     fileprivate func growth(of present: ClusterSettings) -> (nodes: Int, votes: Int) {
         switch step {
         case .add: (1, 1)
@@ -123,16 +125,16 @@ extension ClusterFileChange {
     }
 }
 
-/// Changes single lines of a corosync.conf(5).
+/// Edits individual lines of a corosync.conf(5), preserving the rest.
 private struct ConfigurationEditor {
     private struct Section {
         var name: String
-        /// The lines of `name {` and `}`, counted from 0.
+        /// The zero-based line numbers from `name {` to `}`.
         var lines: ClosedRange<Int>
         var depth: Int
     }
 
-    /// A removed line is `nil`; one that something was added to has more than one.
+    /// The original lines. A removed line is `nil`, and inserted lines are appended to the element before them.
     private var lines: [String?]
     private let sections: [Section]
 
@@ -160,7 +162,7 @@ private struct ConfigurationEditor {
 
     private func section(_ name: String) -> Section? { sections.last { $0.name == name && $0.depth == 0 } }
 
-    /// Puts a node behind the one whose section begins at a line, counted from 1.
+    /// Inserts a node after the node whose section starts at `line` (one-based).
     mutating func addNode(_ name: String, id: UInt32, _ addresses: [(key: String, value: String)], after line: Int?) {
         let node = Self.node(name, id: id, addresses)
         if let former = sections.first(where: { $0.lines.lowerBound + 1 == line }) {
@@ -186,9 +188,9 @@ private struct ConfigurationEditor {
         for line in section.lines { lines[line] = nil }
     }
 
-    /// Sets an entry of a section, or removes it with `nil`.
+    /// Sets an entry in a section, or removes it if `value` is `nil`.
     ///
-    /// - Parameter isNew: whether a section that is missing is made.
+    /// - Parameter isNew: whether to create the section if it does not exist.
     mutating func set(_ key: String, in name: String, to value: String?, isNew: Bool = false) {
         if let section = section(name) {
             set(key, in: section, to: value)
@@ -197,7 +199,7 @@ private struct ConfigurationEditor {
         }
     }
 
-    /// - Parameter line: where the section begins, counted from 1.
+    /// - Parameter line: the one-based line on which the section starts.
     mutating func set(_ key: String, inSectionAt line: Int, to value: String?) {
         if let section = sections.first(where: { $0.lines.lowerBound + 1 == line }) { set(key, in: section, to: value) }
     }
@@ -210,7 +212,7 @@ private struct ConfigurationEditor {
         guard let value else { return present.forEach { lines[$0] = nil } }
         guard let last = present.last else { return append("    \(key): \(value)", to: section.lines.upperBound - 1) }
         let margin = lines[last]?.prefix(while: \.isWhitespace) ?? ""
-        // What was added behind the line stays.
+        // Keep any lines that were inserted after this one.
         let added = lines[last]?.firstIndex(where: \.isNewline).map { lines[last]?[$0...] ?? "" } ?? ""
         lines[last] = "\(margin)\(key): \(value)\(added)"
     }

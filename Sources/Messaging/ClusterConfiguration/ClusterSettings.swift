@@ -2,10 +2,10 @@ package import ClusterTypes
 
 /// The settings of a cluster: corosync.conf(5) as typed values.
 package struct ClusterSettings: Sendable, Equatable {
-    /// Where the settings come from, for messages.
+    /// The name of the file that the settings came from, for use in messages.
     package var file: String
     package var totem = TotemSettings()
-    /// In ascending order of the node id.
+    /// Sorted by node ID.
     package var nodes: [ConfiguredNode] = []
     package var quorum = QuorumSettings()
     package var logging = LoggingSettings()
@@ -15,15 +15,15 @@ package struct ClusterSettings: Sendable, Equatable {
 
     package init(file: String) { self.file = file }
 
-    /// Reads and checks the text of a corosync.conf(5).
+    /// Parses and validates the text of a corosync.conf(5).
     ///
     /// - Parameters:
-    ///   - file: its name, for messages only.
-    ///   - changes: what holds instead of what the file says.
-    ///   - logging: what holds where it says nothing of logging.
-    ///   - lookUp: for node numbers that corosync makes of addresses, where the file has host names and no `nodeid`.
-    /// - Returns: the settings, and warnings in the order of the lines.
-    /// - Throws: all problems, warnings included, when at least one is an error.
+    ///   - file: the file name, used only in messages.
+    ///   - changes: runtime changes that override the file.
+    ///   - logging: the defaults for logging settings that the file omits.
+    ///   - lookUp: resolves host names, so that a node without a `nodeid` can get one from its address, as in Corosync.
+    /// - Returns: the settings, and any warnings in line order.
+    /// - Throws: all problems, including warnings, if at least one is an error.
     package static func parse(
         _ text: String, file: String, changes: LiveChanges = LiveChanges(),
         logging: LoggingSettings = LoggingSettings(),
@@ -39,10 +39,10 @@ package struct ClusterSettings: Sendable, Equatable {
         return (settings, problems)
     }
 
-    /// Reads a file of the folder `uidgid.d` beside corosync.conf(5), and lets those in whom it names.
+    /// Parses a file from the `uidgid.d` directory and grants access to the users and groups that it lists.
     ///
-    /// - Returns: warnings in the order of the lines.
-    /// - Throws: all problems when at least one is an error; nobody was added then.
+    /// - Returns: any warnings, in line order.
+    /// - Throws: all problems if at least one is an error. In that case, no access is granted.
     package mutating func admit(
         _ text: String, file: String
     ) throws(ConfigurationFailure) -> [ConfigurationProblem] {
@@ -57,19 +57,19 @@ package struct ClusterSettings: Sendable, Equatable {
         return problems
     }
 
-    /// The token timeout that holds for this number of nodes.
+    /// The token timeout, adjusted for the number of nodes.
     package var effectiveToken: Duration { totem.effectiveToken(nodeCount: nodes.count) }
 
-    /// The votes of all nodes and of the quorum device together, or `expected_votes`.
+    /// `expected_votes` if set; otherwise the total votes of all nodes and the quorum device.
     package var expectedVotes: Int { quorum.expectedVotes ?? nodes.reduce(deviceVotes) { $0 + $1.votes } }
 
-    /// The votes of the quorum device; 0 without one.
+    /// The quorum device's votes, or 0 if there is no device.
     package var deviceVotes: Int { quorum.device.map { $0.votes ?? max(0, nodes.count - 1) } ?? 0 }
 
     package func node(named name: String) -> ConfiguredNode? { nodes.first { NodeName(name).matches($0.name) } }
     package func node(_ id: NodeID) -> ConfiguredNode? { nodes.first { $0.id == id } }
 
-    /// The settings of every link that some node has an address on, in ascending order.
+    /// The settings of every link on which at least one node has an address, sorted by link number.
     package var links: [LinkSettings] {
         let used = Set(nodes.flatMap { $0.addresses.map(\.link) }).sorted()
         return used.map { number in totem.links.first { $0.number == number } ?? LinkSettings(number: number) }

@@ -1,10 +1,9 @@
-/// Settings that somebody changed on a running node through the configuration map, on top of what the file says.
+/// Settings that were changed on a running node through the configuration map (cmap). They override corosync.conf until
+/// the file is reloaded.
 ///
-/// They hold until the file is read again.
-///
-/// - Source: cmap_keys(8); `totem_get_param_by_name` of corosync 3.1.7 for the keys of totem that a running node follows.
+/// - Source: cmap_keys(8); `totem_get_param_by_name` of corosync 3.1.7 for the totem keys that can change at runtime.
 package struct LiveChanges: Sendable, Equatable, CustomStringConvertible {
-    /// By key of the map; `nil` for one that was deleted, so that the default holds.
+    /// The changed values by cmap key. `nil` means that the key was deleted, so its default applies.
     package private(set) var values: [String: String?] = [:]
 
     package init() {}
@@ -13,7 +12,7 @@ package struct LiveChanges: Sendable, Equatable, CustomStringConvertible {
 
     package mutating func set(_ key: String, to value: String?) { values[key] = .some(value) }
 
-    /// Those that are not the same in `earlier`.
+    /// Returns the changes that differ from those in `earlier`.
     package func changes(since earlier: LiveChanges) -> LiveChanges {
         var changes = LiveChanges()
         changes.values = values.filter { earlier.values[$0.key] != $0.value }
@@ -24,7 +23,7 @@ package struct LiveChanges: Sendable, Equatable, CustomStringConvertible {
         values.sorted { $0.key < $1.key }.map { "\($0.key) = \($0.value ?? "default")" }.joined(separator: ", ")
     }
 
-    /// Whether a running node follows this key of the map.
+    /// Returns whether a change to this cmap key takes effect on a running node.
     package static func follows(_ key: String) -> Bool {
         let parts = key.split(separator: ".", omittingEmptySubsequences: false)
         switch (parts.first, parts.count) {
@@ -55,7 +54,7 @@ package struct LiveChanges: Sendable, Equatable, CustomStringConvertible {
 }
 
 extension ConfigurationSection {
-    /// Puts changes where the file would have them; their entries have no line.
+    /// Applies runtime changes as if they were entries in the file. These entries have line number 0.
     mutating func apply(_ changes: LiveChanges) {
         for (key, value) in changes.values.sorted(by: { $0.key < $1.key }) {
             let parts = key.split(separator: ".").map(String.init)
@@ -77,13 +76,14 @@ extension ConfigurationSection {
         if let value { entries.append(Entry(key: key, value: value, line: 0)) }
     }
 
-    /// Changes the last section of that name, or a new one: the later entries win.
+    /// Modifies every section with this name, creating one if there is none.
     private mutating func change(section name: String, _ body: (inout ConfigurationSection) -> Void) {
         if !sections.contains(where: { $0.name == name }) { sections.append(ConfigurationSection(name: name, line: 0)) }
         for place in sections.indices where sections[place].name == name { body(&sections[place]) }
     }
 
-    /// Changes the section of that name in which `key` has that value, or a new one. Link 0 need not say its number.
+    /// Modifies the section with this name in which `key` has the given value, creating it if necessary. An `interface`
+    /// section without a `linknumber` is link 0.
     private mutating func change(
         section name: String, with key: String, _ value: String, _ body: (inout ConfigurationSection) -> Void
     ) {

@@ -1,20 +1,20 @@
 package import ClusterTypes
 
-/// Why the node that the settings are read on could not be told.
+/// The reason why the local node could not be identified in the nodelist.
 package struct LocalNodeFailure: Error, Sendable, Equatable, CustomStringConvertible {
     package let description: String
 }
 
 extension ClusterSettings {
-    /// Finds the node this machine is: by the name that the caller or the `lockstep` section gives, else by an address
-    /// that is local, else by the host name, else by a host name in the file that stands for a local address.
+    /// Identifies the local node. Tries, in order: the name given by the caller or the `lockstep` section, a local IP
+    /// address, the host name, and a host name in the file that resolves to a local address.
     ///
     /// - Parameters:
     ///   - name: the argument of `--node`, if any.
-    ///   - hostName: what gethostname(2) says; the part before the first dot counts as well.
-    ///   - addresses: the machine's own addresses in text form, without prefix length.
-    ///   - lookUp: asked only when nothing else tells.
-    /// - Throws: when no node or more than one fits, naming what was looked for.
+    ///   - hostName: the result of gethostname(2). The short name before the first dot also matches.
+    ///   - addresses: this host's IP addresses as text, without prefix lengths.
+    ///   - lookUp: resolves host names; used only as a last resort.
+    /// - Throws: if no node or more than one node matches.
     package func localNode(
         named name: String?, hostName: String, addresses: [String], lookUp: HostLookup = { _ in [] }
     ) throws(LocalNodeFailure) -> ConfiguredNode {
@@ -52,9 +52,9 @@ extension ClusterSettings {
                 "\(file): this host ('\(hostName)', \(addresses.joined(separator: ", "))) matches none of the nodes "
                 + "(\(known)); specify the local node with --node NAME, or correct its ring0_addr or name")
     }
-    /// Calls a node that the file gives no name as its machine is called, unless another node has that name.
+    /// Names a node after its host if the file gives it no name and no other node has that name.
     ///
-    /// - Parameter hostName: what uname(2) says.
+    /// - Parameter hostName: the node name from uname(2).
     package mutating func nameNode(_ id: NodeID, _ hostName: String) {
         guard !hostName.isEmpty, hostName != "localhost", node(named: hostName) == nil,
             let index = nodes.firstIndex(where: { $0.id == id && !$0.isNamed })

@@ -1,6 +1,6 @@
-/// What the text of an IP address says, without asking anybody.
+/// Parses IP addresses without any name lookup.
 enum NetworkAddress {
-    /// The 32 bits of an IPv4 address in its usual form, `10.0.0.1`; `nil` for any other text.
+    /// Returns the 32-bit value of a dotted IPv4 address such as `10.0.0.1`, or `nil` for any other text.
     static func number(_ text: String) -> UInt32? {
         let parts = text.split(separator: ".", omittingEmptySubsequences: false)
         guard parts.count == 4 else { return nil }
@@ -13,9 +13,9 @@ enum NetworkAddress {
         return number
     }
 
-    /// Whether the text is an address in digits and no name.
+    /// Returns whether the text is a numeric IP address rather than a host name.
     static func isNumeric(_ text: String) -> Bool { text.contains(":") || number(text) != nil }
 }
 
-/// Finds the IP addresses of a host name, in digits; empty for one that nobody knows.
+/// Resolves a host name to numeric IP addresses. Returns an empty array for an unknown host.
 package typealias HostLookup = (String) -> [String]

@@ -1,16 +1,16 @@
-/// A setting that the file has differently now and that a running node keeps.
+/// A setting that has changed in the file but cannot be changed on a running node.
 package struct RestartOnlyChange: Sendable, Equatable {
-    /// As in the configuration map, such as `totem.transport`.
+    /// The cmap key, such as `totem.transport`.
     package var key: String
-    /// What to do about it, in a sentence.
+    /// A message that explains how to apply the change.
     package var description: String
 }
 
 extension ClusterSettings {
-    /// Takes back what a running node cannot change, as corosync does on a reload.
+    /// Reverts the settings that a running node cannot change, as Corosync does on a reload.
     ///
-    /// - Parameter running: the settings that hold.
-    /// - Returns: each setting that the file has differently.
+    /// - Parameter running: the settings currently in effect.
+    /// - Returns: the settings that were reverted.
     package mutating func keepWhatOnlyARestartChanges(of running: ClusterSettings) -> [RestartOnlyChange] {
         var refusals: [RestartOnlyChange] = []
         func keep<Value: Equatable>(

@@ -2,11 +2,11 @@ package import CorosyncIPC
 package import LocalServices
 internal import Messaging
 
-/// Administration of the node and the cluster: what libcfg offers.
+/// A client for the cfg service (node and cluster administration), equivalent to libcfg.
 ///
 /// - Source: corosync_cfg_…(3); ipc_cfg.h of corosync 3.1.7.
 package final class AdministrationClient {
-    /// What `corosync_cfg_node_status_get` tells of one node.
+    /// The result of `corosync_cfg_node_status_get` for one node.
     package struct NodeStatus: Sendable, Equatable {
         package struct Link: Sendable, Equatable {
             package var isEnabled: Bool
@@ -21,9 +21,9 @@ package final class AdministrationClient {
         package var isReachable: Bool
         package var isRemote: Bool
         package var isExternal: Bool
-        /// Versions of kronosnet's protocol: lowest, highest, used.
+        /// The minimum, maximum and current knet protocol versions.
         package var wireVersions: [UInt8]
-        /// By link number, always eight.
+        /// Always eight entries, indexed by link number.
         package var links: [Link]
     }
 
@@ -69,7 +69,7 @@ package final class AdministrationClient {
         }
     }
 
-    /// The addresses of a node, 4 or 16 bytes each; 0 is this node.
+    /// Returns a node's addresses, 4 or 16 bytes each. Node 0 means the local node.
     package func addresses(of node: UInt32) throws(ServiceError) -> [[UInt8]] {
         let answer = try connection.demand(ServiceRequest(5) { $0.padded(node) })
         return try answer.read { reader in
@@ -94,7 +94,7 @@ package final class AdministrationClient {
             })
     }
 
-    /// - Parameter isForced: programs are told, but cannot refuse.
+    /// - Parameter isForced: if true, clients are notified but cannot veto the shutdown.
     package func shutDown(isForced: Bool) throws(ServiceError) {
         _ = try connection.demand(ServiceRequest(3) { $0.padded(isForced ? 1 : 0) })
     }

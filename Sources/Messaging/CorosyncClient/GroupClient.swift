@@ -2,12 +2,12 @@ package import CorosyncIPC
 package import LocalServices
 internal import Messaging
 
-/// The process groups of the cluster and their members, without being in one: the iterators of libcpg.
+/// A client that lists the cluster's process groups and their members without joining one, like libcpg's iterators.
 ///
 /// - Source: cpg_iteration_initialize(3); ipc_cpg.h of corosync 3.1.7.
 package final class GroupClient {
     package struct Member: Sendable, Equatable {
-        /// The group's name, any bytes.
+        /// The group name, which may contain any bytes.
         package var group: [UInt8]
         package var process: UInt32
         package var node: UInt32
@@ -23,7 +23,7 @@ package final class GroupClient {
 
     package func names() throws(ServiceError) -> [[UInt8]] { try iterate(1).map(\.group) }
 
-    /// All members of all groups, group by group.
+    /// Returns the members of all groups, ordered by group.
     package func members() throws(ServiceError) -> [Member] { try iterate(3) }
 
     private func iterate(_ kind: UInt32) throws(ServiceError) -> [Member] {

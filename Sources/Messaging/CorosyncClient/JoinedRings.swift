@@ -3,7 +3,7 @@ internal import Glibc
 internal import LocalIPC
 internal import LocalServices
 
-/// The three rings of a connection as a program maps them: the files belong to the daemon.
+/// A client's mappings of a connection's three shared-memory ring buffers. The daemon owns the files.
 final class JoinedRings {
     let request: SharedRing
     let response: SharedRing
@@ -11,12 +11,12 @@ final class JoinedRings {
     private let range: UnsafeMutableRawPointer
     private let rangeSize: Int
 
-    /// Where names of rings without a leading slash are.
+    /// The directory for ring buffer names that are not absolute paths.
     private static let place = "/dev/shm/"
 
     /// - Parameters:
-    ///   - names: of requests, answers and events, as the daemon said.
-    ///   - chunkLimit: the largest message that was agreed, in bytes.
+    ///   - names: the request, response and event buffer names from the daemon's handshake.
+    ///   - chunkLimit: the negotiated maximum message size, in bytes.
     init(_ names: [String], chunkLimit: Int) throws(ServiceError) {
         let dataSize = SharedRing.dataSize(chunkLimit: chunkLimit)
         let page = Int(getpagesize())
@@ -54,7 +54,7 @@ final class JoinedRings {
         if descriptor < 0 { return false }
         defer { close(descriptor) }
         var information = stat()
-        // The header of a daemon that was built with a larger or smaller semaphore ends elsewhere within the same page.
+        // Allow a page of slack, because the header size depends on the size of a semaphore in the daemon's build.
         guard fstat(descriptor, &information) == 0, information.st_size + 4096 > fileSize else { return false }
         return mmap(place, size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_FIXED, descriptor, 0) != MAP_FAILED
     }

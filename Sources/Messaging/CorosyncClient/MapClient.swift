@@ -3,13 +3,13 @@ package import CorosyncIPC
 package import LocalServices
 internal import Messaging
 
-/// The configuration map or the statistics of the node: what libcmap offers.
+/// A client for the node's configuration map or statistics map, equivalent to libcmap.
 ///
 /// - Source: cmap_overview(3) and its pages.
 package final class MapClient {
     package enum Map: UInt32, Sendable { case configuration = 0, statistics = 1 }
 
-    /// A key as an iterator names it.
+    /// A key, as returned by an iterator.
     package struct Entry: Sendable, Equatable {
         package var key: String
         package var kind: MapValue.Kind
@@ -73,9 +73,9 @@ package final class MapClient {
         }
     }
 
-    /// The keys that begin so, in their order; all for an empty prefix.
+    /// Returns the keys that start with `prefix`, in order. An empty prefix matches all keys.
     ///
-    /// - Throws: as the iterator could not be made; an iteration that breaks off ends.
+    /// - Throws: if the iterator cannot be created. If a later step fails, the keys read so far are returned.
     package func entries(withPrefix prefix: String) throws(ServiceError) -> [Entry] {
         let begun = try connection.demand(ServiceRequest(4) { $0.mapName(Array(prefix.utf8)) })
         let iterator = try begun.read { try $0.uint64() }
@@ -95,7 +95,7 @@ package final class MapClient {
         return entries
     }
 
-    /// Wants to be told when the key, or any key that begins so, comes, goes or changes.
+    /// Subscribes to additions, deletions and modifications of a key, or of all keys with a prefix.
     package func track(_ key: String, isPrefix: Bool) throws(ServiceError) {
         if !isPrefix { try check(key) }
         _ = try connection.demand(
@@ -106,7 +106,7 @@ package final class MapClient {
             })
     }
 
-    /// The next change of what is tracked; `nil` when none came in this time, -1 for any.
+    /// Returns the next change to a tracked key, or `nil` on timeout. A timeout of -1 waits indefinitely.
     package func nextChange(milliseconds: Int32) throws(ServiceError) -> Change? {
         guard let event = try connection.nextEvent(milliseconds: milliseconds) else { return nil }
         return try event.read { reader in
@@ -127,7 +127,7 @@ package final class MapClient {
         }
     }
 
-    /// The library refuses names that the daemon could not get whole.
+    /// Rejects keys that are too long for a request, as libcmap does.
     private func check(_ key: String) throws(ServiceError) {
         if key.utf8.count > 255 { throw .nameTooLong }
     }

@@ -2,20 +2,20 @@ package import CorosyncIPC
 package import LocalServices
 internal import Messaging
 
-/// Whether the partition is quorate, and who is in it: what libquorum offers.
+/// A client for the partition's quorum state and members, equivalent to libquorum.
 ///
 /// - Source: quorum_overview(3); ipc_quorum.h of corosync 3.1.7.
 package final class QuorumClient {
     package struct Notice: Sendable, Equatable {
         package var isQuorate: Bool
-        /// The sequence of the ring.
+        /// The ring sequence number.
         package var ring: UInt64
         package var members: [UInt32]
     }
 
     private let connection: any ServiceChannel
     package var descriptor: Int32 { connection.descriptor }
-    /// False when no quorum is configured.
+    /// False if no quorum provider is configured.
     package let hasProvider: Bool
 
     package convenience init(at place: ServicePlace = .machine) throws(ServiceError) {
@@ -31,14 +31,14 @@ package final class QuorumClient {
         try connection.demand(ServiceRequest(0)).read { try $0.uint32() != 0 }
     }
 
-    /// Wants a notice now, and with every change when `follows`.
+    /// Requests a notification of the current state and, if `follows` is true, of every change.
     package func startTracking(follows: Bool) throws(ServiceError) {
         _ = try connection.demand(ServiceRequest(1) { $0.padded(follows ? 2 : 1) })
     }
 
     package func stopTracking() throws(ServiceError) { _ = try connection.demand(ServiceRequest(2)) }
 
-    /// The next notice; `nil` when none came in this time, -1 for any.
+    /// Returns the next notification, or `nil` on timeout. A timeout of -1 waits indefinitely.
     package func nextNotice(milliseconds: Int32) throws(ServiceError) -> Notice? {
         guard let event = try connection.nextEvent(milliseconds: milliseconds) else { return nil }
         return try event.read { reader in

@@ -1,19 +1,19 @@
 package import LocalServices
 
-/// What a client talks through: a ``ServiceConnection``, or what stands for a daemon in a test.
+/// A client's channel to a service: a ``ServiceConnection``, or a fake daemon in tests.
 package protocol ServiceChannel: AnyObject {
-    /// Readable when an event has come, or when the daemon has gone.
+    /// Becomes readable when an event arrives or the daemon disconnects.
     var descriptor: Int32 { get }
 
-    /// Sends a request and waits for its answer; an answer with an error is no failure.
+    /// Sends a request and waits for the response. An error code in the response is returned, not thrown.
     func ask(_ request: ServiceRequest) throws(ServiceError) -> ServiceAnswer
 
-    /// The next event; `nil` when none came in this time, -1 for any.
+    /// Returns the next event, or `nil` on timeout. A timeout of -1 waits indefinitely.
     func nextEvent(milliseconds: Int32) throws(ServiceError) -> ServiceAnswer?
 }
 
 extension ServiceChannel {
-    /// Sends a request and waits for its answer, where an answer with an error is a failure.
+    /// Sends a request and waits for the response, throwing any error code that it contains.
     package func demand(_ request: ServiceRequest) throws(ServiceError) -> ServiceAnswer {
         let answer = try ask(request)
         if answer.error != .ok { throw answer.error }
@@ -21,8 +21,8 @@ extension ServiceChannel {
     }
 }
 
-/// What a daemon may say before nobody believes it any more.
+/// Sanity limits on a daemon's responses.
 enum AnswerLimit {
-    /// Steps of one iteration: corosync's maps and groups have some hundred entries.
+    /// The maximum number of steps in one iteration. Real maps and groups have a few hundred entries.
     static let steps = 1_000_000
 }

@@ -5,25 +5,27 @@ internal import LocalIPC
 package import LocalServices
 internal import Messaging
 
-/// A connection to one service of a running daemon, lockstepd or corosync, from the side of a program.
+/// A client's connection to one service of a running lockstepd or corosync.
 ///
-/// Requests wait for their answer; events are taken when the program wants them. Not for several threads.
+/// Requests block until the response arrives, and events are read on demand. It is not thread-safe.
 ///
-/// - Source: the side of a client in libqb's IPC (qbipcc.h) with rings in shared memory.
+/// - Source: the client side of libqb's shared-memory IPC (qbipcc.h).
 package final class ServiceConnection: ServiceChannel {
     package let descriptor: Int32
     private let rings: JoinedRings
     private let chunkLimit: Int
 
-    /// The largest message that we ask for: the largest value of the map and what stands around it fit well.
+    /// The maximum message size to request. It easily fits the largest cmap value with its headers.
     private static let messageLimit: UInt32 = 64 << 10
-    /// How long a daemon may take for an answer, in milliseconds; it is asked whether it lives meanwhile.
+    /// How long to wait for a response, in milliseconds. While waiting, the client checks that the daemon is still
+    /// connected.
     private static let patience: Int32 = 60_000
 
-    /// Connects, with the rights of this process.
+    /// Connects with this process's credentials.
     ///
-    /// - Parameter place: of the sockets; where a node's folder has none, those of the machine are tried.
-    /// - Throws: what libcorosync reports: `library` when no daemon is there, `access` when it refuses.
+    /// - Parameter place: the location of the sockets. If a node directory has none, the system-wide sockets are tried.
+    /// - Throws: the same errors as Corosync's libraries: `library` if no daemon is running, or `access` if it denies
+    ///   access.
     package init(_ service: LocalServiceKind, at place: ServicePlace = .machine) throws(ServiceError) {
         let isThere = place.file(of: service).map { Glibc.access($0, F_OK) == 0 } ?? true
         descriptor = try Self.open(service, isThere ? place : .machine)
@@ -89,7 +91,7 @@ package final class ServiceConnection: ServiceChannel {
         return .ended
     }
 
-    /// True when the daemon closed its end: then the socket is readable and has nothing.
+    /// Whether the daemon has closed the connection, in which case the socket is readable but has no data.
     private var hasEnded: Bool {
         guard Self.wait(descriptor, milliseconds: 0) != .timedOut else { return false }
         var byte: UInt8 = 0
@@ -98,9 +100,10 @@ package final class ServiceConnection: ServiceChannel {
 
     // MARK: Requests
 
-    /// Sends a request and waits for its answer.
+    /// Sends a request and waits for the response.
     ///
-    /// - Throws: `library` when the daemon ends meanwhile, `tryAgain` when it takes no requests for long; not what the answer says.
+    /// - Throws: `library` if the daemon disconnects, or `tryAgain` on timeout. An error code in the response is not
+    ///   thrown.
     package func ask(_ request: ServiceRequest) throws(ServiceError) -> ServiceAnswer {
         try write(request.bytes)
         try Self.send([0], on: descriptor)
@@ -119,7 +122,7 @@ package final class ServiceConnection: ServiceChannel {
 
     private func write(_ bytes: [UInt8]) throws(ServiceError) {
         guard bytes.count <= chunkLimit else { throw .tooBig }
-        // As long as the library's users wait: ten seconds.
+        // Retry for ten seconds, as clients of Corosync's libraries do.
         for _ in 0..<1000 {
             if !rings.request.isHeld {
                 do { if try rings.request.write(bytes) { return } } catch { throw .library }
@@ -132,9 +135,9 @@ package final class ServiceConnection: ServiceChannel {
 
     // MARK: Events
 
-    /// The next event; `nil` when none came in this time, -1 for any.
+    /// Returns the next event, or `nil` on timeout. A timeout of -1 waits indefinitely.
     ///
-    /// - Throws: `library` when the daemon has gone.
+    /// - Throws: `library` if the daemon has disconnected.
     package func nextEvent(milliseconds: Int32) throws(ServiceError) -> ServiceAnswer? {
         guard Self.wait(descriptor, milliseconds: milliseconds) != .timedOut else { return nil }
         var byte: UInt8 = 0

@@ -2,7 +2,7 @@ internal import Glibc
 package import LocalServices
 
 extension ServiceError {
-    /// What libcorosync makes of an error of a system call: `qb_to_cs_error`.
+    /// Maps an `errno` value as Corosync's `qb_to_cs_error` does.
     package init(systemError code: Int32) {
         switch code {
         case EBADF: self = .badHandle

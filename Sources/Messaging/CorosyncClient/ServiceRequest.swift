@@ -1,11 +1,11 @@
 package import LocalServices
 package import Messaging
 
-/// One request as its bytes: `struct qb_ipc_request_header` and what the function needs.
+/// An encoded request: a `struct qb_ipc_request_header`, followed by the function's arguments.
 package struct ServiceRequest: Sendable, Equatable {
     package let bytes: [UInt8]
 
-    /// - Parameter body: writes what follows the header; fields align as in C, from the start of the request.
+    /// - Parameter body: writes the arguments. Fields are aligned as in C, relative to the start of the request.
     package init(_ function: UInt32, _ body: (inout WireWriter) -> Void = { _ in }) {
         var content = WireWriter(capacity: 512)
         body(&content)
@@ -18,14 +18,14 @@ package struct ServiceRequest: Sendable, Equatable {
     }
 }
 
-/// An answer or an event: `struct qb_ipc_response_header` and what follows it.
+/// A response or an event: a `struct qb_ipc_response_header`, followed by a body.
 package struct ServiceAnswer: Sendable {
     package let function: UInt32
     package let error: ServiceError
-    /// What follows the header; every access is checked.
+    /// A bounds-checked reader for the body.
     package let body: WireReader
 
-    /// `nil` for what is shorter than a header.
+    /// Returns `nil` if the bytes are shorter than a header.
     package init?(_ bytes: [UInt8]) {
         var header = WireReader(bytes[...], isSwapped: false)
         guard let function = try? header.uint32(), (try? header.align()) != nil, (try? header.uint64()) != nil,
@@ -36,9 +36,9 @@ package struct ServiceAnswer: Sendable {
         body = WireReader(bytes.dropFirst(ResponseHeader.size), isSwapped: false)
     }
 
-    /// Reads the body.
+    /// Decodes the body.
     ///
-    /// - Throws: `messageError` when it is shorter than what is read.
+    /// - Throws: `messageError` if the body is too short.
     package func read<Value>(_ reading: (inout WireReader) throws -> Value) throws(ServiceError) -> Value {
         var reader = body
         do { return try reading(&reader) } catch { throw .messageError }

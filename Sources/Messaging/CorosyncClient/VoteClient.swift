@@ -2,7 +2,7 @@ package import CorosyncIPC
 package import LocalServices
 internal import Messaging
 
-/// Votes and quorum in detail: what libvotequorum offers.
+/// A client for detailed vote and quorum information, equivalent to libvotequorum.
 ///
 /// - Source: votequorum_overview(3); ipc_votequorum.h of corosync 3.1.7.
 package final class VoteClient {
@@ -64,7 +64,7 @@ package final class VoteClient {
             })
     }
 
-    /// Wants events now, and with every change when `follows`.
+    /// Requests events for the current state and, if `follows` is true, for every change.
     package func startTracking(follows: Bool) throws(ServiceError) {
         _ = try connection.demand(
             ServiceRequest(3) {
@@ -73,7 +73,8 @@ package final class VoteClient {
             })
     }
 
-    /// Takes events until one names the ring; the ring's representative. `nil` when the next event was another one, or none came.
+    /// Reads one event and returns the ring's representative if it is a nodelist event. Returns `nil` for any other
+    /// event or on timeout.
     package func nextRepresentative(milliseconds: Int32) throws(ServiceError) -> UInt32? {
         guard let event = try connection.nextEvent(milliseconds: milliseconds), event.function == 5 else { return nil }
         return try event.read { reader in

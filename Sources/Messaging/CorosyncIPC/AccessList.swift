@@ -1,10 +1,10 @@
 internal import Accounts
 
-/// The users and groups that may connect besides root: the `uidgid` sections of corosync.conf(5).
+/// The users and groups that may connect in addition to root: the `uidgid` sections of corosync.conf(5).
 package struct AccessList: Sendable {
     package private(set) var users: Set<UInt32> = []
     package private(set) var groups: Set<UInt32> = []
-    /// Names that this machine does not know.
+    /// The user and group names that do not exist on this host.
     package private(set) var unknown: [String] = []
 
     /// - Parameters:

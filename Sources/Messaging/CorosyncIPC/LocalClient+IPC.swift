@@ -2,7 +2,7 @@ package import LocalIPC
 package import LocalServices
 
 extension LocalClient {
-    /// The program at the other end of a connection; `nil` when it is connected to no service of corosync.
+    /// Converts an IPC client. Returns `nil` if it is not connected to a Corosync service.
     package init?(_ client: IPCClient) {
         guard let service = LocalServiceKind(rawValue: client.service.number) else { return nil }
         self.init(

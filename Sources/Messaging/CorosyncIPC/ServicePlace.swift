@@ -1,14 +1,14 @@
 package import LocalIPC
 package import LocalServices
 
-/// Where the sockets of the services are.
+/// The location of the services' sockets.
 package enum ServicePlace: Sendable, Equatable {
-    /// Abstract names, where libraries look: one host a network namespace.
+    /// Abstract sockets, which Corosync's libraries use. Only one daemon per network namespace can have them.
     case machine
-    /// Files in the folder of a node, beside those of other nodes on the same machine.
+    /// Socket files in a node's directory, which lets several nodes run on one host.
     case folder(String)
 
-    /// The file of a socket.
+    /// Returns the path of a service's socket, or `nil` if the socket is abstract.
     package func file(of service: LocalServiceKind) -> String? {
         if case .file(let path) = socket(of: service) { path } else { nil }
     }

@@ -2,7 +2,7 @@ internal import CLinux
 internal import Glibc
 package import LocalServices
 
-/// The files that programs share with the daemon, by connection and ticket.
+/// The zero-copy buffer files that clients share with the daemon, by connection and ticket.
 package struct SharedBufferFiles {
     private var files: [ClientID: [UInt64: SharedBufferFile]] = [:]
 
@@ -24,27 +24,27 @@ package struct SharedBufferFiles {
         files[client]?[ticket]?.content().map { .content($0) } ?? .failed
     }
 
-    /// Forgets the files of a program that has gone.
+    /// Releases the files of a client that has disconnected.
     package mutating func forget(_ client: ClientID) { files[client] = nil }
 }
 
-/// A file of a local program that both sides map, for messages that need no copy on the program's side: cpg_zcb_alloc(3).
+/// A client's file that both sides map, so that the client can send messages without copying them: cpg_zcb_alloc(3).
 ///
-/// The file must be the program's own and lie directly in one of the folders where the library makes it: its name is removed on
-/// behalf of the program, and nothing else shall be reached that way.
+/// The file must belong to the client and be directly inside one of the directories that libcpg uses. The daemon
+/// unlinks it on the client's behalf, so the client must not be able to name any other file.
 final class SharedBufferFile {
     private let start: UnsafeMutableRawPointer
     private let size: Int
     private let guardTicket: Int32
 
     private static let folders = ["/dev/shm/", "/var/run/", "/run/"]
-    /// A number for the size, and the ticket.
+    /// The size of the header, which contains the buffer size and the ticket.
     private static let headerSize = 16
-    /// Before the message itself; its size is at `messageSizeOffset`.
+    /// The size of the request fields that precede the payload. The payload size is at `messageSizeOffset`.
     private static let requestSize = 40
     private static let messageSizeOffset = 32
 
-    /// Maps the file and writes the ticket into it; `nil` when it is not what it should be.
+    /// Maps the file and writes the ticket into it. Returns `nil` if the file fails validation.
     init?(path: [UInt8], size: UInt64, user: UInt32, ticket: UInt64) {
         guard let name = String(validating: path, as: UTF8.self), let count = Int(exactly: size),
             count >= Self.headerSize + Self.requestSize,
@@ -75,7 +75,8 @@ final class SharedBufferFile {
         munmap(start, size)
     }
 
-    /// The request that the program wrote after the header, as far as it says it goes; `nil` when that is beyond the file.
+    /// Returns a copy of the request that the client wrote after the header, or `nil` if its stated size exceeds the
+    /// file.
     func content() -> [UInt8]? {
         let request = start + Self.headerSize
         let stated = lockstep_load_word(request + Self.messageSizeOffset)

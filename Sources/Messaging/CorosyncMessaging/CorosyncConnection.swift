@@ -2,11 +2,11 @@ internal import CCorosync
 internal import ClusterTypes
 internal import Glibc
 
-/// The two connections to a Corosync daemon; nothing here knows an order or keeps a state.
+/// The libcpg and libquorum connections to a corosync daemon. This type does no ordering and keeps no protocol state.
 ///
-/// Confined to one thread. Every call waits for corosync's answer.
+/// It must be used from a single thread. Every call blocks until corosync responds.
 final class CorosyncConnection {
-    /// How a request went that may be made again.
+    /// The result of a request. A `busy` request can be retried.
     enum Answer { case done, busy }
 
     /// Filled by the callbacks while `dispatch` runs.
@@ -14,7 +14,8 @@ final class CorosyncConnection {
         var notices: [CorosyncNotice] = []
     }
 
-    /// Readable when the libraries have something to say; and which node corosync says this is.
+    /// The descriptors that become readable when the libraries have events, and the local node ID that corosync
+    /// reports.
     struct Descriptors {
         var groups: Int32 = -1
         var quorum: Int32 = -1
@@ -25,10 +26,10 @@ final class CorosyncConnection {
     private let inbox = Inbox()
     private let groups: cpg_handle_t
     private let quorum: quorum_handle_t
-    /// False: corosync runs without a quorum provider.
+    /// False if corosync has no quorum provider.
     let hasQuorum: Bool
 
-    /// Connects, and asks for every change of quorum.
+    /// Opens both connections.
     init() throws(CorosyncFailure) {
         functions = try CorosyncFunctions.loaded.get()
         let context = Unmanaged.passUnretained(inbox).toOpaque()
@@ -43,7 +44,7 @@ final class CorosyncConnection {
         hasQuorum = kind == UInt32(QUORUM_SET)
     }
 
-    /// What a new connection must learn before it is of use; `close` it when that fails.
+    /// Fetches the descriptors and the local node ID, and starts tracking quorum. Call `close` if this fails.
     func begin() throws(CorosyncFailure) -> Descriptors {
         var descriptors = Descriptors()
         try Self.check("cpg_fd_get", functions.groupsDescriptor(groups, &descriptors.groups))
@@ -63,7 +64,7 @@ final class CorosyncConnection {
         _ = functions.quorumFinalize(quorum)
     }
 
-    /// What both libraries have to say now, each in its order.
+    /// Returns the pending events of both libraries, preserving each library's order.
     func dispatch() throws(CorosyncFailure) -> [CorosyncNotice] {
         try Self.check("cpg_dispatch", functions.groupsDispatch(groups, CS_DISPATCH_ALL), allowsBusy: true)
         try Self.check("quorum_dispatch", functions.quorumDispatch(quorum, CS_DISPATCH_ALL), allowsBusy: true)
@@ -71,7 +72,8 @@ final class CorosyncConnection {
         return inbox.notices
     }
 
-    /// The nodes that have a process in a group, which this process need not have joined; `nil` if Corosync is busy.
+    /// Returns the nodes that have a process in a group, or `nil` if corosync is busy. This process need not be a
+    /// member.
     func nodes(in group: GroupName) throws(CorosyncFailure) -> [NodeID]? {
         var name = group.corosyncName
         var members = [cpg_address](repeating: cpg_address(), count: Int(CPG_MEMBERS_MAX))
@@ -197,7 +199,7 @@ extension CorosyncConnection {
 extension cpg_address {
     fileprivate var member: GroupMember { GroupMember(node: NodeID(nodeid), processID: pid) }
 
-    /// An unknown reason is the least that it can be: that a process ended or came.
+    /// The membership change. An unknown reason is treated as `processDown`, the least severe one.
     fileprivate var change: GroupMembershipChange {
         GroupMembershipChange(member, GroupChangeReason(rawValue: reason) ?? .processDown)
     }

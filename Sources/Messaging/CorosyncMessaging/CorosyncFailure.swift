@@ -1,10 +1,10 @@
-/// Why a Corosync daemon cannot be used, or no longer.
+/// The reason why the corosync daemon cannot be used.
 package struct CorosyncFailure: Error, Sendable, Equatable, CustomStringConvertible {
     package let description: String
 
     init(_ description: String) { self.description = description }
 
-    /// A function of a client library failed.
+    /// Describes an error returned by a client library function.
     init(_ function: String, _ code: UInt32) {
         description = "\(function) failed: \(Self.meaning(of: code)) (\(code))"
     }

@@ -1,17 +1,17 @@
 package import ClusterTypes
 package import EventLoop
 
-/// The seam between messaging and resource manager on an existing Corosync: membership, quorum and ordered messages come
-/// from a `corosync` daemon on this node, through libcpg and libquorum.
+/// The messaging layer for running on an existing Corosync. Membership, quorum and ordered messages come from a
+/// `corosync` daemon on this node, through libcpg and libquorum.
 ///
-/// Lives on a loop of its own, since calls to corosync wait for its answers.
+/// It has its own event loop, because calls to corosync block.
 package final class CorosyncMessaging {
     package struct Settings: Sendable {
-        /// This node, as its configuration says; corosync must say the same.
+        /// The local node ID from the configuration. corosync must report the same ID.
         package var localNode: NodeID
         package var group: GroupName
         package var votes: VoteTable
-        /// How long corosync may take to answer at the start. Default 30 s.
+        /// How long to keep trying to connect at startup. Default 30 s.
         package var connectLimit: Duration = .seconds(30)
 
         package init(localNode: NodeID, group: GroupName, votes: VoteTable) {
@@ -22,9 +22,9 @@ package final class CorosyncMessaging {
     }
 
     package struct Outlets: Sendable {
-        /// In the agreed order.
+        /// Receives events in agreed order.
         package var deliver: @Sendable (MessagingEvent) -> Void
-        /// Corosync cannot be reached, or is gone; nothing follows.
+        /// Called when corosync cannot be reached or the connection is lost. No events follow.
         package var failed: @Sendable (CorosyncFailure) -> Void
         package var connected: @Sendable (NodeID) -> Void
 
@@ -38,7 +38,7 @@ package final class CorosyncMessaging {
         }
     }
 
-    /// Requests beyond this wait make `flowControlChanged`.
+    /// When more requests than this are queued, `flowControlChanged` is reported.
     private static let queueLimit = 64
     private static let retryInterval: Duration = .milliseconds(2)
     private static let connectInterval: Duration = .milliseconds(250)
@@ -51,7 +51,7 @@ package final class CorosyncMessaging {
     private let outlets: Outlets
     private var connection: CorosyncConnection?
     private var alignment: RingAlignment?
-    /// Requests that corosync did not take yet, in order.
+    /// The requests that corosync has not accepted yet, in order.
     private var requests: [MessagingRequest] = []
     private var watched: [Int32] = []
     private var pacemakerNodes: [NodeID] = []
@@ -65,7 +65,7 @@ package final class CorosyncMessaging {
         self.outlets = outlets
     }
 
-    /// Connects, trying again for a while: corosync may be starting as well.
+    /// Connects, retrying for a while because corosync may still be starting.
     package func start() { connect(until: .now() + settings.connectLimit) }
 
     package func request(_ request: MessagingRequest) {
@@ -73,7 +73,7 @@ package final class CorosyncMessaging {
         sendRequests()
     }
 
-    /// Leaves the group by closing the connections; nothing follows.
+    /// Leaves the group by closing the connections. No events follow.
     package func stop() {
         hasEnded = true
         guard let connection else { return }
@@ -93,7 +93,7 @@ package final class CorosyncMessaging {
             pollPacemaker()
             sendRequests()
         } catch {
-            // A wrong node or a missing library does not get better by waiting.
+            // Retrying cannot fix a node ID mismatch or a missing library.
             if connection != nil || isFinal || .now() >= deadline { return fail(error) }
             loop.schedule(after: Self.connectInterval) { [unowned self] in connect(until: deadline) }
         }
@@ -115,7 +115,7 @@ package final class CorosyncMessaging {
         }
     }
 
-    /// The libraries are missing.
+    /// Whether the libraries are missing, which makes retrying pointless.
     private var isFinal: Bool {
         if case .failure = CorosyncFunctions.loaded { true } else { false }
     }

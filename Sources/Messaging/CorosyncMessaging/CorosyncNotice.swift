@@ -1,11 +1,11 @@
 internal import ClusterTypes
 
-/// What Corosync's libraries tell their callbacks, as values.
+/// A callback from Corosync's client libraries, as a value.
 enum CorosyncNotice: Sendable, Equatable {
-    /// The process group service knows a new ring; its changes to the group were told before.
+    /// CPG has entered a new ring. The resulting group changes were delivered before this.
     case ringEntered(RingID, members: [NodeID])
     case groupChanged(members: [GroupMember], joined: [GroupMembershipChange], left: [GroupMembershipChange])
     case delivered(GroupMember, [UInt8])
-    /// The quorum service has decided, in this ring.
+    /// The quorum service has decided whether this ring is quorate.
     case quorumDecided(isQuorate: Bool, RingID, members: [NodeID])
 }

@@ -1,20 +1,20 @@
 package import ClusterTypes
 
-/// Puts what libcpg and libquorum say into the one order that the seam promises.
+/// Merges the events of libcpg and libquorum into the single order that the messaging interface guarantees.
 ///
-/// The two libraries have a connection each, so either may be ahead by some rings. At every new ring this gives: the
-/// messages of the old one, then the quorum of the new one, then the group's changes, then the messages of the new one.
+/// Each library has its own connection, so either may be several rings ahead. For every new ring, the output is: the
+/// messages of the old ring, the quorum of the new ring, the group changes, and then the messages of the new ring.
 ///
 /// - Source: corosync's cpg.c: when a ring is synchronised, every group's changes come first, then the ring itself.
 struct RingAlignment: Sendable {
     private let group: GroupName
-    /// The votes by which quorum is shown; Corosync itself decides.
+    /// The vote counts to display. Corosync itself decides quorum.
     private let votes: VoteTable
     private var ring: RingID?
-    /// What the process groups said and is not passed on yet.
+    /// The CPG events that have not been passed on yet.
     private var waiting: [CorosyncNotice] = []
     private var start = 0
-    /// The quorum of rings that the process groups did not enter yet, in the order of the rings.
+    /// The quorum decisions for rings that CPG has not entered yet, in ring order.
     private var ahead: [QuorumView] = []
     /// Without a quorum provider there are no decisions to wait for: every partition is quorate.
     private let hasQuorum: Bool
@@ -25,7 +25,7 @@ struct RingAlignment: Sendable {
         self.hasQuorum = hasQuorum
     }
 
-    /// Takes what a library said and returns what may be passed on now, in order.
+    /// Accepts one library event and returns the events that can now be delivered, in order.
     mutating func receive(_ notice: CorosyncNotice) -> [MessagingEvent] {
         switch notice {
         case .quorumDecided(let isQuorate, let decided, let members):
@@ -48,7 +48,7 @@ struct RingAlignment: Sendable {
         return events
     }
 
-    /// `nil` when the next notice must wait.
+    /// Returns the events for the next notice, or `nil` if it must wait.
     private mutating func passNext() -> [MessagingEvent]? {
         if let ring, !waiting[start].isOfNewRing {
             defer { start += 1 }
@@ -68,7 +68,8 @@ struct RingAlignment: Sendable {
         return nil
     }
 
-    /// What to say about the quorum of a ring that is entered: nothing when it was said already; `nil`: not known yet.
+    /// Returns the quorum events for a ring being entered: none if they were already delivered, or `nil` if quorum is
+    /// not known yet.
     private mutating func quorum(of next: RingID, members: [NodeID]) -> [MessagingEvent]? {
         if next == ring { return [] }
         guard hasQuorum else {
@@ -77,7 +78,8 @@ struct RingAlignment: Sendable {
         ahead.removeAll { $0.ring.sequence < next.sequence }
         guard let first = ahead.first else { return nil }
         guard first.ring == next else {
-            // The next ring came before a decision about this one: nothing may begin in it.
+            // A later ring formed before quorum was decided for this one. Report no quorum, so that nothing is started
+            // in it.
             return [.quorumChanged(votes.view(isQuorate: false, ring: next, members: members))]
         }
         let known = ahead.prefix { $0.ring == next }
@@ -98,7 +100,7 @@ struct RingAlignment: Sendable {
 }
 
 extension CorosyncNotice {
-    /// A new ring, or a change of the group because of one.
+    /// Whether this is a new ring, or a group change caused by one.
     fileprivate var isOfNewRing: Bool {
         switch self {
         case .ringEntered: true
@@ -109,7 +111,7 @@ extension CorosyncNotice {
     }
 }
 
-/// The configured votes, to show beside Corosync's decision.
+/// The configured votes, which are displayed alongside Corosync's quorum decision.
 package struct VoteTable: Sendable, Equatable {
     private let votes: [NodeID: Int]
     private let expected: Int

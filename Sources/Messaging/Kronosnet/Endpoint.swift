@@ -1,6 +1,6 @@
-/// Where datagrams come from and go to: an IP address and a port, as numbers that compare quickly.
+/// An IP address and port, stored as integers for fast comparison.
 package struct Endpoint: Hashable, Sendable {
-    /// The address in network byte order; that of IPv4 stands in `low`.
+    /// The address in network byte order. An IPv4 address is stored in `low`.
     package var high: UInt64
     package var low: UInt64
     package var port: UInt16

@@ -1,6 +1,7 @@
-/// How much encryption and authentication add to a packet: a salt in front, padding to whole blocks, and a digest behind.
+/// The overhead that encryption and authentication add to a packet: a leading salt, block padding and a trailing
+/// digest.
 ///
-/// - Source: onwire.c of kronosnet 1.25, whose figures for the MTU these are.
+/// - Source: the MTU calculations in onwire.c of kronosnet 1.25.
 package struct Envelope: Sendable, Equatable {
     /// 0 without a cipher.
     package var blockSize: Int
@@ -15,13 +16,13 @@ package struct Envelope: Sendable, Equatable {
         self.digestSize = digestSize
     }
 
-    /// The length of a packet on the wire, in bytes; padding is at least one byte.
+    /// Returns a packet's length on the wire, in bytes. A block cipher always adds at least one byte of padding.
     package func sealedLength(_ length: Int) -> Int {
         let padding = blockSize == 0 ? 0 : blockSize - length % blockSize
         return length + padding + saltSize + digestSize
     }
 
-    /// How much content fits into a datagram of this many bytes; 0 when nothing does.
+    /// Returns the number of payload bytes that fit in a datagram of the given length, or 0 if none do.
     func contentLength(inDatagram length: Int) -> Int {
         var room = length - saltSize - digestSize
         if blockSize > 0 { room -= room % blockSize + 1 }

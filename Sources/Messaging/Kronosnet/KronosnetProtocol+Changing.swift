@@ -1,10 +1,10 @@
 package import ClusterTypes
 
-// Settings that change while packets flow.
+// Reconfiguration at runtime.
 extension KronosnetProtocol {
-    /// Takes new settings; links that stay as they are keep their state.
+    /// Applies new settings. Unchanged links keep their state.
     ///
-    /// Indices of links are those of the new settings from now on.
+    /// From now on, link indices refer to the new settings.
     package mutating func reconfigure(_ changed: Settings, now: Instant, into effects: inout [Effect]) {
         let old = peers
         let hasOtherPaths =
@@ -53,7 +53,7 @@ extension KronosnetProtocol {
         return link
     }
 
-    /// Packets are sealed in another way from now on.
+    /// Updates the encryption overhead after the crypto settings have changed.
     package mutating func changeEnvelope(_ envelope: Envelope, now: Instant, into effects: inout [Effect]) {
         guard envelope != settings.envelope else { return }
         var changed = settings

@@ -1,18 +1,19 @@
 package import ClusterTypes
 
-// What arrives.
+// Packet reception.
 extension KronosnetProtocol {
-    /// Takes one packet, authenticated and decrypted when there is a key.
+    /// Processes one packet, which has already been authenticated and decrypted if there is a key.
     ///
     /// - Parameters:
-    ///   - length: of the packet on the wire, for the counters.
-    ///   - place: this node's end; `nil` when it has only one.
-    /// - Returns: when something is to be done for the sender, if that may have changed: then ``deadline(now:)`` is no later.
+    ///   - length: the packet's length on the wire, for the counters.
+    ///   - place: the local endpoint that received it; `nil` if there is only one.
+    /// - Returns: the sender's next deadline, if it may have changed. ``deadline(now:)`` is no later than that.
     @discardableResult package mutating func receive(
         _ bytes: UnsafeRawBufferPointer, length: Int, from source: Endpoint, at place: Endpoint? = nil, now: Instant,
         into effects: inout [Effect]
     ) -> Instant? {
-        // What is malformed was sent by somebody with the key, or there is none: nothing to be learned from it.
+        // Drop a malformed packet silently. Either its sender has the key or encryption is off, so it reveals nothing
+        // useful.
         guard let packet = try? Packet(bytes) else { return nil }
         let sender: Int
         switch packet {
@@ -67,14 +68,16 @@ extension KronosnetProtocol {
         if peers[index.peer].replays.shouldAsk(at: now) { ping(index, isTimed: true, now: now, into: &effects) }
     }
 
-    /// A node that was silent for long is within reach again when a link to it has not gone down meanwhile.
+    /// Records traffic from a node. A node that was silent for too long becomes reachable again if a link to it is
+    /// still up.
     private mutating func heard(_ index: LinkIndex, now: Instant, into effects: inout [Effect]) {
         peers[index.peer].heard(over: index.link, now: now)
         if !peers[index.peer].isReachable { updateRoutes(index.peer, now: now, into: &effects) }
     }
 
-    /// The link that a control packet names: both ends know a link by the same number. Of several, whose places have changed, the one
-    /// that it came over, so that each is known by its own answers.
+    /// Returns the link that a control packet refers to. Both ends use the same link number. If an address change left
+    /// several links with that number, prefers the one that the packet arrived on, so that each link is judged by its
+    /// own pongs.
     private func index(_ node: UInt16, _ number: UInt8, _ source: Endpoint, _ place: Endpoint?) -> LinkIndex? {
         guard let peer = places[node] else { return nil }
         let exact = peers[peer].links.firstIndex {
@@ -87,7 +90,7 @@ extension KronosnetProtocol {
     private mutating func take(
         _ header: DataHeader, _ content: UnsafeRawBufferPointer, _ place: Int, into effects: inout [Effect]
     ) {
-        // As kronosnet does: who cannot be answered is not listened to.
+        // Like libknet, ignore data from a node that is unreachable.
         guard peers[place].isReachable, header.channel == 0 else { return }
         guard header.compression == 0 else {
             effects.append(
@@ -117,7 +120,7 @@ extension KronosnetProtocol {
     private mutating func reassemble(
         _ header: DataHeader, _ content: UnsafeRawBufferPointer, _ place: Int
     ) -> [UInt8]? {
-        // A packet that had to make room for others, or was complete, is not begun again.
+        // Do not restart the reassembly of a packet that was evicted or already completed.
         if !peers[place].reassembly.isUnderWay(header.sequence) {
             guard !peers[place].begun.contains(header.sequence) else { return nil }
             peers[place].begun.insert(header.sequence)
@@ -125,7 +128,7 @@ extension KronosnetProtocol {
         return peers[place].reassembly.take(header, content)
     }
 
-    /// A node that has just started numbers its packets anew.
+    /// Detects from a ping that a node has restarted and reset its sequence numbers.
     private mutating func noteSequence(of ping: Packet.Ping, _ place: Int) {
         if ping.isTimed {
             if ping.sequence == 0, !peers[place].arrived.isEmpty || !peers[place].begun.isEmpty {
@@ -158,7 +161,7 @@ extension KronosnetProtocol {
         heard(index, now: now, into: &effects)
     }
 
-    /// The time since the ping was sent; `nil` for one that was never sent.
+    /// Returns the time since a ping was sent, or `nil` if its timestamp is impossible.
     private static func age(_ ping: Packet.Ping, now: Instant) -> Duration? {
         guard ping.nanoseconds < 1_000_000_000, let seconds = Int64(exactly: ping.seconds) else { return nil }
         let (product, overflow) = seconds.multipliedReportingOverflow(by: 1_000_000_000)

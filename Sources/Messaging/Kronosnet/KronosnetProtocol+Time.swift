@@ -1,14 +1,14 @@
 package import ClusterTypes
 
-// What happens because time passes, and what changes with the state of a link.
+// Timers and link state changes.
 extension KronosnetProtocol {
-    /// Out of step with pings.
+    /// The interval between packet loss checks, chosen to be out of step with pings.
     static let lossLookInterval: Duration = .milliseconds(730)
-    /// How long links that are not configured any more are kept beside the new ones, when these work: the other node may be about to
-    /// change, too.
+    /// How long to keep links that are no longer configured after the new ones work, in case the peer is also about to
+    /// change.
     static let formerLinkTime: Duration = .seconds(10)
 
-    /// When ``advance(now:into:)`` has something to do, if nothing arrives before.
+    /// Returns the time at which ``advance(now:into:)`` must be called if no packet arrives first.
     package func deadline(now: Instant) -> Instant {
         peers.indices.reduce(lossLook) { min($0, deadline(ofPeer: $1, now: now)) }
     }
@@ -22,9 +22,9 @@ extension KronosnetProtocol {
         return deadline
     }
 
-    /// Sends pings that are due, and gives up links that are silent.
+    /// Sends the pings that are due, and marks silent links as down.
     ///
-    /// What has arrived by `now` must have been received before, lest its sender counts as silent.
+    /// Process all packets that arrived by `now` first, or their senders may be considered silent.
     package mutating func advance(now: Instant, into effects: inout [Effect]) {
         for place in peers.indices {
             let late = peers[place].links.map { $0.health.oversleep(now: now) }.max() ?? .zero
@@ -66,9 +66,9 @@ extension KronosnetProtocol {
         transmit(.ping(ping), .ping, index, into: &effects)
     }
 
-    // MARK: The network's complaints
+    // MARK: Network errors
 
-    /// A machine says that nobody listens at this address, or a network that it cannot be reached.
+    /// Handles an ICMP error saying that this endpoint's port, host or network is unreachable.
     package mutating func refused(_ remote: Endpoint, now: Instant, into effects: inout [Effect]) {
         for place in peers.indices {
             for link in peers[place].links.indices where peers[place].links[link].parameters.remote == remote {
@@ -78,16 +78,16 @@ extension KronosnetProtocol {
         }
     }
 
-    /// A packet was not sent.
+    /// Counts a packet that could not be sent.
     package mutating func failed(_ kind: ControlKind?, over index: LinkIndex) {
         guard contains(index) else { return }
         let counters: WritableKeyPath<LinkCounters, LinkCounters.Kind> = kind?.counters ?? \.data
         peers[index.peer].links[index.link].counters[keyPath: counters].errors &+= 1
     }
 
-    /// A packet was too large for the interface or the path.
+    /// Handles a packet that was too large for the interface or the path.
     ///
-    /// - Parameter limit: the MTU that the kernel knows of; 0 when it does not say.
+    /// - Parameter limit: the MTU that the kernel reported; 0 if it is unknown.
     package mutating func tooLarge(
         over index: LinkIndex, limit: Int, now: Instant, into effects: inout [Effect]
     ) {
@@ -135,7 +135,7 @@ extension KronosnetProtocol {
             assuming: Self.smallestFragment(settings.envelope), path, now: now)
     }
 
-    /// Goes on with the search for a link's MTU.
+    /// Continues path MTU discovery on a link.
     mutating func search(_ index: LinkIndex, now: Instant, into effects: inout [Effect]) {
         guard peers[index.peer].links[index.link].health.isConnected else { return }
         let path = path(of: index)
@@ -156,7 +156,7 @@ extension KronosnetProtocol {
         updateRoutes(index.peer, now: now, into: &effects)
     }
 
-    /// Makes the choice of links and what follows from it agree with the links' state.
+    /// Updates a peer's active links, fragment size and reachability from the state of its links.
     mutating func updateRoutes(_ place: Int, now: Instant, into effects: inout [Effect]) {
         let (wasReachable, formerLimit) = (peers[place].isReachable, peers[place].fragmentLimit)
         peers[place].update(settings.linkMode, settings.silenceLimit, now: now)
@@ -169,7 +169,7 @@ extension KronosnetProtocol {
 
     private mutating func updateFragmentLength(into effects: inout [Effect]) {
         let shortest = peers.indices.compactMap { peers[$0].fragmentLimit }.min()
-        // A search during a cut takes every lost probe for too large, and may end with next to nothing.
+        // During a network outage, discovery treats every lost probe as too large and may end with a tiny MTU.
         if let shortest { setFragmentLength(max(shortest, WireFormat.shortestFragment), into: &effects) }
     }
 
@@ -179,9 +179,9 @@ extension KronosnetProtocol {
         effects.append(.mtuChanged(length))
     }
 
-    // MARK: Losses
+    // MARK: Packet loss
 
-    /// Gives links that lose packets more time.
+    /// Extends the ping timeout of links that are losing packets.
     private mutating func lookForLosses(now: Instant, into effects: inout [Effect]) {
         for place in peers.indices {
             guard let link = peers[place].links.first, let timeout = link.parameters.patientPingTimeout else {

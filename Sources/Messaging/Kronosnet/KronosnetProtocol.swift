@@ -1,11 +1,12 @@
 package import ClusterConfiguration
 package import ClusterTypes
 
-/// What one node does on kronosnet's wire: links that are watched, packets that are cut and put together, nodes that are reachable.
+/// One node's side of the kronosnet (knet) wire protocol: link monitoring, fragmentation, reassembly and node
+/// reachability.
 ///
-/// A value: plain packets and moments in, effects out. Sealing packets and moving them is the transport's; so is cutting, for which
-/// ``dispatch(of:to:now:)`` says where a packet goes and how it is cut. What arrives has been authenticated when there is a key;
-/// nothing in it is trusted to be well-formed.
+/// It is a pure value that takes plaintext packets and times, and returns effects. The transport encrypts, fragments
+/// and sends packets, following the routing and fragment size from ``dispatch(of:to:now:)``. Received packets have been
+/// authenticated if there is a key, but are never assumed to be well-formed.
 ///
 /// - Source: kronosnet 1.25, header version 1, channel 0, as corosync 3 uses it.
 package struct KronosnetProtocol {
@@ -14,11 +15,11 @@ package struct KronosnetProtocol {
         package var peers: [Peer] = []
         package var linkMode = TotemSettings.LinkMode.passive
         package var envelope = Envelope.plain
-        /// The silence of a node after which it counts as unreachable: the token timeout.
+        /// A node is unreachable after this much silence: the token timeout.
         package var silenceLimit: Duration = .seconds(1)
-        /// Between searches for the MTU of a path.
+        /// The time between path MTU discoveries.
         package var pathInterval: Duration = .seconds(30)
-        /// The MTU of every link, in bytes; `nil` means that it is looked for.
+        /// A fixed MTU for all links, in bytes; `nil` enables path MTU discovery.
         package var fixedMTU: Int?
 
         package init(node: UInt16) { self.node = node }
@@ -34,7 +35,7 @@ package struct KronosnetProtocol {
         }
     }
 
-    /// A link by its places in ``Settings/peers``; valid until they change.
+    /// Identifies a link by its indices in ``Settings/peers``. It is valid until the settings change.
     package struct LinkIndex: Sendable, Hashable {
         package var peer: Int
         package var link: Int
@@ -46,37 +47,38 @@ package struct KronosnetProtocol {
     }
 
     package enum Effect: Equatable {
-        /// To be sealed and sent.
+        /// Encrypts and sends a control packet.
         case transmit([UInt8], ControlKind, over: LinkIndex)
-        /// A whole packet of Totem's.
+        /// Delivers a complete Totem packet.
         case deliver([UInt8])
-        /// A link to the node works, or nothing has been heard from it for ``Settings/silenceLimit``.
+        /// A link to the node came up, or the node has been silent for ``Settings/silenceLimit``.
         case reachabilityChanged(NodeID, isReachable: Bool)
-        /// A link came up or went down; what it means for its node has been said before.
+        /// A link came up or went down. Any resulting reachability change was reported first.
         case linkChanged
-        /// The node has long been heard over a link that is configured: its former ones can go.
+        /// The node has been reachable over a configured link for long enough that its old links can be removed.
         case formerLinksUnneeded(NodeID)
-        /// The content of a fragment that reaches every node, in bytes.
+        /// The largest fragment payload that reaches every node, in bytes.
         case mtuChanged(Int)
-        /// Worth a line in the log.
+        /// An informational log message.
         case report(String)
-        /// What somebody must put right; may be said as often as others send.
+        /// An error that an administrator must fix. It can recur for every received packet, so it should be
+        /// rate-limited.
         case complain(String)
     }
 
     var settings: Settings
     var peers: [PeerState]
     var places: [UInt16: Int]
-    /// Numbers data packets, 1 to 65535 and round.
+    /// The sequence number of the last data packet. It runs from 1 to 65535 and then wraps.
     var sequence: UInt16 = 0
-    /// Grows whenever `sequence` wraps; see ``ReplayFilter``.
+    /// Incremented whenever `sequence` wraps; see ``ReplayFilter``.
     var lap: UInt16?
-    /// The content of a fragment, in bytes; what always passes until a link is known.
+    /// The payload size of a fragment, in bytes. It is a safe minimum until a link's MTU is known.
     package internal(set) var fragmentLength: Int
     var lossLook: Instant
     var patience = PingPatience()
 
-    /// - Parameter lap: drawn at random for each run of a daemon; `nil` states none, as libknet.
+    /// - Parameter lap: a random value for each run of the daemon. `nil` sends no lap, like libknet.
     package init(_ settings: Settings, lap: UInt16? = nil, now: Instant) {
         self.lap = lap
         self.settings = settings
@@ -90,27 +92,27 @@ package struct KronosnetProtocol {
         Dictionary(peers.indices.map { (peers[$0].node, $0) }) { first, _ in first }
     }
 
-    /// What passes wherever IP does: a datagram of 576 bytes behind the longest headers.
+    /// Returns the payload size that works on any IP network: a 576-byte datagram minus the longest headers.
     static func smallestFragment(_ envelope: Envelope) -> Int { envelope.contentLength(inDatagram: 576 - 60) }
 
     // MARK: Sending
 
-    /// Where a packet goes, and how it is cut.
+    /// The links and fragmentation for an outgoing packet.
     package struct Dispatch {
-        /// Every fragment is sent over each of them.
+        /// Every fragment is sent over each of these links.
         package var links: [LinkIndex]
         package var header: DataHeader
-        /// The content of every fragment but the last.
+        /// The payload size of every fragment except the last.
         package var fragmentLength: Int
     }
 
-    /// Numbers a packet of Totem's.
+    /// Assigns a sequence number to a Totem packet and chooses its links.
     ///
     /// - Parameters:
-    ///   - length: in bytes.
-    ///   - target: a node, or all of them.
-    ///   - isUrgent: whether it goes over every link that works, whatever the link mode: one of them may have failed a moment ago.
-    /// - Returns: `nil` when nobody can be reached, or the packet has an impossible length.
+    ///   - length: the packet's length, in bytes.
+    ///   - target: the destination node, or `nil` for all nodes.
+    ///   - isUrgent: whether to use every working link regardless of the link mode, in case one has just failed.
+    /// - Returns: `nil` if no destination is reachable or the length is invalid.
     package mutating func dispatch(
         of length: Int, to target: NodeID?, isUrgent: Bool = false, now: Instant, into effects: inout [Effect]
     ) -> Dispatch? {
@@ -128,7 +130,7 @@ package struct KronosnetProtocol {
         guard count <= WireFormat.fragmentLimit else { return nil }
         if sequence == .max { lap? &+= 1 }
         sequence = sequence == .max ? 1 : sequence + 1
-        // Nodes that hear nothing else stay in step with the numbers.
+        // Ping periodically, so that nodes that receive no data from this node keep up with its sequence numbers.
         if sequence % (.max / 8) == 0 { pingAll(isTimed: false, now: now, into: &effects) }
         return Dispatch(
             links: links,
@@ -138,7 +140,7 @@ package struct KronosnetProtocol {
             fragmentLength: fragmentLength)
     }
 
-    /// Counts what was sent.
+    /// Counts sent data packets.
     package mutating func sent(packets: Int, bytes: Int, over index: LinkIndex) {
         guard contains(index) else { return }
         peers[index.peer].links[index.link].counters.data.sent.add(bytes, packets: packets)
@@ -159,12 +161,12 @@ package struct KronosnetProtocol {
 
     // MARK: Status
 
-    /// A link as it is now.
+    /// A snapshot of a link's status.
     package struct LinkView {
         package var isConnected: Bool
         package var latency: Duration
         package var latencySamples: UInt32
-        /// The content of a fragment; 0 while it is unknown.
+        /// The payload size of a fragment; 0 while it is unknown.
         package var mtu: Int
         package var counters: LinkCounters
     }
@@ -177,7 +179,7 @@ package struct KronosnetProtocol {
             mtu: link.path.mtu ?? 0, counters: link.counters)
     }
 
-    /// Starts counting anew.
+    /// Resets all counters.
     package mutating func resetCounters() {
         for place in peers.indices {
             for link in peers[place].links.indices {

@@ -1,4 +1,5 @@
-/// What went over a link, as kronosnet counts it; packets are fragments, bytes as they are on the wire.
+/// A link's traffic counters. As in libknet, each fragment counts as a packet, and bytes are counted as they are on the
+/// wire.
 package struct LinkCounters: Sendable, Equatable {
     package struct Flow: Sendable, Equatable {
         package var packets: UInt64 = 0
@@ -10,7 +11,7 @@ package struct LinkCounters: Sendable, Equatable {
         }
     }
 
-    /// What was sent and received of one kind of packet.
+    /// The counters for one kind of packet.
     package struct Kind: Sendable, Equatable {
         package var sent = Flow()
         package var received = Flow()
@@ -38,10 +39,10 @@ package struct LinkCounters: Sendable, Equatable {
     }
 }
 
-/// What a link carries besides data; tells counters and failures apart.
+/// The kind of a control packet, used to choose its counters.
 package enum ControlKind: Sendable, Equatable {
     case ping, pong
-    /// A probe or the answer to one.
+    /// A path MTU probe or its reply.
     case path
 
     var counters: WritableKeyPath<LinkCounters, LinkCounters.Kind> {

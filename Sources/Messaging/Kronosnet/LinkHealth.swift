@@ -1,36 +1,39 @@
 internal import ClusterTypes
 
-/// Whether the other end of a link answers: pings sent, answers awaited, and how long their silence is borne.
+/// Decides from pings and pongs whether a link is up.
 ///
-/// - Source: threads_heartbeat.c and threads_rx.c of kronosnet 1.25. Unlike it, pings are sent at their own moment and not five
-///   times a second, time that this node slept does not count as the other's silence, an ICMP error is a reason to ask, a young link
-///   is borne with only while no other works, and where there is a patient timeout, lost answers take no link down before it while
-///   anything else arrives over it.
+/// - Source: threads_heartbeat.c and threads_rx.c of kronosnet 1.25.
+/// - Deviation: pings are sent when they are due, not on a 200 ms tick. Time during which this node was paused does not
+///   count as the peer's silence. An ICMP error triggers an immediate ping. A new link gets a longer timeout only while
+///   no other link works. If `patientPingTimeout` is set, lost pongs do not take the link down before it expires, as
+///   long as other traffic arrives.
 struct LinkHealth: Equatable {
-    /// A link that has just come up, or failed, gets ten times the timeout, one time less with every second.
+    /// A link that has just come up or failed gets ten times the normal timeout. The factor decreases by one each
+    /// second.
     static let initialPatience = 10
-    /// A wake-up that is this late was no ordinary one.
+    /// A wake-up that is later than this means that this node was paused.
     static let oversleep: Duration = .milliseconds(100)
 
     private(set) var isConnected = false
-    /// When it last came up; `nil` while it is down.
+    /// When the link last came up; `nil` while it is down.
     private(set) var connectedSince: Instant?
-    /// Whether another link to the node works: it must take over in time.
+    /// Whether another link to the node is working. If so, this link must fail quickly so that the other can take over.
     var isBackedUp = false
-    /// The average round trip, of the last few pings.
+    /// The average round-trip time of recent pings.
     private(set) var latency: Duration = .zero
     private(set) var samples: UInt32 = 0
     private(set) var pingDue: Instant
     private var patientSince: Instant
     private var lastPong: Instant?
-    /// When anything but an answer arrived over this link.
+    /// When a packet other than a pong last arrived on this link.
     private var lastHeard: Instant?
-    /// Answers in a row since the link failed.
+    /// The number of consecutive pongs since the link failed.
     private var answers = 0
-    /// When a link that seems dead must have answered.
+    /// The deadline for a pong after an ICMP error.
     private var doubt: Instant?
-    /// How many pings a link may still have out of turn. Where nothing has failed yet, the other end is asked as soon as it is heard,
-    /// and again as soon as it answers: else a cluster that starts would wait for three intervals.
+    /// The number of extra pings that may still be sent ahead of schedule. Until the link first comes up, the peer is
+    /// pinged as soon as it is heard from and again after each pong. Otherwise, cluster startup would take three ping
+    /// intervals.
     private var eagerPings = 10
     private var isEager = false
 
@@ -41,20 +44,20 @@ struct LinkHealth: Equatable {
         patientSince = now
     }
 
-    /// The silence after which the link is down.
+    /// Returns how long the link may be silent before it is considered down.
     func timeout(_ parameters: LinkParameters, now: Instant) -> Duration {
         let seconds = (now - patientSince).milliseconds / 1000
         let factor = isBackedUp ? 1 : max(1, Int64(Self.initialPatience) - seconds)
         return parameters.effectiveTimeout * Double(factor) + latency * 2
     }
 
-    /// How much later than planned this node looks at the link, when that is more than usual.
+    /// Returns how late this check is, or zero if the delay is normal.
     func oversleep(now: Instant) -> Duration {
         let late = now - pingDue
         return late > Self.oversleep ? late : .zero
     }
 
-    /// When something is to be done if nothing happens.
+    /// Returns the time of the next ping or timeout.
     func deadline(_ parameters: LinkParameters, now: Instant) -> Instant {
         var deadline = isEager ? now : pingDue
         if let end = silenceEnd(parameters, now: now) { deadline = min(deadline, end) }
@@ -62,7 +65,7 @@ struct LinkHealth: Equatable {
         return deadline
     }
 
-    /// Time has passed: whether to ping now, and whether the link is down.
+    /// Advances the clock. Returns whether to send a ping, and whether the link went down.
     mutating func advance(_ parameters: LinkParameters, now: Instant) -> (pings: Bool, change: Change?) {
         let late = oversleep(now: now)
         if late > .zero {
@@ -79,10 +82,11 @@ struct LinkHealth: Equatable {
         return (pings, isSilent || isDead ? fail(now: now) : nil)
     }
 
-    /// When the link counts as down unless an answer comes.
+    /// Returns the time at which the link goes down unless a pong arrives.
     ///
-    /// A network that begins to lose packets takes some pings in a row long before it is known for it. Who is dead is not heard
-    /// either, so it counts as down no later than one timeout after its last packet.
+    /// A network that starts losing packets can drop several pings in a row before the loss is detected, so other
+    /// traffic extends the deadline. A dead node sends nothing, so its link still goes down at most one timeout after
+    /// its last packet.
     private func silenceEnd(_ parameters: LinkParameters, now: Instant) -> Instant? {
         guard let lastPong else { return nil }
         let timeout = timeout(parameters, now: now)
@@ -91,7 +95,7 @@ struct LinkHealth: Equatable {
         return max(end, min(lastHeard + timeout, lastPong + patient))
     }
 
-    /// Something arrived over this link that is no answer.
+    /// Records that a packet other than a pong arrived on this link.
     mutating func heard(now: Instant) {
         lastHeard = now
         if answers == 0 { askAgain() }
@@ -111,7 +115,7 @@ struct LinkHealth: Equatable {
         return .wentDown
     }
 
-    /// An answer arrived to a ping of that age.
+    /// Records a pong with the given round-trip time.
     mutating func answered(after roundTrip: Duration, _ parameters: LinkParameters, now: Instant) -> Change? {
         lastPong = now
         doubt = nil
@@ -130,9 +134,10 @@ struct LinkHealth: Equatable {
         return .cameUp
     }
 
-    /// The other machine says that nobody listens, or a network says that it does not get there. Anybody can forge that.
+    /// Handles an ICMP error saying that the peer's port or host is unreachable. Such errors can be forged, so a ping
+    /// verifies it.
     ///
-    /// - Returns: whether to ping at once.
+    /// - Returns: whether to send a ping immediately.
     mutating func refused(now: Instant) -> Bool {
         guard isConnected, doubt == nil else { return false }
         doubt = now + max(.milliseconds(50), latency * 4)

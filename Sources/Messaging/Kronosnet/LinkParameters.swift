@@ -1,24 +1,25 @@
-/// What a link is configured to do.
+/// The configuration of one link.
 package struct LinkParameters: Sendable, Equatable {
     /// 0 to 7.
     package var number: UInt8
-    /// This node's end; `nil` when it does not matter, since there is one way to the other.
+    /// The local endpoint; `nil` if it does not matter because there is only one link to the peer.
     package var local: Endpoint?
     package var remote: Endpoint
-    /// The greater is preferred.
+    /// A higher priority is preferred.
     package var priority: UInt8 = 1
     package var pingInterval: Duration
     package var pingTimeout: Duration
-    /// The timeout while the link loses packets; `nil` when it never changes.
+    /// The longer timeout to use while the link is losing packets; `nil` if the timeout is fixed.
     package var patientPingTimeout: Duration?
-    /// The pings over which the latency is averaged.
+    /// The number of pings over which the latency is averaged.
     package var pingPrecision: UInt32 = 2048
-    /// Answers before the one with which a link counts as up.
+    /// The link comes up on the first pong after this many.
     package var pongCount: UInt8 = 2
-    /// No longer configured: data takes it only while no configured link to the node works.
+    /// Whether the link is no longer configured. If so, it carries data only while no configured link to the node
+    /// works.
     package var isFormer = false
 
-    /// Whether the link loses packets at present.
+    /// Whether the link is currently losing packets.
     var isPatient = false
     var effectiveTimeout: Duration { isPatient ? patientPingTimeout ?? pingTimeout : pingTimeout }
 
@@ -32,11 +33,11 @@ package struct LinkParameters: Sendable, Equatable {
         self.pingTimeout = pingTimeout
     }
 
-    /// Whether a packet that arrived there, from there, came over this link.
+    /// Returns whether a packet from `source`, received at `place`, arrived over this link.
     func carries(from source: Endpoint, at place: Endpoint?) -> Bool {
         remote == source && (place == nil || local == nil || place == local)
     }
 
-    /// What is in front of a packet on the wire: the headers of IP and UDP, in bytes.
+    /// The size of the IP and UDP headers, in bytes.
     var networkOverhead: Int { (remote.isIPv6 ? 40 : 20) + 8 }
 }

@@ -1,12 +1,14 @@
 internal import ClusterTypes
 
-/// How long a node has said nothing, over whichever link.
+/// Tracks how long a node has been silent on all links.
 ///
-/// A node that is stopped for a moment says nothing on any link, so that its links go down long before it must count as gone: what is
-/// on its way when it wakes, and the token above all, must not be dropped for that. Who hears this node no more, and so answers no
-/// ping, is unreachable as well, though later: until then it may be losses.
+/// A node that pauses briefly is silent on every link, so its links go down long before it should be considered
+/// unreachable. The packets that it sends when it resumes, especially the token, must not be dropped. A node that still
+/// sends but answers no pings, because it cannot receive from this node, also becomes unreachable. That takes longer,
+/// because the cause may be packet loss.
 struct NodeSilence: Equatable {
-    /// How often its silence a node may leave pings unanswered while it is heard and no link to it works.
+    /// While a node is sending but has no working link, it may leave pings unanswered for this multiple of the silence
+    /// limit.
     static let unansweredFactor = 3
 
     private var heardAt: Instant
@@ -21,15 +23,17 @@ struct NodeSilence: Equatable {
 
     mutating func answered(now: Instant) { answeredAt = now }
 
-    /// The time in which this node did nothing is no silence of others.
+    /// Discounts time during which this node was paused, so that it does not count as the peer's silence.
     mutating func overslept(by duration: Duration, now: Instant) {
         heardAt = min(now, heardAt + duration)
         answeredAt = min(now, answeredAt + duration)
     }
 
+    /// Returns the time at which the node becomes unreachable.
+    ///
     /// - Parameters:
-    ///   - limit: the silence that a node may have.
-    ///   - isLinked: whether a link to it works.
+    ///   - limit: how long the node may be silent.
+    ///   - isLinked: whether any link to it is working.
     func end(_ limit: Duration, isLinked: Bool) -> Instant {
         let silent = heardAt + limit
         return isLinked ? silent : min(silent, answeredAt + limit * Self.unansweredFactor)

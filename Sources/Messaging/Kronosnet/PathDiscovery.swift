@@ -1,46 +1,46 @@
 internal import ClusterTypes
 
-/// Finds the largest datagram that reaches the other end of a link in one piece.
+/// Path MTU discovery: finds the largest datagram that reaches the other end of a link without fragmentation.
 ///
-/// Begins with the largest there is, which the kernel refuses with the interface's MTU; when that size does not get an answer, the
-/// path is narrower than the interface, and halving the interval finds out how narrow.
+/// It starts with the largest possible size, which the kernel rejects with the interface's MTU. If a probe of that size
+/// gets no reply, the path MTU is smaller than the interface's, and a binary search finds it.
 ///
-/// - Source: threads_pmtud.c of kronosnet 1.25; RFC 1191. A lost probe is repeated before its size is given up.
+/// - Source: threads_pmtud.c of kronosnet 1.25; RFC 1191. A lost probe is retried before its size is ruled out.
 struct PathDiscovery: Equatable {
     static let largestPacket = 65535
-    /// 16 halvings suffice; more means that the MTU changes while it is looked for.
+    /// A binary search needs at most 16 steps. Needing more means that the MTU is changing during the search.
     static let stepLimit = 30
     static let tries = 3
     static let shortestWait: Duration = .milliseconds(250)
-    /// After a search that found nothing.
+    /// The delay before retrying after a failed search.
     static let pause: Duration = .seconds(1)
 
     struct Probe: Equatable {
-        /// With the headers of IP and UDP.
+        /// The probe size, including the IP and UDP headers.
         var size: Int
-        /// The largest size known to pass and the smallest known not to.
+        /// The largest size known to work. `bad` is the smallest size known to fail.
         var good: Int
         var bad: Int?
-        /// Whether `good` is a probe's size, and not that of a ping.
+        /// Whether a probe has confirmed `good`, which starts as the size of a ping.
         var isAnswered = false
         var triesLeft: Int
         var stepsLeft: Int
         var deadline: Instant
     }
 
-    /// The content that fits into one packet; `nil` until the path is known.
+    /// The payload size that fits in one packet; `nil` until it has been discovered.
     private(set) var mtu: Int?
     private(set) var probe: Probe?
-    /// When to look again.
+    /// The start time of the next search.
     private var nextStart: Instant?
-    /// Nothing passed at the last search, so the link cannot be used.
+    /// Whether the last search found no working size, which makes the link unusable.
     private(set) var hasFailed = false
 
     var deadline: Instant? { probe?.deadline ?? nextStart }
 
     init() {}
 
-    /// Begins to look, when the link came up or the interval is over.
+    /// Starts a search, after the link came up or the discovery interval passed.
     mutating func start(_ path: Path, now: Instant) {
         nextStart = nil
         if let fixed = path.fixedMTU {
@@ -54,7 +54,7 @@ struct PathDiscovery: Equatable {
         choose(Self.largestPacket, path)
     }
 
-    /// Begins to look because what was found may no longer hold; until it is found again, a size that always passes is used.
+    /// Starts a search because the known MTU may be outdated. A safe minimum is used until the search finishes.
     mutating func restart(assuming length: Int, _ path: Path, now: Instant) {
         if mtu != nil { mtu = length }
         start(path, now: now)
@@ -62,7 +62,7 @@ struct PathDiscovery: Equatable {
 
     mutating func stop() { (probe, nextStart) = (nil, nil) }
 
-    /// What to send when the deadline has come.
+    /// Returns the probe to send, if one is due.
     mutating func advance(_ path: Path, now: Instant) -> Sending? {
         if probe == nil, let start = nextStart, start <= now { self.start(path, now: now) }
         guard var current = probe, current.deadline <= now else { return nil }
@@ -78,13 +78,13 @@ struct PathDiscovery: Equatable {
 
     struct Sending: Equatable {
         var size: Int
-        /// Of the packet before it is encrypted.
+        /// The packet's length before encryption.
         var length: Int
     }
 
-    /// The kernel does not send so much.
+    /// Handles a probe that the kernel rejected as too large.
     ///
-    /// - Parameter limit: the MTU that it knows; 0 when it does not say.
+    /// - Parameter limit: the MTU that the kernel reported; 0 if it is unknown.
     mutating func refused(limit: Int, _ path: Path, now: Instant) {
         guard let current = probe else { return }
         if limit > current.good, limit < current.size {
@@ -95,7 +95,7 @@ struct PathDiscovery: Equatable {
         }
     }
 
-    /// The other end has received a probe.
+    /// Handles the peer's reply to a probe.
     mutating func answered(size: Int, _ path: Path, now: Instant) {
         guard let current = probe, current.size == size else { return }
         let step = max(1, path.envelope.blockSize)
@@ -110,12 +110,12 @@ struct PathDiscovery: Equatable {
         self.step(to: (size + (current.bad ?? Self.largestPacket)) / 2, path, now: now)
     }
 
-    /// Gives a size up.
+    /// Rules out a size and continues the search.
     private mutating func give(_ size: Int, _ path: Path, now: Instant) {
         guard let current = probe else { return }
         probe?.bad = size
         guard size > current.good + max(1, path.envelope.blockSize) else {
-            // Not even what a ping needs may pass in one piece.
+            // If no probe was answered, even a ping-sized packet may not get through unfragmented.
             finish(current.isAnswered ? current.good : nil, path, now: now)
             return
         }
@@ -133,13 +133,13 @@ struct PathDiscovery: Equatable {
         choose(size, path)
     }
 
-    /// Takes the largest size that the envelope can have within this one.
+    /// Sets the probe to the largest size up to `size` that an encrypted packet can have.
     private mutating func choose(_ size: Int, _ path: Path) {
         let content = path.envelope.contentLength(inDatagram: size - path.overhead)
         probe?.size = path.envelope.sealedLength(content + WireFormat.longestHeader) + path.overhead
     }
 
-    /// - Parameter size: the largest that passes; `nil` when none was found, which leaves what was known before.
+    /// - Parameter size: the largest working size; `nil` if none was found, which keeps the previous MTU.
     private mutating func finish(_ size: Int?, _ path: Path, now: Instant) {
         if let size { mtu = path.envelope.contentLength(inDatagram: size - path.overhead) }
         hasFailed = mtu == nil
@@ -147,16 +147,16 @@ struct PathDiscovery: Equatable {
         nextStart = now + (mtu == nil ? Self.pause : path.interval)
     }
 
-    /// What a search must know of its link.
+    /// The link properties that a search needs.
     struct Path {
         var envelope: Envelope
-        /// The headers of IP and UDP.
+        /// The size of the IP and UDP headers.
         var overhead: Int
         var latency: Duration
         var interval: Duration
         var fixedMTU: Int?
 
-        /// The length of a packet that is `size` on the wire, before it is encrypted.
+        /// Returns the plaintext length of a packet that is `size` bytes on the wire.
         func plainLength(_ size: Int) -> Int {
             envelope.contentLength(inDatagram: size - overhead) + WireFormat.longestHeader
         }

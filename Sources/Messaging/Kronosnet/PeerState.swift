@@ -1,32 +1,32 @@
 internal import ClusterConfiguration
 internal import ClusterTypes
 
-/// Another node: its links, and what of its packets has been seen.
+/// The state of another node: its links and the packets received from it.
 struct PeerState {
     var node: UInt16
     var links: [LinkState]
-    /// Places of the links that data goes over, as the link mode wants it. While no link works, but the node has not been silent for
-    /// long, all that have worked: what is sent may arrive.
+    /// The indices of the links that carry data, chosen by the link mode. If no link works but the node is still
+    /// reachable, these are all links that have ever worked, because packets may still get through.
     var active: [Int] = []
-    /// Places of all links that work, or else of those in `active`.
+    /// The indices of all working links, or the same as `active` if there are none.
     private var working: [Int] = []
     var isReachable = false
-    /// The content of a fragment that every link that works carries, in bytes; `nil` while none works.
+    /// The largest fragment payload that all working links can carry, in bytes; `nil` if no link works.
     private(set) var fragmentLimit: Int?
     private var silence: NodeSilence
-    /// Where round-robin is.
+    /// The current position in round-robin mode.
     private var turn = 0
 
-    /// Whole packets that have arrived.
+    /// The sequence numbers of the packets received completely.
     var arrived = SequenceWindow()
-    /// Packets of which a fragment has arrived.
+    /// The sequence numbers of the packets of which at least one fragment was received.
     var begun = SequenceWindow()
     var reassembly = Reassembly()
     var fingerprints = PacketFingerprints()
     var replays = ReplayFilter()
-    /// Something arrived since the last ping that keeps numbers in step.
+    /// Whether data has arrived since the last sequence-synchronizing ping.
     var hasSentData = false
-    /// Pings come over every link; their numbers are looked at once.
+    /// The sequence number of the last such ping. It arrives on every link but is processed only once.
     var untimedSequence: UInt16 = 0
 
     init(_ peer: KronosnetProtocol.Peer, now: Instant) {
@@ -35,29 +35,30 @@ struct PeerState {
         silence = NodeSilence(now: now)
     }
 
-    /// Something arrived from the node.
+    /// Records that a packet arrived from the node.
     mutating func heard(over link: Int, now: Instant) {
         links[link].health.heard(now: now)
         silence.heard(now: now)
     }
 
-    /// The node answered a ping.
+    /// Records that the node answered a ping.
     mutating func answered(now: Instant) { silence.answered(now: now) }
 
-    /// This node itself did nothing for so long.
+    /// Records that the local node was paused for `duration`.
     mutating func overslept(by duration: Duration, now: Instant) { silence.overslept(by: duration, now: now) }
 
-    /// When the node becomes unreachable if nothing arrives; `nil` when it is.
+    /// Returns the time at which the node becomes unreachable if nothing arrives, or `nil` if it already is.
     func silenceEnd(_ limit: Duration) -> Instant? {
         isReachable ? silence.end(patience(limit), isLinked: links.contains(where: \.isUsable)) : nil
     }
 
-    /// A node that has nothing else to say is pinged, and answers.
+    /// Returns the silence limit, extended to at least two ping intervals, because an idle node sends only pings and
+    /// pongs.
     private func patience(_ limit: Duration) -> Duration {
         max(limit, (links.map(\.parameters.pingInterval).min() ?? .zero) * 2)
     }
 
-    /// Makes the choice of links, and whether the node is reachable, agree with what is known.
+    /// Updates the active links and the node's reachability.
     mutating func update(_ mode: TotemSettings.LinkMode, _ limit: Duration, now: Instant) {
         let usable = links.indices.filter { links[$0].isUsable }
         for link in links.indices { links[link].health.isBackedUp = usable.contains { $0 != link } }
@@ -72,7 +73,7 @@ struct PeerState {
         working = isLinked ? usable : active
     }
 
-    /// Adds the links that the next packet goes over: without a mode all that work.
+    /// Appends the links for the next packet. If `mode` is `nil`, appends all working links.
     mutating func appendRoute(
         _ place: Int, _ mode: TotemSettings.LinkMode?, to links: inout [KronosnetProtocol.LinkIndex]
     ) {
@@ -85,7 +86,7 @@ struct PeerState {
         links.append(.init(peer: place, link: active[turn]))
     }
 
-    /// Whether the node has been heard over configured links for so long that it needs no former ones.
+    /// Returns whether a configured link has worked for long enough that the old links are no longer needed.
     func hasOutgrownFormerLinks(after time: Duration, now: Instant) -> Bool {
         guard links.contains(where: \.parameters.isFormer) else { return false }
         return links.allSatisfy { link in link.formerSince.map { now - $0 >= time } ?? true }
@@ -94,7 +95,8 @@ struct PeerState {
             }
     }
 
-    /// In passive mode the link of highest priority, of equals the first. Former links serve where no configured one works.
+    /// Returns the links to use. Passive mode picks the first link with the highest priority. Old links are used only
+    /// if no configured link works.
     private func chosen(of working: [Int], _ mode: TotemSettings.LinkMode) -> [Int] {
         let configured = working.filter { !links[$0].parameters.isFormer }
         let usable = configured.isEmpty ? working : configured
@@ -122,7 +124,7 @@ struct LinkState {
     var health: LinkHealth
     var path = PathDiscovery()
     var counters = LinkCounters()
-    /// Since when the link is not configured any more.
+    /// When the link was removed from the configuration.
     var formerSince: Instant?
 
     init(_ parameters: LinkParameters, now: Instant) {
@@ -132,7 +134,7 @@ struct LinkState {
 
     var isUsable: Bool { health.isConnected && path.mtu != nil }
 
-    /// When something is to be done if nothing happens.
+    /// Returns the time of the link's next ping, probe or timeout.
     func deadline(now: Instant) -> Instant {
         let deadline = health.deadline(parameters, now: now)
         return path.deadline.map { min($0, deadline) } ?? deadline

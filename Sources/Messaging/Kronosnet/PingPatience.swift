@@ -1,16 +1,16 @@
 package import ClusterTypes
 
-/// Finds out which links lose packets, so that some lost pings do not make such a link count as down.
+/// Detects lossy links, so that a few lost pings do not take such a link down.
 ///
-/// Kronosnet drops all packets to and from a node whose last link is down, and needs three answers to believe in it again: on a
-/// network that loses packets that is what ends rings. Where a node has one link only, a link that goes down late costs nothing
-/// but an early sign of the node's death; where it has several, the next one must take over in time.
+/// knet drops all traffic for a node whose last link is down, and needs three pongs to bring the link back up. On a
+/// lossy network, this is what breaks rings. With a single link, a longer timeout only delays an early sign of node
+/// failure. With multiple links, the timeout must stay short so that the next link takes over in time.
 package struct PingPatience {
-    /// What kronosnet has counted for a link.
+    /// A link's ping counters and state.
     package struct Count: Equatable {
         package var sent: UInt64
         package var answered: UInt64
-        /// How often the link went down.
+        /// The number of times that the link went down.
         var downs: UInt64
         package var isConnected: Bool
 
@@ -25,36 +25,37 @@ package struct PingPatience {
     private struct Entry {
         let node: NodeID
         var downs: UInt64
-        /// Pings without an answer at the last looks since the link came up: lost ones, and those on their way.
+        /// The number of unanswered pings, whether lost or in flight, at each recent check since the link came up.
         var recent: [Int64] = []
-        /// The lost ones that are known of.
+        /// The number of pings known to be lost.
         var lost: Int64?
         var patientUntil: Instant?
     }
 
-    /// Pings and looks have different rhythms: at one of the looks no ping is on its way, or no more than always.
+    /// Checks are out of step with pings, so at least one of this many checks sees the minimum number of pings in
+    /// flight.
     private static let lookCount = 5
     static let memory: Duration = .seconds(1800)
     private var entries: [Entry] = []
 
     package init() {}
 
-    /// What the log says of a change.
+    /// Returns the log message for a change in the ping timeout.
     package static func report(_ isPatient: Bool, _ link: Int, _ node: NodeID, _ timeout: Duration) -> String {
         "link \(link) to node \(node) is \(isPatient ? "losing" : "no longer losing") packets; "
             + "its ping timeout is now \(timeout.milliseconds) ms"
     }
 
-    /// Looks at a link, several times while kronosnet would take it for down.
+    /// Checks a link for packet loss. Call this several times within the link's ping timeout.
     ///
-    /// - Returns: whether to be patient from now on; `nil` when nothing changes.
+    /// - Returns: whether to use the longer timeout from now on; `nil` if nothing changes.
     package mutating func look(at node: NodeID, _ count: Count, now: Instant) -> Bool? {
         let index = entries.firstIndex { $0.node == node } ?? entries.count
         if index == entries.count { entries.append(Entry(node: node, downs: count.downs)) }
         var entry = entries[index]
         defer { entries[index] = entry }
         guard count.isConnected, count.downs == entry.downs else {
-            // The last pings to a node that died are no losses.
+            // Do not count the last pings to a failed node as packet loss.
             (entry.downs, entry.recent, entry.lost) = (count.downs, [], nil)
             return nil
         }
@@ -69,6 +70,6 @@ package struct PingPatience {
         return isPatient == wasPatient ? nil : isPatient
     }
 
-    /// The link is set up anew, with the usual timeout.
+    /// Resets a link's history after it is reconfigured, so that it uses the normal timeout.
     package mutating func forget(_ node: NodeID) { entries.removeAll { $0.node == node } }
 }

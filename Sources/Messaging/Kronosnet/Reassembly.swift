@@ -1,7 +1,7 @@
-/// Puts the fragments of a node's packets together again.
+/// Reassembles the fragments of one node's packets.
 ///
-/// A fragment in its turn is appended to what is there; one that is early waits, so no size or place in a packet is ever computed
-/// from what a sender claims. At most 32 packets of 64 KiB are under way for a node; the oldest makes room.
+/// An in-order fragment is appended, and an early one is held, so no size or offset is ever computed from values that
+/// the sender claims. At most 32 packets of 64 KiB are in progress per node; the oldest is evicted to make room.
 ///
 /// - Source: kronosnet 1.25 (KNET_DEFRAG_BUFFERS).
 struct Reassembly {
@@ -11,19 +11,19 @@ struct Reassembly {
         let sequence: UInt16
         let count: Int
         var content: [UInt8] = []
-        /// The fragment that is to be appended, from 1.
+        /// The one-based number of the next fragment to append.
         var next = 1
         var early: [(fragment: Int, content: [UInt8])] = []
         var length = 0
     }
 
-    /// The oldest first.
+    /// The packets in progress, oldest first.
     private var partials: [Partial] = []
 
-    /// Packets under way.
+    /// The number of packets in progress.
     var count: Int { partials.count }
 
-    /// Takes one fragment; the whole packet when it was the last one missing.
+    /// Adds one fragment, and returns the complete packet if it was the last one missing.
     ///
     /// Duplicates, fragments that contradict earlier ones, and those that would make the packet too large are dropped.
     mutating func take(_ header: DataHeader, _ content: UnsafeRawBufferPointer) -> [UInt8]? {
@@ -48,16 +48,16 @@ struct Reassembly {
         return partials[index].next > header.fragmentCount ? partials.remove(at: index).content : nil
     }
 
-    /// Whether fragments of this packet wait for others.
+    /// Returns whether this packet is partly reassembled.
     func isUnderWay(_ sequence: UInt16) -> Bool { partials.contains { $0.sequence == sequence } }
 
-    /// Another first fragment has arrived for this number: what was built on the earlier one is dropped.
+    /// Discards a partial packet because a different first fragment has arrived with the same sequence number.
     mutating func restart(_ sequence: UInt16) { partials.removeAll { $0.sequence == sequence && $0.next > 1 } }
 
     mutating func forget() { partials.removeAll() }
 
     private mutating func place(of header: DataHeader, expecting length: Int) -> Int {
-        // Nearly always the latest.
+        // Search from the end, because it is almost always the newest packet.
         if let index = partials.lastIndex(where: { $0.sequence == header.sequence }) { return index }
         if partials.count == Self.packetLimit { partials.removeFirst() }
         var partial = Partial(sequence: header.sequence, count: header.fragmentCount)

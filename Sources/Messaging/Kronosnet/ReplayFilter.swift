@@ -1,21 +1,22 @@
 internal import ClusterTypes
 
-/// Tells the data packets that a node sends now from recorded ones that an attacker sends again in its name.
+/// Distinguishes a node's current data packets from recorded ones that an attacker replays.
 ///
-/// Kronosnet's numbers have 16 bits and start at 1 with every run of a daemon, so they cannot tell. Lockstep adds 16 bits, the
-/// lap, which starts at a random value and grows whenever the numbers wrap. A node states its lap in every pong. A pong cannot be
-/// replayed, because it must echo the time of a ping that is still unanswered. Libknet states no lap and is not filtered.
+/// knet sequence numbers cannot do this, because they have 16 bits and restart at 1 whenever the daemon starts.
+/// Lockstep adds a 16-bit lap counter, which starts at a random value and is incremented whenever the sequence number
+/// wraps. A node includes its lap in every pong. A pong cannot be replayed, because it must echo the timestamp of a
+/// ping that is still unanswered. libknet sends no lap, so its packets are not filtered.
 struct ReplayFilter {
-    /// A busy node may be so many laps ahead of its last pong.
+    /// The number of laps by which a busy node may be ahead of its last pong.
     private static let lapsAhead: UInt16 = 3
-    /// Pings to one node that are remembered; the answer to an older one says nothing about the lap.
+    /// The number of unanswered pings remembered per node. A pong for an older ping does not update the lap.
     private static let pingLimit = 32
-    /// The least time between pings that are sent because a packet did not fit.
+    /// The minimum time between extra pings triggered by packets with an unexpected lap.
     private static let questionInterval: Duration = .milliseconds(20)
 
-    /// `nil` until the node has stated one.
+    /// The node's lap; `nil` until it has sent one.
     private(set) var lap: UInt16?
-    /// Ascending.
+    /// The send times of the unanswered pings, oldest first.
     private var unansweredPings: [Instant] = []
     private var nextQuestion: Instant?
 
@@ -27,7 +28,7 @@ struct ReplayFilter {
         unansweredPings.append(now)
     }
 
-    /// Takes a pong.
+    /// Processes a pong.
     ///
     /// - Returns: whether it shows that the node has restarted.
     mutating func answered(pingSentAt moment: Instant, lap stated: UInt16?) -> Bool {
@@ -37,28 +38,30 @@ struct ReplayFilter {
         return lap != nil && !(stated.map(admits(lap:)) ?? false)
     }
 
-    /// The node may have restarted: whether to ping it out of turn.
+    /// Returns whether to send an extra ping to a node that may have restarted.
     mutating func shouldAsk(at now: Instant) -> Bool {
         guard nextQuestion ?? now <= now else { return false }
-        // Not so often that the pings whose answers are on their way are forgotten.
+        // Limit extra pings, so that they do not evict pings whose pongs are still in flight.
         guard unansweredPings.count < Self.pingLimit / 2 else { return false }
         nextQuestion = now + Self.questionInterval
         return true
     }
 }
 
-/// What the packets with the latest numbers began with, so that a packet is a duplicate only if its content is the same too.
+/// Hashes of the start of recent packets, so that a packet is a duplicate only if its content matches as well as its
+/// number.
 ///
-/// Otherwise a replayed packet that no ``ReplayFilter`` stops would shut out the real packet that later has its number.
+/// Otherwise, a replayed packet that gets past the ``ReplayFilter`` would block the real packet that later has the same
+/// number.
 struct PacketFingerprints {
-    /// Covers Totem's headers, with the ring and the number of the message or token.
+    /// Covers the Totem headers, including the ring ID and the message or token sequence number.
     private static let prefixLength = 64
 
     private var prints = [UInt32](repeating: 0, count: SequenceWindow.length)
 
-    /// Remembers a whole packet, or its first fragment.
+    /// Records the hash of a complete packet or its first fragment.
     ///
-    /// - Returns: whether the last packet with that number was another one.
+    /// - Returns: whether the previous packet with this number had different content.
     mutating func replace(_ number: UInt16, with content: UnsafeRawBufferPointer) -> Bool {
         let multiplier: UInt64 = 0x9E37_79B9_7F4A_7C15
         let end = min(content.count, Self.prefixLength)

@@ -1,16 +1,16 @@
-/// The numbers of the packets of one node that have been seen, so that what travels on two links arrives once.
+/// The sequence numbers seen from one node, so that a packet sent over two links is delivered only once.
 ///
-/// Remembers the last 4096; what is further from the newest number starts anew there, in either direction: the numbers have 16 bits
-/// and go round, and a node that starts again begins with 1.
+/// The window covers the last 4096 numbers. A number further than that from the newest, in either direction, resets the
+/// window, because numbers wrap at 16 bits and a restarted node begins again at 1.
 ///
-/// - Source: kronosnet 1.25 (KNET_CBUFFER_SIZE). Numbers skip 0 when they go round, which may cost the window one place.
+/// - Source: kronosnet 1.25 (KNET_CBUFFER_SIZE). Numbers skip 0 when they wrap, which can shorten the window by one.
 struct SequenceWindow: Equatable {
     static let length = 4096
 
     private var newest: UInt16?
     private var seen = [UInt64](repeating: 0, count: length / 64)
 
-    /// Moves the window to a number and tells whether it was seen before.
+    /// Advances the window to `number` if necessary, and returns whether that number was seen before.
     mutating func contains(_ number: UInt16) -> Bool {
         guard let newest else {
             self.newest = number
@@ -32,7 +32,7 @@ struct SequenceWindow: Equatable {
 
     mutating func remove(_ number: UInt16) { clear(number) }
 
-    /// Nothing has been seen.
+    /// Whether no number has been seen.
     var isEmpty: Bool { newest == nil }
 
     mutating func forget() {

@@ -1,28 +1,30 @@
 internal import ClusterTypes
 
-/// Kronosnet's packets, version 1: lengths, numbers, and how fields are read and written.
+/// The lengths and constants of knet's wire format, version 1.
 ///
-/// - Source: onwire.h of kronosnet 1.25, packed structures. Node and sequence numbers are in network byte order; what comes back
-///   to its sender unread, a ping's time and a probe's size, is in the sender's own.
-/// - Deviation: data packets and pongs carry the sender's lap (see ``ReplayFilter``) in bytes that libknet does not read.
+/// - Source: the packed structures in onwire.h of kronosnet 1.25. Node and sequence numbers are in network byte order.
+///   Fields that the peer only echoes (a ping's timestamp and a probe's size) are in the sender's byte order.
+/// - Deviation: data packets and pongs carry the sender's lap (see ``ReplayFilter``) in bytes that libknet does not
+///   read.
 package enum WireFormat {
     static let version: UInt8 = 1
-    /// Version, type, node and two unused bytes, in front of every packet.
+    /// The length of the header that starts every packet: version, type, node and two unused bytes.
     static let commonLength = 6
-    /// With what stands in front of the content of a data packet.
+    /// The total length of a data packet's headers.
     package static let dataHeaderLength = 14
     package static let pingLength = 26
     static let probeHeaderLength = 9
-    /// What kronosnet subtracts for headers when it computes how much content fits: the longest of them.
+    /// The length of the longest header, which libknet subtracts when it computes the payload size.
     static let longestHeader = 26
-    /// The largest content of all fragments of a packet together, in bytes: KNET_MAX_PACKET_SIZE.
+    /// The maximum payload of a reassembled packet, in bytes: KNET_MAX_PACKET_SIZE.
     package static let contentLimit = 65536
-    /// Fragments are numbered from 1 in one byte.
+    /// The maximum number of fragments, which are numbered from 1 in a single byte.
     static let fragmentLimit = 255
-    /// The shortest content of a fragment with which the largest packet can still be sent, in bytes.
+    /// The smallest fragment payload, in bytes, with which the largest packet can still be sent.
     static let shortestFragment = (contentLimit + fragmentLimit - 1) / fragmentLimit
 
-    /// In a pong, in the place of the ping's flag `timed`, which is 0 or 1: the sequence field holds the sender's lap.
+    /// In a pong, this value replaces the ping's `timed` flag (0 or 1) to show that the sequence field contains the
+    /// sender's lap.
     static let lapMarker: UInt8 = 0x4C
 
     enum Kind: UInt8 {
@@ -34,22 +36,22 @@ package enum WireFormat {
     }
 }
 
-/// The fields of a data packet: a fragment of a packet of Totem's.
+/// The header of a data packet, which carries one fragment of a Totem packet.
 package struct DataHeader: Equatable {
     var node: UInt16
     var sequence: UInt16
-    /// The number of a compression model; 0 is none.
+    /// The ID of the compression model; 0 means uncompressed.
     var compression: UInt8 = 0
     var isBroadcast: Bool
     package var fragmentCount: Int
-    /// From 1; 0 in a packet of one fragment.
+    /// The one-based fragment number; 0 if the packet is not fragmented.
     package var fragment: Int
     /// Corosync uses channel 0 only.
     var channel: UInt8 = 0
-    /// The upper 16 bits of the packet's number, in two bytes of padding. Meaningless in packets of libknet.
+    /// The upper 16 bits of the sequence number, stored in two padding bytes. Meaningless in packets from libknet.
     var lap: UInt16 = 0
 
-    /// Writes the header; `bytes` has room for ``WireFormat/dataHeaderLength``.
+    /// Writes the header. `bytes` must have room for ``WireFormat/dataHeaderLength`` bytes.
     package func write(to bytes: UnsafeMutableRawBufferPointer) {
         guard bytes.count >= WireFormat.dataHeaderLength else { return }
         bytes[0] = WireFormat.version
@@ -67,34 +69,34 @@ package struct DataHeader: Equatable {
     }
 }
 
-/// A packet as it arrived, already authenticated when there is a key.
+/// A received packet, already authenticated if there is a key.
 enum Packet: Equatable {
-    /// The content follows ``WireFormat/dataHeaderLength`` bytes.
+    /// The payload follows the first ``WireFormat/dataHeaderLength`` bytes.
     case data(DataHeader)
     case ping(Ping)
-    /// `lap`: that of the node that answers; `nil` from libknet.
+    /// `lap` is the responding node's lap; `nil` if it uses libknet.
     case pong(Ping, lap: UInt16? = nil)
-    /// A packet as large as might pass; whoever receives it says so.
+    /// A path MTU probe, which the receiver acknowledges with `pathReply`.
     case pathProbe(node: UInt16, link: UInt8, size: UInt16)
     case pathReply(node: UInt16, link: UInt8, size: UInt16)
 
-    /// A sign of life, and its echo.
+    /// The fields of a ping, which the pong echoes.
     struct Ping: Equatable {
         var node: UInt16
-        /// The sender's number of the link; an echo keeps it.
+        /// The sender's link number, which the pong preserves.
         var link: UInt8
-        /// The sender's clock; only the sender reads it.
+        /// The sender's timestamp, which only the sender interprets.
         var seconds: UInt64
         var nanoseconds: UInt64
-        /// The number of the last data packet; 0 says that the sender has just started.
+        /// The sequence number of the last data packet; 0 if the sender has just started.
         var sequence: UInt16
-        /// Sent because of the clock and not to keep sequence numbers in step.
+        /// True for a regular timed ping; false for one sent to synchronize sequence numbers.
         var isTimed: Bool
     }
 
     enum Malformation: Error, Equatable { case tooShort, otherVersion(UInt8), unknownKind(UInt8) }
 
-    /// Reads the headers; every length is checked.
+    /// Parses the headers, checking every length.
     init(_ bytes: UnsafeRawBufferPointer) throws(Malformation) {
         guard bytes.count > WireFormat.commonLength else { throw .tooShort }
         guard bytes[0] == WireFormat.version else { throw .otherVersion(bytes[0]) }
@@ -127,9 +129,9 @@ enum Packet: Equatable {
         }
     }
 
-    /// The bytes of a control packet.
+    /// Encodes a control packet.
     ///
-    /// - Parameter length: of a probe, filled with zeros.
+    /// - Parameter length: for a probe, the length to which it is padded with zeros.
     func bytes(length: Int = 0) -> [UInt8] {
         switch self {
         case .data(let header):

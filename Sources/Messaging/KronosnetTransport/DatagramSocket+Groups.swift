@@ -1,8 +1,8 @@
 internal import Glibc
 
-// What plain datagrams need beyond kronosnet's: fragments made by IP, and addresses that several nodes share.
+// Socket features that only the udp and udpu transports need: IP fragmentation, multicast and broadcast.
 extension DatagramSocket {
-    /// Lets IP cut datagrams that are larger than the network's packets: the messages about members of a large cluster are.
+    /// Lets IP fragment datagrams that exceed the MTU, as the membership messages of a large cluster do.
     func allowFragments() {
         let isSix = local.family == AF_INET6
         _ = set(
@@ -10,7 +10,7 @@ extension DatagramSocket {
             isSix ? IPV6_PMTUDISC_DONT : IP_PMTUDISC_DONT)
     }
 
-    /// Prepares sending to multicast and broadcast addresses, over the network of this socket's own address.
+    /// Enables sending to multicast and broadcast addresses through the interface that has this socket's address.
     func sendToGroups(hops: Int) throws(TransportFailure) {
         var interface = in_addr(s_addr: number)
         let isSet =
@@ -20,7 +20,7 @@ extension DatagramSocket {
         if !isSet { throw .latest("cannot enable multicast on \(local)") }
     }
 
-    /// Receives what comes to a multicast address over the network of `interface`; to a broadcast address it comes anyway.
+    /// Joins a multicast group on `interface`. A broadcast address needs no join.
     func join(_ group: SocketAddress, at interface: SocketAddress) throws(TransportFailure) {
         guard number != INADDR_BROADCAST else { return }
         var request = ip_mreq(
@@ -33,7 +33,7 @@ extension DatagramSocket {
 
     private var number: in_addr_t { Self.number(local) }
 
-    /// An IPv4 address as the system keeps it.
+    /// Returns an IPv4 address in network byte order.
     private static func number(_ address: SocketAddress) -> in_addr_t {
         address.addressBytes.withUnsafeBytes { $0.count == 4 ? $0.loadUnaligned(as: in_addr_t.self) : 0 }
     }

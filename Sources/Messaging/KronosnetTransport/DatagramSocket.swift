@@ -2,22 +2,24 @@ internal import CLinux
 internal import Glibc
 internal import Kronosnet
 
-/// A UDP socket at one of this node's addresses: the fragments of a packet leave with one system call, and arrive with one.
+/// A UDP socket bound to one of this node's addresses. All fragments of a packet are sent or received in one system
+/// call.
 ///
 /// - Source: udp(7), UDP_SEGMENT and UDP_GRO; ip(7), IP_RECVERR.
 final class DatagramSocket {
-    /// What kronosnet asks for: KNET_RING_RCVBUFF.
+    /// The socket buffer size that libknet requests: KNET_RING_RCVBUFF.
     private static let bufferSize: Int32 = 8 << 20
-    /// The largest payload of UDP over IPv4, and the datagrams that every kernel cuts with one call.
+    /// The maximum UDP payload over IPv4. `segmentLimit` is the number of segments per call that all kernels support.
     private static let callLimit = 65507
     private static let segmentLimit = 64
-    /// Bytes that wait for room in the socket's buffer; beyond that packets are dropped, and Totem sends again.
+    /// The maximum number of bytes queued while the socket buffer is full. Further packets are dropped, and Totem
+    /// retransmits them.
     private static let queueLimit = 4 << 20
 
     let local: SocketAddress
     let endpoint: Endpoint
     let descriptor: Int32
-    /// Whether the kernel cuts for every destination; some network paths refuse.
+    /// Whether to use UDP segmentation offload. Some network paths do not support it.
     var cuts = true
     private var queue: [Waiting] = []
     private var queuedBytes = 0
@@ -28,12 +30,14 @@ final class DatagramSocket {
         var destination: SocketAddress
     }
 
-    /// - Parameter waitsForAddress: no interface need have the address yet. The socket then works from the moment that one has.
-    /// - Throws: when the address is in use, or not local and not waited for.
+    /// - Parameter waitsForAddress: whether to bind even if no interface has the address yet. The socket starts working
+    ///   when the address appears.
+    /// - Throws: if the address is in use, or if it is not local and `waitsForAddress` is false.
     init(_ local: SocketAddress, waitsForAddress: Bool = false) throws(TransportFailure) {
         self.local = local
         endpoint = local.endpoint
-        // Kept only once it is bound: `deinit` runs also when a complete object throws, and would close it a second time.
+        // Store the descriptor only after binding: `deinit` also runs if a fully initialized object throws, and would
+        // close it twice.
         let descriptor = lockstep_open_datagrams(local.family, Self.bufferSize)
         if descriptor < 0 { throw .latest("cannot create a socket for \(local)") }
         if waitsForAddress, !local.isLocal {
@@ -45,18 +49,19 @@ final class DatagramSocket {
         guard isBound else {
             let failure = TransportFailure.latest("cannot bind to \(local)")
             Glibc.close(descriptor)
-            // For its words, and not before: an agent that starts just then would keep the port of the check for a moment.
+            // Check only after a failure, to get a better message. If an agent were forked during the check, it would
+            // briefly hold the port.
             try local.checkIsFree()
             throw failure
         }
         self.descriptor = descriptor
-        // Without it datagrams come one by one.
+        // Enable UDP GRO. If this fails, datagrams are received one at a time.
         _ = lockstep_join_datagrams(descriptor)
     }
 
     deinit { Glibc.close(descriptor) }
 
-    /// Marks what is sent with a differentiated services code point; 0 is IPTOS_LOWDELAY, as kronosnet's.
+    /// Sets the DSCP of outgoing packets. As in libknet, 0 selects IPTOS_LOWDELAY.
     ///
     /// - Source: RFC 2474; `ip_dscp` of corosync.conf(5).
     func mark(_ codePoint: Int) {
@@ -69,7 +74,7 @@ final class DatagramSocket {
 
     enum Outcome: Equatable {
         case sent
-        /// Waits until there is room.
+        /// Queued until the socket buffer has room.
         case queued
         /// Too large for the interface.
         case tooLarge
@@ -78,9 +83,9 @@ final class DatagramSocket {
 
     var isWaiting: Bool { !queue.isEmpty }
 
-    /// Sends datagrams that stand one after the other.
+    /// Sends datagrams that are stored back to back.
     ///
-    /// - Parameter segment: the length of each but the last.
+    /// - Parameter segment: the length of each datagram except the last.
     func send(_ bytes: UnsafeRawBufferPointer, segment: Int, to destination: SocketAddress) -> Outcome {
         if isWaiting { return enqueue(bytes, segment, destination) }
         var rest = bytes
@@ -98,7 +103,7 @@ final class DatagramSocket {
 
     private struct CallFailure: Error { var code: Int32 }
 
-    /// One call; errors that belong to datagrams sent before do not count.
+    /// Sends as much as one system call allows. Errors caused by earlier datagrams are retried.
     private func sendSome(
         _ bytes: UnsafeRawBufferPointer, _ segment: Int, _ destination: SocketAddress
     ) -> Result<Int, CallFailure> {
@@ -116,14 +121,14 @@ final class DatagramSocket {
             attempts -= 1
             switch code {
             case EINVAL where usesCuts, EIO where usesCuts, ENOPROTOOPT where usesCuts:
-                // The kernel or the interface cannot cut, or the datagrams are too large: the plain way will tell.
+                // Either segmentation is unsupported or the datagrams are too large. Sending without it shows which.
                 let result = sendPlain(bytes, segment, destination)
                 if case .success = result { cuts = false }
                 return result
             case EINTR where attempts > 0: continue
             case ECONNREFUSED where attempts > 0, EHOSTUNREACH where attempts > 0, ENETUNREACH where attempts > 0,
                 EHOSTDOWN where attempts > 0, ENONET where attempts > 0, EPROTO where attempts > 0:
-                // Said of an earlier datagram; whether it also holds of this one the next attempt shows.
+                // This error is about an earlier datagram. Retry to see whether it also applies to this one.
                 continue
             default: return .failure(CallFailure(code: code))
             }
@@ -147,17 +152,17 @@ final class DatagramSocket {
         return .queued
     }
 
-    /// Sends what waits, as far as there is room.
+    /// Sends the queued datagrams until the socket buffer is full again.
     func sendWaiting() {
         let waiting = queue
         (queue, queuedBytes) = ([], 0)
         for entry in waiting {
-            // What is still refused is appended again, in order.
+            // Datagrams that still do not fit are requeued in order.
             _ = entry.bytes.withUnsafeBytes { send($0, segment: entry.segment, to: entry.destination) }
         }
     }
 
-    // MARK: Errors of the network
+    // MARK: Network errors
 
     struct NetworkError {
         var code: Int32
@@ -165,11 +170,11 @@ final class DatagramSocket {
         /// The MTU, where the code is EMSGSIZE; 0 when it is not known.
         var limit: Int
         var destination: SocketAddress
-        /// Whose ICMP message it was.
+        /// The host that sent the ICMP message.
         var reporter: SocketAddress
     }
 
-    /// What the network said of datagrams since the last call.
+    /// Returns the errors queued on the socket since the last call.
     func takeErrors() -> [NetworkError] {
         var errors: [NetworkError] = []
         var error = lockstep_datagram_error()

@@ -4,21 +4,21 @@ package import EventLoop
 internal import Glibc
 internal import Kronosnet
 
-/// Totem's packets in plain datagrams, as corosync sends them with `transport: udpu`, to each node, and `transport: udp`, to an
-/// address that all nodes listen to.
+/// Sends Totem packets as plain UDP datagrams, as Corosync does with `transport: udpu` (unicast) and `transport: udp`
+/// (multicast or broadcast).
 ///
-/// One link, no encryption, and no word on which nodes can be reached: Totem's timeouts find that out.
+/// There is one link, no encryption and no reachability reporting, so only Totem's timeouts detect failed nodes.
 ///
-/// - Source: corosync.conf(5); what corosync 3.1.7 sends.
+/// - Source: corosync.conf(5); the packets that corosync 3.1.7 sends.
 package final class DatagramTransport: PacketTransport {
-    /// Receiving calls in one go before timers and other descriptors get their turn.
+    /// The maximum number of receive calls before yielding to timers and other descriptors.
     private static let batchLimit = 8
 
     private var settings: TransportSettings
     private let loop: EventLoop
     private let receiver: Receiver
     private let own: DatagramSocket
-    /// Where packets for all nodes arrive.
+    /// The socket that receives multicast or broadcast packets.
     private let shared: DatagramSocket?
     private let arrivals = ReceiveBuffers()
     private var complaints = ComplaintLimiter()
@@ -32,10 +32,10 @@ package final class DatagramTransport: PacketTransport {
         var receivedBytes = 0
     }
 
-    /// Opens this node's socket and starts to receive.
+    /// Opens this node's socket and starts receiving.
     ///
     /// - Parameter receive: called on `loop`, never from within this initialiser.
-    /// - Throws: when an address is in use or not local.
+    /// - Throws: if an address is in use or not local.
     package init(
         _ settings: TransportSettings, loop: EventLoop, receive: @escaping (TransportEvent) -> Void
     ) throws(TransportFailure) {
@@ -91,7 +91,7 @@ package final class DatagramTransport: PacketTransport {
         }
     }
 
-    /// What fails is lost, as on any network.
+    /// Sends a packet. Send errors are treated as packet loss.
     private func transmit(_ packet: [UInt8], to destination: SocketAddress) {
         let outcome = packet.withUnsafeBytes { own.send($0, segment: packet.count, to: destination) }
         if outcome == .queued { try? watch(own, for: [.readable, .writable]) }
@@ -109,7 +109,7 @@ package final class DatagramTransport: PacketTransport {
 
     private func take(_ group: ReceiveBuffers.Group) {
         let source = SocketAddress(group.source).addressBytes
-        if source == own.local.addressBytes { return }  // What this node sent to all.
+        if source == own.local.addressBytes { return }  // This node's own multicast.
         let peer = settings.peers.first { $0.links.first?.remote.addressBytes == source }
         guard peer != nil || !settings.blocksUnlistedAddresses else {
             let text = "Packet rejected from \(Endpoint(group.source)): the address is not in the nodelist"
@@ -125,7 +125,7 @@ package final class DatagramTransport: PacketTransport {
         }
     }
 
-    /// Only the machine of a node knows whether a daemon listens there.
+    /// Handles "port unreachable" errors. Only errors from the node itself show that its daemon is not listening.
     private func takeErrors(of socket: DatagramSocket) {
         for error in socket.takeErrors() where error.code == ECONNREFUSED {
             if error.reporter.addressBytes == error.destination.addressBytes, let host = error.destination.host,
@@ -153,9 +153,9 @@ package final class DatagramTransport: PacketTransport {
 
     package func changeKeys(phase: UInt32) {}
 
-    // MARK: Figures
+    // MARK: Statistics
 
-    /// Whether a node can be reached is not known here: all count as connected.
+    /// Reports every link as connected, because this transport does not track reachability.
     package func observeLinks() -> [LinkObservation] {
         settings.peers.compactMap { peer in
             guard let link = peer.links.first else { return nil }
@@ -175,7 +175,7 @@ package final class DatagramTransport: PacketTransport {
 
     package func resetCounters() { traffic = [:] }
 
-    // MARK: End
+    // MARK: Closing
 
     package func close() {
         guard receiver.isOpen else { return }

@@ -2,9 +2,9 @@ internal import ClusterTypes
 internal import Kronosnet
 internal import PacketCryptography
 
-/// The memory in which packets are cut into fragments and sealed, one after the other, as the network gets them.
+/// The buffer in which a packet is fragmented and encrypted. The fragments are stored back to back, ready to send.
 final class FragmentBuffer {
-    /// Room for the largest packet in the smallest fragments, with what encryption adds.
+    /// Enough for the largest packet in the smallest fragments, including the encryption overhead.
     private static let size = WireFormat.contentLimit + 256 * 128
 
     private let memory: UnsafeMutableRawBufferPointer
@@ -12,20 +12,20 @@ final class FragmentBuffer {
     init() { memory = .allocate(byteCount: Self.size, alignment: 64) }
     deinit { memory.deallocate() }
 
-    /// Fragments that stand one after the other.
+    /// Fragments stored back to back.
     struct Fragments {
         var bytes: UnsafeRawBufferPointer
-        /// The length of each but the last.
+        /// The length of each fragment except the last.
         var segment: Int
         var count: Int
-        /// What encryption added.
+        /// The number of bytes that encryption added.
         var overhead: Int
     }
 
-    /// Cuts a packet; valid until the next call.
+    /// Fragments and encrypts a packet. The result is valid until the next call.
     ///
-    /// - Parameter target: written into the packet's header.
-    /// - Returns: `nil` when it is too short for a header, or does not fit.
+    /// - Parameter target: the destination node, which is written into the packet's header.
+    /// - Returns: `nil` if the packet is shorter than a header or does not fit.
     func cut(
         _ packet: UnsafeRawBufferPointer, for target: UInt32, as dispatch: KronosnetProtocol.Dispatch,
         sealedBy cipher: PacketCipher?
@@ -59,7 +59,7 @@ final class FragmentBuffer {
             overhead: written - plain)
     }
 
-    /// Seals a packet that is not Totem's.
+    /// Encrypts a control packet, such as a ping.
     func seal(_ packet: [UInt8], by cipher: PacketCipher?) -> UnsafeRawBufferPointer? {
         let saltSize = cipher?.saltSize ?? 0
         guard saltSize + packet.count <= memory.count else { return nil }

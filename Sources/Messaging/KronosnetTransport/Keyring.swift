@@ -2,17 +2,17 @@ internal import ClusterConfiguration
 internal import Kronosnet
 internal import PacketCryptography
 
-/// The keys that packets are sealed with and opened by: one, or two while keys change.
+/// The keys used to encrypt and decrypt packets: normally one, or two during a key change.
 struct Keyring {
     private enum Staged {
         case nothing
-        /// Known for receiving, and not used for sending yet.
+        /// The new key is accepted for receiving but not yet used for sending.
         case cipher(PacketCipher?)
-        /// Used for sending; what is sealed with the old one is opened still.
+        /// The new key is used for sending, and this old key is still accepted for receiving.
         case old(PacketCipher?)
     }
 
-    /// Seals what is sent; `nil` means plain packets.
+    /// The cipher for outgoing packets; `nil` if they are unencrypted.
     private(set) var active: PacketCipher?
     private var staged = Staged.nothing
 
@@ -32,7 +32,7 @@ struct Keyring {
 
     // MARK: Changing
 
-    /// Makes new keys, or that there will be none, known for receiving.
+    /// Starts accepting packets with a new key, or unencrypted packets if `protection` is `nil`.
     mutating func stage(_ protection: TransportSettings.Protection?) throws(TransportFailure) {
         staged = .cipher(try Self.cipher(protection))
     }
@@ -41,15 +41,15 @@ struct Keyring {
         switch (phase, staged) {
         case (1, .cipher(let next)): (active, staged) = (next, .old(active))
         case (2, .old): staged = .nothing
-        default: break  // Keys that did not change here.
+        default: break  // This node's key did not change.
         }
     }
 
     // MARK: Packets
 
-    /// Opens a packet with the keys that are known, the one in use first.
+    /// Verifies and decrypts a packet, trying the active key first.
     ///
-    /// - Returns: the packet, in `buffer` or where it was; `nil` for one that is sealed with no known key.
+    /// - Returns: the plaintext, either in `buffer` or in place; `nil` if no known key matches.
     func open(
         _ packet: UnsafeRawBufferPointer, into buffer: UnsafeMutableRawBufferPointer
     ) -> UnsafeRawBufferPointer? {

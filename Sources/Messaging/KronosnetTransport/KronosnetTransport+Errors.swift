@@ -3,9 +3,9 @@ internal import EventLoop
 internal import Glibc
 internal import Kronosnet
 
-// What the network says of packets that were sent.
+// Handling of ICMP and local errors for sent packets.
 extension KronosnetTransport {
-    /// - Returns: the MTU that the kernel named for a packet it refused; 0 when there was none.
+    /// - Returns: the MTU that the kernel reported for a packet that was too large, or 0 if there was none.
     @discardableResult func takeErrors(of socket: DatagramSocket) -> Int {
         let now = Instant.now()
         var limit = 0
@@ -15,7 +15,8 @@ extension KronosnetTransport {
             case EMSGSIZE: narrowed(error, now)
             case ECONNREFUSED:
                 engine.refused(error.destination.endpoint, now: now, into: &effects)
-                // Only the node's own machine knows whether its daemon listens; a firewall on the way does not.
+                // Trust only errors from the node itself: a firewall on the path cannot know whether the daemon is
+                // listening.
                 if error.reporter.addressBytes == error.destination.addressBytes, let host = error.destination.host,
                     let node = refusedLinks.refused(host, port: error.destination.endpoint.port, at: now)
                 {
@@ -31,7 +32,7 @@ extension KronosnetTransport {
         return limit
     }
 
-    /// A router on the way has a narrower network behind it.
+    /// Handles a router's report that the path MTU is smaller than the packet.
     private func narrowed(_ error: DatagramSocket.NetworkError, _ now: Instant) {
         let destination = error.destination.endpoint
         for (peer, links) in routes.enumerated() {

@@ -2,7 +2,7 @@ package import ClusterConfiguration
 internal import ClusterTypes
 internal import Kronosnet
 
-// Figures.
+// Statistics.
 extension KronosnetTransport {
     package func observeLinks() -> [LinkObservation] {
         var observations: [LinkObservation] = []
@@ -28,7 +28,8 @@ extension KronosnetTransport {
 }
 
 extension KronosnetProtocol.LinkView {
-    /// Under the names of corosync's statistics of a link; nothing is ever tried again here.
+    /// The link statistics under Corosync's key names. The retry counters are always 0, because this transport never
+    /// retries.
     fileprivate var entries: [ConfigurationMap.Entry] {
         var entries: [ConfigurationMap.Entry] = [
             .init(key: "enabled", value: .uint8(1)), .init(key: "connected", value: .uint8(isConnected ? 1 : 0)),

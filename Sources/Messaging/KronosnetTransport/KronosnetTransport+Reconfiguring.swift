@@ -3,11 +3,11 @@ internal import ClusterTypes
 internal import EventLoop
 internal import Kronosnet
 
-// Settings that change while packets flow.
+// Reconfiguration at runtime.
 //
-// Nodes do not read a changed configuration at the same moment, and perhaps not on the same day. So where the address, the port or the
-// number of a link has changed, the old link lives on beside the new one: this node listens at both places, and data takes the old way
-// until the other node answers on the new one, which it does as soon as it has read the change too.
+// Nodes do not reload a changed configuration at the same moment, or even on the same day. So when a link's address,
+// port or number changes, the old link is kept alongside the new one. This node listens on both, and sends data over
+// the old link until the peer responds on the new one, which happens once the peer has reloaded too.
 extension KronosnetTransport {
     package func reconfigure(_ changed: TransportSettings) -> [TransportFailure] {
         var failures: [TransportFailure] = []
@@ -39,7 +39,7 @@ extension KronosnetTransport {
         return failures
     }
 
-    /// The other node uses the new links: the former ones have had their time.
+    /// Removes the old links to a node that now uses the new ones.
     func forgetFormerLinks(to node: NodeID) {
         guard let place = settings.peers.firstIndex(where: { $0.node == node }) else { return }
         var changed = settings
@@ -69,7 +69,8 @@ extension KronosnetTransport {
 }
 
 extension TransportSettings {
-    /// These settings, and behind the links to each node those that have been used and are not configured any more.
+    /// Returns these settings with each peer's previous links, which are no longer configured, appended to its current
+    /// ones.
     func keepingLinks(of running: TransportSettings) -> TransportSettings {
         var result = self
         for index in result.peers.indices {
@@ -82,7 +83,7 @@ extension TransportSettings {
         return result
     }
 
-    /// What the protocol needs of them.
+    /// Returns the settings that the protocol core needs.
     func protocolSettings(_ envelope: Envelope) throws(TransportFailure) -> KronosnetProtocol.Settings {
         var result = KronosnetProtocol.Settings(node: try Self.hostNumber(node))
         for peer in peers {

@@ -3,12 +3,12 @@ package import EventLoop
 internal import Glibc
 internal import Kronosnet
 
-/// Our own kronosnet: the protocol of ``Kronosnet`` on UDP sockets of one event loop.
+/// The built-in knet transport, which runs the ``Kronosnet`` protocol over UDP sockets on one event loop.
 ///
-/// Packets are sealed and sent on the calling thread, with one system call for all fragments of a packet and one sealing for all
-/// destinations; nothing blocks.
+/// Packets are encrypted and sent on the calling thread, without blocking. Each packet is encrypted once for all
+/// destinations, and all its fragments are sent in one system call.
 package final class KronosnetTransport: PacketTransport {
-    /// Receiving calls in one go before timers and other descriptors get their turn.
+    /// The maximum number of receive calls before yielding to timers and other descriptors.
     private static let batchLimit = 8
 
     var settings: TransportSettings
@@ -17,11 +17,11 @@ package final class KronosnetTransport: PacketTransport {
     var engine: KronosnetProtocol
     var keyring: Keyring
     var statistics = SealingStatistics()
-    /// One for each local address, by its bytes.
+    /// One socket per local address, keyed by the address bytes.
     var sockets: [[UInt8]: DatagramSocket] = [:]
-    /// The way to the other end of each link, in the order of the protocol's indices.
+    /// The socket and remote address of each link, indexed like the protocol's peers and links.
     var routes: [[Route]] = []
-    /// Of all remote addresses, without their ports.
+    /// All remote addresses, without ports.
     var listedAddresses: Set<Endpoint> = []
     var complaints = ComplaintLimiter()
     var refusedLinks: RefusedLinks
@@ -37,10 +37,10 @@ package final class KronosnetTransport: PacketTransport {
         var remote: SocketAddress
     }
 
-    /// Opens all links and starts to send and receive.
+    /// Opens all links and starts sending and receiving.
     ///
     /// - Parameter receive: called on `loop`, never from within this initialiser.
-    /// - Throws: when an address is in use, none is local, or the settings ask for what only libknet does.
+    /// - Throws: if an address is in use, no address is local, or the settings require libknet.
     package init(
         _ settings: TransportSettings, loop: EventLoop, receive: @escaping (TransportEvent) -> Void
     ) throws(TransportFailure) {
@@ -69,7 +69,7 @@ package final class KronosnetTransport: PacketTransport {
 
     // MARK: Sockets
 
-    /// The socket at an address of this node; opened when links first need it.
+    /// Returns the socket for a local address, opening it on first use.
     func socket(at local: SocketAddress) throws(TransportFailure) -> DatagramSocket {
         if let known = sockets[local.bytes] { return known }
         let socket = try DatagramSocket(local, waitsForAddress: true)
@@ -83,12 +83,12 @@ package final class KronosnetTransport: PacketTransport {
         try loop.watch(socket.descriptor, for: readiness) { [unowned self] ready in
             if ready.isHungUp { takeErrors(of: socket) }
             if ready.canWrite { sendWaiting(on: socket) }
-            // An error that was not queued is taken by reading, too.
+            // Reading also clears a pending error that was not in the error queue.
             if ready.canRead { readPackets(from: socket) }
         }
     }
 
-    /// Makes routes and listed addresses agree with the settings; every link has a socket.
+    /// Rebuilds the routes and the allowed addresses from the settings. Every link must already have a socket.
     func updateRoutes() {
         routes = settings.peers.map { peer in
             peer.links.compactMap { link in
@@ -127,7 +127,8 @@ package final class KronosnetTransport: PacketTransport {
             engine.sent(packets: cut.count, bytes: cut.bytes.count, over: index)
             if outcome != .sent { failures.append((index, outcome)) }
         }
-        // What follows from them may seal other packets where the fragments are.
+        // Handle failures only after all sends, because handling them may encrypt other packets into the fragment
+        // buffer.
         for (index, outcome) in failures { route(index).map { note(outcome, of: nil, over: index, $0) } }
     }
 
@@ -169,7 +170,7 @@ package final class KronosnetTransport: PacketTransport {
         receiver.pass(.packetsPaused)
     }
 
-    /// - Returns: whether more may be there.
+    /// - Returns: whether more packets may be waiting.
     private func readOnce(from socket: DatagramSocket) -> Bool {
         let now = Instant.now()
         var deadline: Instant?
@@ -180,7 +181,7 @@ package final class KronosnetTransport: PacketTransport {
         return isMore
     }
 
-    /// - Returns: when something is to be done for who sent it, if that may have changed.
+    /// - Returns: the sender's next deadline, if it may have changed.
     private func take(_ group: ReceiveBuffers.Group, at socket: DatagramSocket, _ now: Instant) -> Instant? {
         let source = Endpoint(group.source)
         if settings.blocksUnlistedAddresses {
@@ -190,7 +191,7 @@ package final class KronosnetTransport: PacketTransport {
             }
         }
         var deadline: Instant?
-        // Of packets that arrive together one stands for all: to read the clock twice costs a tenth of the work.
+        // Time only the first packet of a batch, because reading the clock twice costs a tenth of the processing time.
         var isTimed = keyring.active != nil
         group.forEach { datagram in
             let begin = isTimed ? Instant.now() : now
@@ -219,7 +220,7 @@ package final class KronosnetTransport: PacketTransport {
         if isNews, let sender { receiver.pass(.packetsUnreadable(from: sender.node)) }
     }
 
-    /// - Returns: whether it was not said a moment ago.
+    /// - Returns: whether the message was logged, rather than suppressed as a recent duplicate.
     @discardableResult
     func complain(_ text: String, _ severity: TransportEvent.Severity, _ now: Instant) -> Bool {
         guard complaints.admits(text, at: now) else { return false }
@@ -229,7 +230,7 @@ package final class KronosnetTransport: PacketTransport {
 
     // MARK: Effects
 
-    /// Does what the protocol wants; the owner may send and change settings meanwhile.
+    /// Performs the protocol's pending effects. The owner may send packets and change settings during the callbacks.
     func perform() {
         while !effects.isEmpty {
             var batch = spare
@@ -262,7 +263,7 @@ package final class KronosnetTransport: PacketTransport {
 
     private func armWake(at deadline: Instant) {
         if let wake {
-            // One that is early finds nothing to do.
+            // Keep an earlier timer: waking up early is harmless.
             if wake.deadline <= deadline { return }
             loop.cancel(wake.timer)
         }
@@ -271,7 +272,7 @@ package final class KronosnetTransport: PacketTransport {
 
     private func wakeUp() {
         wake = nil
-        // Answers that wait in the sockets count.
+        // Read waiting pongs first, so that their links do not time out.
         for socket in Array(sockets.values) {
             for _ in 0..<Self.batchLimit * 8 where !readOnce(from: socket) { break }
         }
@@ -282,7 +283,7 @@ package final class KronosnetTransport: PacketTransport {
         armWake()
     }
 
-    // MARK: End
+    // MARK: Closing
 
     package func close() {
         guard receiver.isOpen else { return }

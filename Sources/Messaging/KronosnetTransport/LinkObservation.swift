@@ -1,7 +1,7 @@
 package import ClusterConfiguration
 package import ClusterTypes
 
-/// A link to a node as the transport sees it now, with all that it counts.
+/// A snapshot of the status and counters of one link to a node.
 package struct LinkObservation: Sendable, Equatable {
     package var node: NodeID
     /// 0 to 7.
@@ -10,12 +10,12 @@ package struct LinkObservation: Sendable, Equatable {
     package var isConnected: Bool
     /// In bytes.
     package var mtu: UInt32
-    /// The average round trip.
+    /// The average round-trip time.
     package var latency: Duration
-    /// This node's address and the other's: 4 or 16 bytes.
+    /// The local address: 4 or 16 bytes. `destination` is the remote address.
     package var source: [UInt8]
     package var destination: [UInt8]
-    /// Under the names that corosync gives them, without the node and the link.
+    /// The counters under Corosync's key names, without the node and link prefix.
     package var counters: [ConfigurationMap.Entry]
 
     package init(

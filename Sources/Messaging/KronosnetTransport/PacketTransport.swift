@@ -1,57 +1,60 @@
 package import ClusterConfiguration
 package import ClusterTypes
 
-/// Carries Totem's packets between nodes over kronosnet's links, encrypted when there is a key.
+/// Carries Totem packets between nodes, encrypted if there is a key.
 ///
-/// Lives on one event loop. Packets may be lost, as on any network: Totem recovers them.
+/// A transport runs on one event loop. It may lose packets, which Totem then retransmits.
 package protocol PacketTransport: AnyObject {
-    /// How packets are protected, or will be once changed keys are in use.
+    /// The current encryption settings or, during a key change, the new ones.
     var protection: TransportSettings.Protection? { get }
 
-    /// Sends a packet of Totem's to another node, or to all of them when `node` is `nil`.
+    /// Sends a Totem packet to another node, or to all nodes if `node` is `nil`.
     ///
-    /// Writes the destination into the packet's header, as Corosync's transports do. A packet shorter than a header, or
-    /// one for which there is no room, is dropped.
+    /// Writes the destination into the packet's header, as Corosync's transports do. The packet is dropped if it is
+    /// shorter than a header or the send queue is full.
     func send(_ packet: [UInt8], to node: NodeID?)
 
-    /// Makes nodes, links, timers and limits those of new settings; links that stay as they are are not touched.
+    /// Applies new settings for nodes, links, timers and limits. Unchanged links are not disturbed.
     ///
-    /// New keys are only made known for receiving: ``changeKeys(phase:)`` uses them once every node knows them.
+    /// A new key is at first accepted only for receiving. ``changeKeys(phase:)`` starts using it once every node has
+    /// it.
     ///
-    /// - Returns: what could not be changed; the rest has been.
+    /// - Returns: the changes that failed. All others have been applied.
     func reconfigure(_ changed: TransportSettings) -> [TransportFailure]
 
-    /// Phase 1 encrypts with new keys, phase 2 forgets the old ones; every node knows the new ones before phase 1.
+    /// Advances a key change. Phase 1 encrypts with the new key, which every node must already have; phase 2 discards
+    /// the old key.
     func changeKeys(phase: UInt32) throws(TransportFailure)
 
-    /// The links to all other nodes, by node and link, with their figures.
+    /// Returns the status and counters of all links, sorted by node and link.
     func observeLinks() -> [LinkObservation]
 
-    /// What is counted for the node as a whole, under the names of corosync.
+    /// Returns the node-wide counters under Corosync's key names.
     func observeHandle() -> [ConfigurationMap.Entry]
 
-    /// Starts counting anew.
+    /// Resets all counters.
     func resetCounters()
 
-    /// Ends; no event comes afterwards.
+    /// Closes the transport. No events are delivered afterwards.
     func close()
 
-    /// As ``close()``, for a process that is about to end, which may take the rest along.
+    /// Like ``close()``, but may skip cleanup because the process is about to exit.
     func abandon()
 }
 
-/// Where a packet of Totem's says for whom it is, and what it is about.
+/// Reads the destination node and the message type from a Totem packet's header.
 ///
-/// Corosync 3 keeps the target in the packet, so the receiver checks it as well; 0 is everybody.
+/// Corosync 3 stores the destination in the packet, so the receiver checks it too. A destination of 0 means all nodes.
 /// - Source: Corosync's `struct totem_message_header`, a packed struct.
 package enum PacketTarget {
     package static let offset = 9
     package static let end = 13
 
-    /// Whether nodes agree with this packet on who is a member: a join message or a commit token. One that is lost can cost a node.
+    /// Returns whether this is a membership packet (a join message or commit token). Losing one can exclude a node from
+    /// the ring.
     static func isAboutMembers(_ packet: [UInt8]) -> Bool { packet.count > 3 && (packet[3] == 3 || packet[3] == 4) }
 
-    /// Whether a packet is for this node.
+    /// Returns whether the packet is addressed to this node.
     static func admits(_ packet: [UInt8], node: NodeID) -> Bool {
         guard packet.count >= end else { return false }
         let target = packet.withUnsafeBytes { $0.loadUnaligned(fromByteOffset: offset, as: UInt32.self) }
@@ -59,7 +62,7 @@ package enum PacketTarget {
     }
 }
 
-/// The way to the owner, shut when the transport closes: more may be on its way then.
+/// Delivers events to the transport's owner, and drops those that are still in flight after the transport closes.
 package final class Receiver {
     package var isOpen = true
     private let receive: (TransportEvent) -> Void

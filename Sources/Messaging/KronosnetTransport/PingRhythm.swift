@@ -1,26 +1,26 @@
 internal import ClusterTypes
 
-/// How often links are pinged when the configuration leaves it open.
+/// The default ping interval for links that do not configure one.
 enum PingRhythm {
-    /// Kronosnet looks at its links five times a second (KNET_THREADS_TIMERES): every interval is in effect rounded up to a
-    /// multiple of this.
+    /// libknet checks its links five times a second (KNET_THREADS_TIMERES), so it effectively rounds every interval up
+    /// to a multiple of this.
     static let resolution: Duration = .milliseconds(200)
 
-    /// Corosync's token ÷ (2 × pong count), rounded down to what kronosnet can do.
+    /// Returns Corosync's default of token ÷ (2 × pong count), rounded down to libknet's resolution.
     ///
-    /// Rounded down because kronosnet rounds up: with a token of 1000 ms, corosync's 250 ms would become 400 ms, and a single
-    /// lost ping would outlast the timeout of 500 ms.
+    /// It is rounded down because libknet rounds up: with a 1000 ms token timeout, Corosync's 250 ms would become 400
+    /// ms, and a single lost ping would exceed the 500 ms ping timeout.
     static func interval(token: Duration, pongCount: UInt8) -> Duration {
         let wanted = token.milliseconds / (2 * max(1, Int64(pongCount)))
         let step = resolution.milliseconds
         return .milliseconds(max(step, wanted / step * step))
     }
 
-    /// Every node pings every other: of this many and more, that is most of what an idle cluster does.
+    /// From this number of nodes, pinging every other node is most of an idle cluster's work.
     static let largeCluster = 17
 
-    /// Half as often, in a large cluster whose nodes have one way to each other: no other link waits to take over, and a node is missed by
-    /// its silence, which a ping ends in time all the same.
+    /// Doubles the interval in a large cluster with a single link. No other link is waiting to take over, and pings are
+    /// still frequent enough to keep an idle node from appearing silent.
     static func relaxed(_ interval: Duration, token: Duration, nodeCount: Int) -> Duration {
         nodeCount >= largeCluster && interval * 4 <= token ? interval * 2 : interval
     }

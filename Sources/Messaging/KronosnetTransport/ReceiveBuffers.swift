@@ -2,11 +2,12 @@ internal import CLinux
 internal import Glibc
 internal import Kronosnet
 
-/// Memory into which one system call receives what several senders have sent.
+/// Buffers that receive datagrams from several senders in one system call.
 ///
-/// Made once; only what is filled is ever touched, so it costs what the largest packets need.
+/// They are allocated once. Only the pages that are filled become resident, so memory use depends on the largest
+/// packets.
 final class ReceiveBuffers {
-    /// Each takes the largest datagram, or several together.
+    /// Each buffer holds the largest possible datagram, or several coalesced ones.
     private static let size = 65536
     private static let count = 8
 
@@ -31,14 +32,14 @@ final class ReceiveBuffers {
         memory.deallocate()
     }
 
-    /// What one sender has sent, one after the other.
+    /// Datagrams from one sender, stored back to back.
     struct Group {
         var bytes: UnsafeRawBufferPointer
-        /// The length of each but the last.
+        /// The length of each datagram except the last.
         var segment: Int
         var source: sockaddr_storage
 
-        /// Hands every datagram to `body`.
+        /// Calls `body` with each datagram.
         func forEach(_ body: (UnsafeRawBufferPointer) -> Void) {
             var start = 0
             while start < bytes.count {
@@ -49,9 +50,9 @@ final class ReceiveBuffers {
         }
     }
 
-    /// Receives once.
+    /// Makes one receive call.
     ///
-    /// - Returns: whether more may be there.
+    /// - Returns: whether more datagrams may be waiting.
     func receive(from socket: DatagramSocket, _ body: (Group) -> Void) -> Bool {
         guard let start = entries.baseAddress else { return false }
         let received = Int(lockstep_receive_datagrams(socket.descriptor, start, Int32(Self.count)))

@@ -1,11 +1,11 @@
 package import ClusterTypes
 internal import Kronosnet
 
-/// Tells from the answers of machines ("port unreachable") that a node's daemon is gone, long before its silence does.
+/// Uses ICMP "port unreachable" errors to detect that a node's daemon has exited, long before a timeout would.
 ///
-/// A node counts when every place at which it may listen was refused within a second: a daemon that changes an address or a port still
-/// listens at the old one, and one that changes one link keeps the others. A place that several nodes share says nothing, and what says
-/// nothing is ignored.
+/// A daemon is considered gone only if all its endpoints were refused within one second. A daemon that changes an
+/// address or port still listens on the old one, and one that changes a link keeps its other links. Errors for an
+/// endpoint that several nodes share are ambiguous and are ignored.
 package struct RefusedLinks {
     private struct Entry {
         let node: NodeID
@@ -17,7 +17,7 @@ package struct RefusedLinks {
     private static let memory: Duration = .seconds(1)
     private var entries: [Entry]
 
-    /// - Parameter places: the numeric addresses and the ports of each node's links, former ones too.
+    /// - Parameter places: the numeric addresses and ports of each node's links, including its previous links.
     package init(_ places: [(node: NodeID, places: [(host: String, port: UInt16)])]) {
         entries = places.flatMap { node, places in
             places.map { Entry(node: node, host: $0.host, port: $0.port) }
@@ -34,9 +34,9 @@ package struct RefusedLinks {
             })
     }
 
-    /// Takes one answer; the node whose daemon is gone, if there is one.
+    /// Records one error, and returns the node whose daemon is now known to be gone, if any.
     ///
-    /// - Parameter port: `nil` when it is not known.
+    /// - Parameter port: `nil` if it is unknown.
     package mutating func refused(_ host: String, port: UInt16? = nil, at now: Instant) -> NodeID? {
         let matches = entries.indices.filter { index in
             entries[index].host == host && port.map { $0 == entries[index].port } ?? true

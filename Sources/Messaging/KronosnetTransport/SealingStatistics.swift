@@ -1,7 +1,7 @@
 internal import ClusterConfiguration
 internal import ClusterTypes
 
-/// How long packets take to be sealed and opened, and how many were.
+/// Packet counts and timings for encryption and decryption.
 struct SealingStatistics {
     struct Times {
         var packets: UInt64 = 0
@@ -10,10 +10,10 @@ struct SealingStatistics {
         private var timed: UInt64 = 0
         private var total: UInt64 = 0
 
-        /// Nanoseconds a packet; 0 without any.
+        /// The average time per packet, in nanoseconds; 0 if none were timed.
         var average: UInt64 { timed == 0 ? 0 : total / timed }
 
-        /// - Parameter time: of all these packets together; `nil` when nobody looked.
+        /// - Parameter time: the total time for these packets; `nil` if it was not measured.
         mutating func add(_ time: Duration?, packets count: Int = 1) {
             packets &+= UInt64(max(0, count))
             guard count > 0, let time else { return }
@@ -27,10 +27,11 @@ struct SealingStatistics {
 
     var sealed = Times()
     var opened = Times()
-    /// Salts, padding and digests that were sent, in bytes.
+    /// The total bytes sent as salts, padding and digests.
     var overhead: UInt64 = 0
 
-    /// Under the names of corosync's statistics of the handle; nothing is compressed here.
+    /// The statistics under Corosync's key names. The compression counters are unused, because this transport never
+    /// compresses.
     var entries: [ConfigurationMap.Entry] {
         func entry(_ key: String, _ value: UInt64) -> ConfigurationMap.Entry { .init(key: key, value: .uint64(value)) }
         let compression = [

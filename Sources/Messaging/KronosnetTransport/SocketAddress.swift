@@ -8,9 +8,9 @@ package struct SocketAddress: Sendable, Hashable, CustomStringConvertible {
     package let bytes: [UInt8]
     package let description: String
 
-    /// Finds the address of a host name or reads a numeric one; may ask a name server.
+    /// Resolves a host name or parses a numeric address. May block on DNS.
     ///
-    /// - Parameter family: which of several addresses to take; `ip_version` of corosync.conf(5).
+    /// - Parameter family: the preferred address family: `ip_version` in corosync.conf(5).
     package static func resolve(
         _ name: String, port: UInt16, family: TotemSettings.AddressFamily
     ) throws(TransportFailure) -> SocketAddress {
@@ -40,7 +40,7 @@ package struct SocketAddress: Sendable, Hashable, CustomStringConvertible {
         return Array(UnsafeRawBufferPointer(start: address, count: Int(entry.ai_addrlen)))
     }
 
-    /// The address without the port, in digits; `nil` for one that the system cannot write.
+    /// The numeric address without the port; `nil` if it cannot be formatted.
     package var host: String? {
         var text = [CChar](repeating: 0, count: Int(NI_MAXHOST))
         let result = withStorage { storage in
@@ -52,7 +52,7 @@ package struct SocketAddress: Sendable, Hashable, CustomStringConvertible {
             ? String(decoding: text.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self) : nil
     }
 
-    /// AF_INET, AF_INET6, or 0 for what is no address.
+    /// AF_INET, AF_INET6, or 0 if the address is invalid.
     var family: Int32 {
         guard bytes.count >= MemoryLayout<sa_family_t>.size else { return 0 }
         return Int32(bytes.withUnsafeBytes { $0.loadUnaligned(as: sa_family_t.self) })
@@ -65,26 +65,26 @@ package struct SocketAddress: Sendable, Hashable, CustomStringConvertible {
         }
     }
 
-    /// Calls `body` with the address in the form that kronosnet takes.
+    /// Calls `body` with the address in the form that libknet takes.
     package func withStorage<Result>(_ body: (UnsafeMutablePointer<sockaddr_storage>) -> Result) -> Result {
         var storage = sockaddr_storage()
         withUnsafeMutableBytes(of: &storage) { $0.copyBytes(from: bytes.prefix($0.count)) }
         return withUnsafeMutablePointer(to: &storage, body)
     }
 
-    /// Checks that this process can receive packets here: that the address is local and its port is free.
+    /// Checks that the address is local and that its port is free.
     ///
-    /// Kronosnet reports either as one error number; this says which address and why.
+    /// libknet reports both problems with the same error code; this check reports the address and the cause.
     package func checkIsFree() throws(TransportFailure) { try check(bytes) }
 
-    /// Checks that it is an address of this machine, whoever uses its port.
+    /// Checks that the address belongs to this host, regardless of whether its port is in use.
     package func checkIsLocal() throws(TransportFailure) {
         var anyPort = bytes
         anyPort.replaceSubrange(2..<4, with: [0, 0])
         try check(anyPort)
     }
 
-    /// Whether an interface of this machine has the address now.
+    /// Whether an interface on this host currently has the address.
     package var isLocal: Bool { (try? checkIsLocal()) != nil }
 
     private func check(_ bytes: [UInt8]) throws(TransportFailure) {
@@ -97,7 +97,8 @@ package struct SocketAddress: Sendable, Hashable, CustomStringConvertible {
             }
         }
         if result == 0 {
-            // An agent that starts just now has a copy of this socket for a moment, which must not keep libknet from the port.
+            // An agent forked right now briefly holds a copy of this socket. That must not keep libknet from binding
+            // the port.
             var yes: Int32 = 1
             _ = setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &yes, socklen_t(MemoryLayout<Int32>.size))
             return
@@ -124,7 +125,7 @@ extension SocketAddress {
 }
 
 extension SocketAddress {
-    /// An address that the system gave.
+    /// Wraps an address returned by the kernel.
     init(_ storage: sockaddr_storage) {
         let length =
             Int32(storage.ss_family) == AF_INET6 ? MemoryLayout<sockaddr_in6>.size : MemoryLayout<sockaddr_in>.size
@@ -132,7 +133,7 @@ extension SocketAddress {
         self.init(bytes: bytes, description: "port \(Endpoint(storage).port)")
     }
 
-    /// The address as numbers; `nil` for what is no IP address.
+    /// The address and port in numeric form.
     var endpoint: Endpoint { withStorage { Endpoint($0.pointee) } }
 }
 

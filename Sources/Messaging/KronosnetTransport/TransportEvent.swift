@@ -1,20 +1,22 @@
 package import ClusterTypes
 
-/// What a transport tells its owner, on the owner's event loop.
+/// An event that a transport delivers on its owner's event loop.
 package enum TransportEvent: Sendable, Equatable {
-    /// A whole packet, authenticated when there is a key; its content is still to be doubted.
+    /// A complete packet, authenticated if there is a key. Its content must still be validated.
     case packetReceived([UInt8])
-    /// No further packet is there for now.
+    /// No more packets are waiting at the moment.
     case packetsPaused
-    /// A node's first link came up, or nothing has been heard from it for as long as it may be silent.
+    /// A node's first link came up, or the node has been silent for longer than the limit.
     case reachabilityChanged(NodeID, isReachable: Bool)
-    /// Links came up or went down; what it means for their node has been said before. Libknet tells of a node's first and last only.
+    /// A link came up or went down. Any resulting reachability change was delivered first. libknet reports only a
+    /// node's first and last link.
     case linkChanged
-    /// A node's machine answered on every link that no daemon listens there. Anybody can forge such an answer.
+    /// A node reported on every link that no daemon is listening. These ICMP errors are not authenticated and can be
+    /// forged.
     case daemonMissing(NodeID)
-    /// A configured node sends with another key or encryption; told at most once a minute.
+    /// A configured node is using a different key or crypto settings. Reported at most once a minute.
     case packetsUnreadable(from: NodeID)
-    /// The largest packet, in bytes, that travels unfragmented to every node.
+    /// The size in bytes of the largest packet that reaches every node without fragmentation.
     case mtuChanged(Int)
     case reported(Severity, String)
 

@@ -1,13 +1,13 @@
 package import ClusterConfiguration
 package import ClusterTypes
 
-/// What a transport needs to know: this node, the others, and the links between them, with addresses resolved.
+/// A transport's settings: the local node, its peers and the links between them, with all addresses resolved.
 package struct TransportSettings: Sendable, Equatable {
-    /// The largest node id that kronosnet carries.
+    /// The largest node ID that knet supports.
     package static let nodeLimit: UInt32 = 65535
     /// The largest packet, in bytes: KNET_MAX_PACKET_SIZE.
     package static let packetLimit = 65536
-    /// Lengths of a key, in bytes: KNET_MIN_KEY_LEN to KNET_MAX_KEY_LEN.
+    /// The allowed key lengths, in bytes: KNET_MIN_KEY_LEN to KNET_MAX_KEY_LEN.
     package static let keyLengths = 128...4096
 
     /// One network path between this node and another.
@@ -18,15 +18,17 @@ package struct TransportSettings: Sendable, Equatable {
         package var priority: UInt8
         package var pingInterval: Duration
         package var pingTimeout: Duration
-        /// The timeout while the link loses packets; `nil` when it never changes: it was configured, or there are other links.
+        /// The longer timeout to use while the link is losing packets; `nil` if the timeout is configured or there are
+        /// other links.
         package var patientPingTimeout: Duration?
         package var pingPrecision: UInt32
         package var pongCount: UInt8
         package var protocolName: LinkSettings.TransportProtocol
-        /// No longer configured here, but perhaps still on the other node: see ``TransportSettings/keepingLinks(of:)``.
+        /// Whether this link is no longer configured here but may still be on the peer; see
+        /// ``TransportSettings/keepingLinks(of:)``.
         package var isFormer = false
 
-        /// Whether both are the same way, whatever its timers.
+        /// Returns whether both links have the same number and addresses, ignoring their timers.
         func connectsAs(_ other: Link) -> Bool {
             number == other.number && local == other.local && remote == other.remote
         }
@@ -37,10 +39,10 @@ package struct TransportSettings: Sendable, Equatable {
         package var links: [Link]
     }
 
-    /// How packets are protected.
+    /// The encryption and authentication settings.
     package struct Protection: Sendable, Equatable {
         package var choice: CryptoSettings.Choice
-        /// The content of a corosync-keygen(8) key file; a length within ``TransportSettings/keyLengths``.
+        /// The contents of a corosync-keygen(8) key file. Its length must be in ``TransportSettings/keyLengths``.
         package var key: [UInt8]
 
         package init(choice: CryptoSettings.Choice, key: [UInt8]) {
@@ -49,44 +51,45 @@ package struct TransportSettings: Sendable, Equatable {
         }
     }
 
-    /// Plain datagrams instead of kronosnet's, as ``DatagramTransport`` sends them.
+    /// The settings of ``DatagramTransport``, which uses plain UDP instead of knet.
     package struct Datagrams: Sendable, Equatable {
-        /// Where packets for all nodes go; `nil`: to each of them.
+        /// The multicast or broadcast address; `nil` for unicast.
         package var shared: SocketAddress?
-        /// Routers that such a packet may pass, and one.
+        /// The TTL of multicast packets.
         package var hops = 1
     }
 
     package var node: NodeID
-    /// `nil` for kronosnet.
+    /// `nil` for knet.
     package var datagrams: Datagrams?
-    /// This node's addresses by link, also where there is no other node.
+    /// This node's addresses by link number, even if there are no peers.
     package var ownAddresses: [Int: SocketAddress] = [:]
     package var peers: [Peer] = []
     package var linkMode = TotemSettings.LinkMode.passive
-    /// The silence after which a node counts as unreachable, however early links to it count as down: the token timeout. Not for libknet.
+    /// A node is unreachable after this much silence (the token timeout), even if its links went down earlier. Not used
+    /// with libknet.
     package var silenceLimit: Duration = .seconds(1)
     package var protection: Protection?
     package var compression: TotemSettings.CompressionSettings?
     package var blocksUnlistedAddresses = true
-    /// The differentiated services code point of packets, 0 to 63; 0 means low delay, as kronosnet's. Not for libknet.
+    /// The DSCP of packets, 0 to 63. As in libknet, 0 means low delay. Not used with libknet.
     package var serviceClass = 0
     package var pathMTUInterval: Duration = .seconds(30)
-    /// In bytes; 0 means discover.
+    /// A fixed MTU in bytes; 0 enables path MTU discovery.
     package var mtu = 0
-    /// Whether the transport's own debugging messages are reported.
+    /// Whether to log the transport's debug messages.
     package var isVerbose = false
 
     package init(node: NodeID) { self.node = node }
 }
 
 extension TransportSettings {
-    /// The transport of one node of a cluster; resolves host names, so it may block.
+    /// Creates the transport settings for one node. Resolves host names, so it may block.
     ///
     /// - Parameters:
-    ///   - local: the node that this transport serves.
-    ///   - key: the content of the key file; `nil` without one.
-    /// - Throws: when an address does not resolve, a node id is beyond kronosnet's range, or the key is unusable.
+    ///   - local: the local node.
+    ///   - key: the contents of the key file; `nil` if there is none.
+    /// - Throws: if an address does not resolve, a node ID is out of range for knet, or the key is unusable.
     package init(
         _ settings: ClusterSettings, local: ConfiguredNode, key: [UInt8]?
     ) throws(TransportFailure) {
@@ -115,20 +118,21 @@ extension TransportSettings {
         }
     }
 
-    /// This node's addresses that no interface has now, by ascending link.
+    /// This node's addresses that are not currently assigned to any interface, sorted by link number.
     package var missingAddresses: [(link: Int, address: SocketAddress)] {
         ownAddresses.filter { !$0.value.isLocal }.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
     }
 
-    /// A node starts with some of its links, and uses the others when their addresses appear.
+    /// Checks that at least one link can be used. A node can start with some addresses missing, and uses them once they
+    /// appear.
     ///
-    /// - Throws: when this machine has none of the node's addresses.
+    /// - Throws: if this host has none of the node's addresses.
     package func requireAnAddress() throws(TransportFailure) {
         let missing = missingAddresses
         if missing.count == ownAddresses.count { try missing.first?.address.checkIsLocal() }
     }
 
-    /// A node's number in packets.
+    /// Returns a node's 16-bit knet host ID.
     package static func hostNumber(_ node: NodeID) throws(TransportFailure) -> UInt16 {
         guard let number = UInt16(exactly: node.rawValue), number > 0 else {
             throw TransportFailure("nodeid \(node) is out of range: transport knet supports 1 to \(nodeLimit)")
@@ -136,7 +140,7 @@ extension TransportSettings {
         return number
     }
 
-    /// Whether ``KronosnetTransport`` does all that is asked: compression and SCTP are libknet's.
+    /// Whether ``KronosnetTransport`` supports these settings. Compression and SCTP require libknet.
     package var isForKronosnetTransport: Bool {
         datagrams == nil && compression == nil && peers.allSatisfy { $0.links.allSatisfy { $0.protocolName == .udp } }
     }
@@ -184,7 +188,7 @@ extension TransportSettings {
                     pingPrecision: link.pingPrecision, pongCount: link.pongCount, protocolName: link.protocolName))
         }
         if links.count == 1, settings.links.allSatisfy({ $0.pingTimeout == nil }) {
-            // Longer than the token timeout: the silence of a node is noticed before.
+            // This exceeds the token timeout, so a silent node is detected before its link times out.
             links[0].patientPingTimeout = settings.effectiveToken * 3
             let relaxed = PingRhythm.relaxed(
                 links[0].pingInterval, token: settings.effectiveToken, nodeCount: settings.nodes.count)

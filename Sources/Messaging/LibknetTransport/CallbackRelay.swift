@@ -3,13 +3,13 @@ internal import ClusterTypes
 internal import EventLoop
 internal import KronosnetTransport
 
-/// Takes kronosnet's callbacks, which come on its own threads, to the event loop of the transport.
+/// Forwards libknet's callbacks from its own threads to the transport's event loop.
 final class CallbackRelay: Sendable {
     private let events: Mailbox<TransportEvent>
 
     init(events: Mailbox<TransportEvent>) { self.events = events }
 
-    /// The transport keeps the relay alive until kronosnet's threads have ended.
+    /// The transport keeps the relay alive until libknet's threads have exited.
     private static func relay(_ context: UnsafeMutableRawPointer?) -> CallbackRelay? {
         context.map { Unmanaged<CallbackRelay>.fromOpaque($0).takeUnretainedValue() }
     }

@@ -1,10 +1,10 @@
 internal import CKronosnet
 internal import KronosnetTransport
 
-/// Tells kronosnet where a Totem packet goes: the header's target node, or everybody when that is 0.
+/// Tells libknet where to send a Totem packet: to the target node in its header, or to all nodes if the target is 0.
 ///
-/// Corosync 3 keeps the target in the packet, so the receiver's filter checks it as well.
-/// Runs on kronosnet's own threads for every packet: touches nothing but its arguments.
+/// Corosync 3 stores the target in the packet, so the receiver's filter checks it too. The filter runs on libknet's
+/// threads for every packet and accesses nothing but its arguments.
 ///
 /// - Source: knet_handle_enable_filter(3); Corosync's `struct totem_message_header`, a packed struct.
 enum DestinationFilter {

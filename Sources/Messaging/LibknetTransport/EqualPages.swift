@@ -2,25 +2,26 @@ internal import CKronosnet
 internal import CLinux
 internal import Glibc
 
-/// Lets the equal pages of a large block share memory.
+/// Reduces memory use by sharing the identical pages of a large allocation.
 ///
-/// A libknet handle is one block of 34 MB: a table of two million sockets, whose entries are all alike but for the few that
-/// are in use. Their pages are replaced by private mappings of one file in memory with the same content, so nobody can tell
-/// the difference; a page that is written to becomes the handle's own again.
+/// A libknet handle is a single 34 MB block, mostly a table of two million socket entries that are identical except for
+/// the few in use. Those pages are replaced with copy-on-write mappings of one in-memory file with the same content,
+/// which is invisible to libknet.
 enum EqualPages {
     private static let pageSize = 4096
-    /// Pages in the shared file: fewer mean more mappings, more cost memory. 1 MB.
+    /// The number of pages in the shared file (1 MB). Fewer pages need more mappings, and more pages need more memory.
     private static let shared = 256
 
-    /// Shares the longest run of equal pages in a block from malloc(3), if it is long enough to matter.
+    /// Shares the longest run of identical pages in a malloc(3) block, if it is long enough to matter.
     ///
-    /// Call before memory is locked, and while nobody writes to the block's tables. Failing changes nothing but memory.
+    /// Call this before locking memory, and while no thread is writing to the block's tables. A failure only costs
+    /// memory.
     static func share(in block: UnsafeMutableRawPointer) {
         let offset = (pageSize - Int(bitPattern: block) % pageSize) % pageSize
         let start = block + offset
         let count = (malloc_usable_size(block) - offset) / pageSize
         let run = longestRun(start, count)
-        // The first and last page may be changing: they border on something else.
+        // Skip the first and last pages, which are next to other data that may be changing.
         let inside = run.dropFirst().dropLast()
         guard inside.count >= 2 * shared else { return }
         let file = lockstep_memory_file("equal-pages")

@@ -4,7 +4,7 @@ internal import ClusterTypes
 internal import Glibc
 internal import KronosnetTransport
 
-// Calls for a handle that carries packets.
+// Reconfiguration of a handle that is already in use.
 extension KronosnetHandle {
     func setNode(
         _ node: knet_node_id_t, mode: TotemSettings.LinkMode, isNew: Bool
@@ -22,7 +22,7 @@ extension KronosnetHandle {
         _ = knet_link_clear_config(handle, node, link)
     }
 
-    /// Loads a second key configuration, or prepares for going without: nothing is sent with it yet.
+    /// Loads a second key configuration, or prepares to disable encryption. Outgoing packets are not affected yet.
     func stage(_ protection: TransportSettings.Protection?) throws(TransportFailure) {
         let next: UInt8 = activeKeys == 1 ? 2 : 1
         stagedKeys = protection == nil ? StagedKeys.none : .configuration(next)
@@ -45,7 +45,7 @@ extension KronosnetHandle {
         case (2, StagedKeys.none?):
             if let old = activeKeys { try forgetKeys(old) }
             (activeKeys, stagedKeys) = (nil, nil)
-        default: break  // Keys that did not change here.
+        default: break  // This node's key did not change.
         }
     }
 

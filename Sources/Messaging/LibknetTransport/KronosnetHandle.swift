@@ -4,25 +4,25 @@ internal import ClusterTypes
 internal import Glibc
 internal import KronosnetTransport
 
-/// Owns a libknet handle: every call that configures kronosnet is here, in the order in which corosync makes them.
+/// Owns a libknet handle and makes all the calls that configure it, in the same order as Corosync.
 ///
-/// - Source: libknet.h; corosync's use of it, so that both can share a ring: channel 0, the node id as host id, the key file's
-///   content as private key.
+/// - Source: libknet.h, and Corosync's use of it, so that both can share a ring: channel 0, the node ID as the host ID,
+///   and the key file's contents as the private key.
 final class KronosnetHandle {
     let handle: knet_handle_t
-    /// Where packets are written to and read from: one end of a packet socket pair, not blocking.
+    /// The non-blocking socket through which packets are exchanged with libknet.
     private(set) var dataDescriptor: Int32 = 0
     private let log: KronosnetLog
-    /// Which of kronosnet's two key configurations is in use; `nil` without encryption.
+    /// Which of libknet's two key configurations is active; `nil` if encryption is off.
     var activeKeys: UInt8?
-    /// What the next change of keys leads to; `nil` when none is under way.
+    /// The target of the key change in progress; `nil` if there is none.
     var stagedKeys: StagedKeys?
 
     enum StagedKeys: Equatable { case none, configuration(UInt8) }
 
     init(node: knet_node_id_t, log: KronosnetLog) throws(TransportFailure) {
         self.log = log
-        // Large socket buffers need CAP_NET_ADMIN; without it, kronosnet takes what the system allows.
+        // Large socket buffers require CAP_NET_ADMIN. Without it, libknet uses the largest size that the system allows.
         let level = UInt8(KNET_LOG_DEBUG)
         let privileged =
             geteuid() == 0 ? knet_handle_new_ex(node, log.writeEnd, level, UInt64(KNET_HANDLE_FLAG_PRIVILEGED)) : nil
@@ -35,12 +35,12 @@ final class KronosnetHandle {
 
     deinit { close() }
 
-    // MARK: Settings of the whole handle
+    // MARK: Handle settings
 
     func configure(_ settings: TransportSettings) throws(TransportFailure) {
         let level = UInt8(settings.isVerbose ? KNET_LOG_DEBUG : KNET_LOG_INFO)
         for subsystem in 0..<UInt8(KNET_MAX_SUBSYSTEMS) { _ = knet_log_set_loglevel(handle, subsystem, level) }
-        // Where it tells of refused packets.
+        // The UDP subsystem reports refused packets only at debug level.
         _ = knet_log_set_loglevel(handle, UInt8(KNET_SUB_TRANSP_UDP), UInt8(KNET_LOG_DEBUG))
         try check(
             knet_handle_enable_access_lists(handle, settings.blocksUnlistedAddresses ? 1 : 0), "set access lists")
@@ -50,7 +50,7 @@ final class KronosnetHandle {
         try check(knet_handle_enable_filter(handle, nil, DestinationFilter.callback), "set the destination filter")
     }
 
-    /// Calls back on kronosnet's threads.
+    /// Registers the callbacks, which run on libknet's threads.
     func notify(_ relay: CallbackRelay) throws(TransportFailure) {
         let context = Unmanaged.passUnretained(relay).toOpaque()
         try check(knet_handle_enable_sock_notify(handle, context, CallbackRelay.socketFailed), "report socket errors")
@@ -79,10 +79,11 @@ final class KronosnetHandle {
         activeKeys = 1
     }
 
-    /// The libraries that kronosnet can encrypt with, best first: OpenSSL needs up to 15 % less CPU for a large packet than NSS.
+    /// libknet's crypto libraries, in order of preference. OpenSSL uses up to 15% less CPU than NSS for large packets.
     private static let preferredModels: [CryptoSettings.Model] = [.openssl, .nss]
 
-    /// Makes keys known as one of kronosnet's two key configurations, with the configured library or the best that is there.
+    /// Loads a key into one of libknet's two key configurations, using the configured library or the best one
+    /// available.
     func load(_ protection: TransportSettings.Protection, as number: UInt8) throws(TransportFailure) {
         let choice = protection.choice
         let models = choice.model.map { [$0] } ?? Self.preferredModels
@@ -95,7 +96,7 @@ final class KronosnetHandle {
                     result, "set up encryption \(choice.cipher.rawValue)/\(choice.hash.rawValue) with \(model.rawValue)"
                 )
             }
-            _ = log.takeAll()  // That a library is not there is no fault as long as another one is.
+            _ = log.takeAll()  // A missing library is not an error if another one is available.
         }
     }
 
@@ -120,7 +121,7 @@ final class KronosnetHandle {
         try check(knet_handle_compress(handle, &configuration), "set up compression with \(settings.model)")
     }
 
-    /// Lets packets pass; when ended, kronosnet first sends what it still has.
+    /// Enables or disables packet forwarding. When it is disabled, libknet first sends its queued packets.
     func forward(_ isOn: Bool) throws(TransportFailure) {
         try check(knet_handle_setfwd(handle, isOn ? 1 : 0), "change packet forwarding")
     }
@@ -159,7 +160,7 @@ final class KronosnetHandle {
         try check(knet_link_set_enable(handle, node, number, 1), name)
     }
 
-    /// Sets what can change while the link is in use.
+    /// Applies the link settings that can change while the link is in use.
     func tune(_ link: TransportSettings.Link, to node: knet_node_id_t) throws(TransportFailure) {
         let number = UInt8(clamping: link.number)
         let name = "link \(number) to node \(node)"
@@ -182,14 +183,14 @@ final class KronosnetHandle {
         return Array(numbers.prefix(count))
     }
 
-    // MARK: End
+    // MARK: Closing
 
     private var isClosed = false
 
-    /// Leaves everything to the end of the process, which is near.
+    /// Skips cleanup, because the process is about to exit.
     func abandon() { isClosed = true }
 
-    /// Sends what is queued, then ends all links and kronosnet's threads; takes up to a second.
+    /// Flushes queued packets, and then shuts down all links and libknet's threads. Takes up to a second.
     func close() {
         if isClosed { return }
         isClosed = true
@@ -212,13 +213,14 @@ final class KronosnetHandle {
     func check(_ result: Int32, _ attempt: String) throws(TransportFailure) {
         if result == 0 { return }
         let code = errno
-        // Kronosnet explains itself in its log only.
+        // libknet reports the cause only in its log.
         let reasons = log.takeAll().filter { $0.severity == .error }.map(\.text)
         let reason = reasons.last ?? String(cString: strerror(code))
         throw TransportFailure("libknet could not \(attempt): \(reason)")
     }
 
-    /// Copies text or a key into a C array, imported as a tuple, that was zeroed; the last byte of text stays 0.
+    /// Copies text or a key into a zeroed C array, which Swift imports as a tuple. Shorter text therefore stays
+    /// NUL-terminated.
     static func copy<Field>(_ source: some Collection<UInt8>, to field: inout Field) {
         withUnsafeMutableBytes(of: &field) { $0.copyBytes(from: source.prefix($0.count)) }
     }

@@ -2,7 +2,7 @@ internal import CKronosnet
 internal import Glibc
 internal import KronosnetTransport
 
-/// The pipe through which kronosnet reports: a stream of `struct knet_log_msg`, each written atomically.
+/// The pipe through which libknet logs: a stream of `struct knet_log_msg`, each written atomically.
 final class KronosnetLog {
     let readEnd: Int32
     let writeEnd: Int32
@@ -25,13 +25,13 @@ final class KronosnetLog {
     struct Line {
         var severity: TransportEvent.Severity
         var text: String
-        /// The address whose machine says that nobody listens there.
+        /// The host that reported "connection refused", if this line is such a report.
         var refusedHost: String?
-        /// It was asked for because of `refusedHost` only.
+        /// Whether the line is from the UDP subsystem, whose debug messages are enabled only to obtain `refusedHost`.
         var isFromDatagrams = false
     }
 
-    /// Takes everything that was reported since the last call.
+    /// Returns all lines logged since the last call.
     func takeAll() -> [Line] {
         var lines: [Line] = []
         var message = knet_log_msg()
@@ -48,8 +48,9 @@ final class KronosnetLog {
         return lines
     }
 
-    /// Kronosnet hears of refused packets and tells its log only: who answered, the error in words, and for whom the packet was.
-    /// A router or a firewall on the way does not know whether a daemon listens.
+    /// Extracts the host from a "connection refused" log line, which is the only way that libknet reports one. The line
+    /// gives the ICMP sender, the error and the packet's destination. Both hosts must match, because a router or
+    /// firewall cannot know whether the daemon is listening.
     static func refusedHost(in text: String) -> String? {
         let start = "Received ICMP error from "
         guard text.hasPrefix(start), text.contains(": Connection refused "), let host = text.split(separator: " ").last,
@@ -58,7 +59,7 @@ final class KronosnetLog {
         return String(host)
     }
 
-    /// What an operator can do about a message that says what happened only.
+    /// Rewrites a libknet message to say what the administrator can do about it. Returns `nil` for other messages.
     private func explanation(of text: String) -> String? {
         let start = "Unable to decrypt packet from "
         guard text.hasPrefix(start) else { return nil }
@@ -66,8 +67,8 @@ final class KronosnetLog {
         return "packets from \(sender) cannot be decrypted: all nodes must have the same authkey and crypto settings"
     }
 
-    /// Kronosnet's levels are its developers': a link that changes is worth a line, its inner life is not, and that a
-    /// node has no links left the transport says itself.
+    /// Maps libknet's developer-oriented log levels. Link changes are worth logging, but internal details are not, and
+    /// the transport itself reports when a node has no links left.
     private func severity(_ message: knet_log_msg) -> TransportEvent.Severity {
         switch Int32(message.msglevel) {
         case KNET_LOG_ERR: .error

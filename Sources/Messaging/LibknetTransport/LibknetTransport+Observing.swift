@@ -4,7 +4,7 @@ internal import ClusterTypes
 package import KronosnetTransport
 
 extension LibknetTransport {
-    /// The links to all other nodes, by node and link, with their figures.
+    /// Returns the status and counters of all links, sorted by node and link.
     package func observeLinks() -> [LinkObservation] {
         settings.peers.flatMap { peer in
             peer.links.compactMap { link in
@@ -20,7 +20,7 @@ extension LibknetTransport {
         }
     }
 
-    /// What kronosnet counts for the node as a whole, under the names of corosync.
+    /// Returns libknet's node-wide counters under Corosync's key names.
     package func observeHandle() -> [ConfigurationMap.Entry] {
         guard let stats = handle.rawStatistics() else { return [] }
         func entry(_ key: String, _ value: UInt64) -> ConfigurationMap.Entry { .init(key: key, value: .uint64(value)) }
@@ -47,7 +47,7 @@ extension LibknetTransport {
         ]
     }
 
-    /// Starts kronosnet's counting anew.
+    /// Resets libknet's counters.
     package func resetCounters() { handle.resetStatistics() }
 
     private static func counters(_ status: knet_link_status) -> [ConfigurationMap.Entry] {

@@ -3,13 +3,14 @@ internal import ClusterConfiguration
 internal import ClusterTypes
 package import KronosnetTransport
 
-// Settings that change while packets flow.
+// Reconfiguration at runtime.
 extension LibknetTransport {
-    /// Makes nodes, links, timers and limits those of new settings; links that stay as they are are not touched.
+    /// Applies new settings for nodes, links, timers and limits. Unchanged links are not disturbed.
     ///
-    /// New keys are only made known for receiving: ``changeKeys(phase:)`` uses them once every node knows them.
+    /// A new key is at first accepted only for receiving. ``changeKeys(phase:)`` starts using it once every node has
+    /// it.
     ///
-    /// - Returns: what could not be changed; the rest has been.
+    /// - Returns: the changes that failed. All others have been applied.
     package func reconfigure(_ changed: TransportSettings) -> [TransportFailure] {
         let changed = changed.patient
         var failures: [TransportFailure] = []
@@ -47,7 +48,7 @@ extension LibknetTransport {
         return failures
     }
 
-    /// How packets are protected, or will be once changed keys are in use.
+    /// The current encryption settings or, during a key change, the new ones.
     package var protection: TransportSettings.Protection? { settings.protection }
 
     private func adjust(
@@ -69,11 +70,12 @@ extension LibknetTransport {
         }
     }
 
-    /// Whether this node listens there already: links to several nodes share a socket.
+    /// Returns whether this node is already listening on the address. Links to several nodes share one socket.
     private func isOpen(_ address: SocketAddress) -> Bool {
         settings.peers.contains { $0.links.contains { $0.local == address } }
     }
 
-    /// Phase 1 encrypts with new keys, phase 2 forgets the old ones; every node knows the new ones before phase 1.
+    /// Advances a key change. Phase 1 encrypts with the new key, which every node must already have; phase 2 discards
+    /// the old key.
     package func changeKeys(phase: UInt32) throws(TransportFailure) { try handle.changeKeys(phase: phase) }
 }

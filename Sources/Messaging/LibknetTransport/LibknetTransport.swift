@@ -4,12 +4,12 @@ package import EventLoop
 internal import Glibc
 package import KronosnetTransport
 
-/// Kronosnet by its library, for what ours does not do: compression and SCTP.
+/// The knet transport based on libknet, for the features that the built-in one lacks: compression and SCTP.
 ///
-/// Libknet has threads of its own, started by the thread that makes the transport, whose
-/// scheduling class they inherit. Packets may be lost, as on any network: Totem recovers them.
+/// libknet starts its own threads, which inherit the scheduling class of the thread that creates the transport. It may
+/// lose packets, which Totem then retransmits.
 package final class LibknetTransport: PacketTransport {
-    /// Packets taken in one go before timers and other descriptors get their turn.
+    /// The maximum number of packets to read before yielding to timers and other descriptors.
     private static let batchLimit = 64
 
     var settings: TransportSettings
@@ -22,10 +22,10 @@ package final class LibknetTransport: PacketTransport {
     var refusedLinks: RefusedLinks
     private var buffer = [UInt8](repeating: 0, count: TransportSettings.packetLimit)
 
-    /// Opens all links and starts to send and receive.
+    /// Opens all links and starts sending and receiving.
     ///
     /// - Parameter receive: called on `loop`, never from within this initialiser.
-    /// - Throws: when an address is in use, none is local, or kronosnet refuses a setting.
+    /// - Throws: if an address is in use, no address is local, or libknet rejects a setting.
     package init(
         _ settings: TransportSettings, loop: EventLoop, receive: @escaping (TransportEvent) -> Void
     ) throws(TransportFailure) {
@@ -39,7 +39,7 @@ package final class LibknetTransport: PacketTransport {
         relay = CallbackRelay(events: loop.makeMailbox { receiver.pass($0) })
         let node = try TransportSettings.hostNumber(settings.node)
         if !settings.peers.isEmpty { try settings.requireAnAddress() }
-        // Libknet binds to an address that is missing, and uses it when it appears.
+        // libknet can bind to an address that is missing, and uses it once it appears.
         for address in Set(settings.peers.flatMap { $0.links.map(\.local) }) where address.isLocal {
             try address.checkIsFree()
         }
@@ -73,15 +73,15 @@ package final class LibknetTransport: PacketTransport {
 
     // MARK: Packets
 
-    /// Sends a Totem packet to another node, or to all of them when `node` is `nil`.
+    /// Sends a Totem packet to another node, or to all nodes if `node` is `nil`.
     ///
-    /// Writes the destination into the packet's header, as Corosync's transports do. A packet shorter than a header, or
-    /// one that finds the queue full, is dropped.
+    /// Writes the destination into the packet's header, as Corosync's transports do. The packet is dropped if it is
+    /// shorter than a header or the send queue is full.
     package func send(_ packet: [UInt8], to node: NodeID?) {
         let (start, end) = (PacketTarget.offset, PacketTarget.end)
         guard packet.count >= end, packet.count <= TransportSettings.packetLimit else { return }
         var target = node?.rawValue ?? 0
-        // What finds the queue full is dropped.
+        // Ignore errors: if the queue is full, the packet is dropped.
         _ = packet.withUnsafeBytes { bytes in
             withUnsafeMutableBytes(of: &target) { target in
                 var parts = [
@@ -103,7 +103,7 @@ package final class LibknetTransport: PacketTransport {
     private func readPackets() {
         for _ in 0..<Self.batchLimit {
             let count = read(handle.dataDescriptor, &buffer, buffer.count)
-            // Nothing left, or the descriptor was closed under us at the end.
+            // Either no packets are left, or the descriptor was closed during shutdown.
             if count <= 0 { break }
             receiver.pass(.packetReceived(Array(buffer[..<count])))
         }
@@ -126,15 +126,16 @@ package final class LibknetTransport: PacketTransport {
         }
     }
 
-    /// Sends what is queued and ends; takes about two seconds. No event comes afterwards.
+    /// Flushes queued packets and closes the transport, which takes about two seconds. No events are delivered
+    /// afterwards.
     package func close() {
         quieten()
         handle.close()
     }
 
-    /// As ``close()``, for a process that is about to end: the links go with it.
+    /// Like ``close()``, but leaves the links to be cleaned up when the process exits.
     ///
-    /// What was sent reaches the network a moment later; kronosnet's own way of waiting for it takes a second and a half.
+    /// Sent packets reach the network a moment later, whereas libknet's own flush would take a second and a half.
     package func abandon() {
         quieten()
         handle.abandon()
@@ -148,8 +149,11 @@ package final class LibknetTransport: PacketTransport {
 }
 
 extension TransportSettings {
-    /// Libknet drops all packets to and from a node whose links are down, until it has answered some pings: a node that is stopped for
-    /// less than the token timeout would be lost with its only link. Where there are several, the next one must take over in time.
+    /// These settings with the longer ping timeout for peers that have a single link.
+    ///
+    /// libknet drops all traffic for a node whose links are down until it answers several pings, so a pause shorter
+    /// than the token timeout would otherwise exclude the node. With multiple links, the timeout stays short so that
+    /// the next link takes over in time.
     var patient: TransportSettings {
         var result = self
         for peer in peers.indices {

@@ -3,40 +3,40 @@ package import ClusterTypes
 package import Messaging
 package import Totem
 
-/// The messaging of a node together with the services that local programs reach: what the process `corosync` is elsewhere.
+/// A node's messaging layer together with the services for local clients: the equivalent of the `corosync` process.
 ///
-/// One value: events in, effects out. Requests of programs become events of the ``MessagingNode``, and what follows from them
-/// goes to the services, which answer the programs.
+/// It is a pure value that takes events and returns effects. Client requests become ``MessagingNode`` events, and the
+/// results go to the services, which respond to the clients.
 package struct MessagingDaemon: Sendable {
     package enum Event: Sendable {
         case messaging(MessagingNode.Event)
-        /// Requests that a client inside the daemon, such as the resource manager, made together, in order.
+        /// A batch of requests from an in-process client, such as the resource manager, in order.
         case residentRequested([MessagingRequest], processID: UInt32)
         case clientConnected(LocalClient)
-        /// Requests of a client that came together, in order.
+        /// A batch of requests from a local client, in order.
         case clientRequested(ByteStrings, by: LocalClient)
         case clientDisconnected(LocalClient)
         case timerFired(ServiceTimer)
         case bufferRead(SharedBufferOutcome, ClientID)
         /// A link went up or down.
         case linkChanged
-        /// What `DaemonRequest.observeTransport` asked for.
+        /// The result of `DaemonRequest.observeTransport`.
         case transportObserved(TransportObservation)
-        /// The configuration was read again; `nil` when it was not usable and nothing has changed.
-        /// `complaint`: why not, or what of it does not hold, for whoever asked.
+        /// The configuration was reloaded; `nil` if it was invalid and nothing changed. `complaint` tells the requester
+        /// why the reload failed, or which settings did not take effect.
         case reloaded(Reloaded?, requester: UInt64, complaint: String? = nil)
-        /// What `DaemonRequest.tune` asked for holds; `nil` when it is not possible and nothing has changed.
+        /// The result of `DaemonRequest.tune`; `nil` if the change was rejected and nothing changed.
         case tuned(Reloaded?)
-        /// What `DaemonRequest.readSystem` asked for; `nil` when the system does not say.
+        /// The result of `DaemonRequest.readSystem`; `nil` if the value is unavailable.
         case systemRead(SystemResource, Double?)
-        /// What came of a request to the watchdog.
+        /// The result of a watchdog request.
         case watchdog(WatchdogOutcome)
     }
 
-    /// A configuration that was read while the node runs.
+    /// A configuration that was reloaded at runtime.
     package struct Reloaded: Sendable {
         package var map: ConfigurationMap
-        /// The keys of the map that only a restart changes.
+        /// The cmap keys that keep their values until a restart.
         package var keptKeys: Set<String>
         package var ring: RingSettings
         package var quorum: QuorumRules
@@ -56,7 +56,7 @@ package struct MessagingDaemon: Sendable {
     }
 
     package enum Effect: Sendable, Equatable {
-        /// Only of the kinds that concern the network, the disk, the membership, and the clients inside the daemon.
+        /// Limited to the effects that concern the network, the disk, the membership and in-process clients.
         case messaging(MessagingNode.Effect)
         /// Never `.messaging`.
         case service(ServiceEffect)
@@ -70,13 +70,13 @@ package struct MessagingDaemon: Sendable {
     private var configuration: ConfigurationService
     private var resources: ResourceServices
     private var figures = ClientFigures()
-    /// Kept between events for their capacity.
+    /// Reused between events to avoid allocations.
     private var nodeEffects: [MessagingNode.Effect] = []
     private var asked: [ServiceEffect] = []
 
     /// - Parameters:
-    ///   - residentProcessID: the process ID under which the daemon itself is in process groups.
-    ///   - map: the configuration map at the start.
+    ///   - residentProcessID: the PID that the daemon itself uses in process groups.
+    ///   - map: the initial configuration map.
     ///   - lease: `nil` without `watchdog_fencing`.
     package init(
         _ node: MessagingNode, localNode: NodeID, residentProcessID: UInt32,
@@ -91,13 +91,13 @@ package struct MessagingDaemon: Sendable {
         voteQuorum = VoteQuorumService(localNode: localNode)
     }
 
-    /// Applies one event at a moment of the driver's clock and appends what must be done, in order.
+    /// Processes one event at time `now` and appends the resulting effects in order.
     package mutating func receive(_ event: Event, at now: Instant, into effects: inout [Effect]) {
         begin(event, at: now, into: &effects)
         while proceed(at: now, into: &effects) {}
     }
 
-    /// Works on one frame that the ring delivered; false when nothing is left. See ``MessagingNode/proceed(at:into:)``.
+    /// Processes one delivered frame. Returns false if there was nothing left. See ``MessagingNode/proceed(at:into:)``.
     package mutating func proceed(at now: Instant, into effects: inout [Effect]) -> Bool {
         var isProceeding = false
         drive(at: now, into: &effects) { node, nodeEffects in
@@ -107,8 +107,9 @@ package struct MessagingDaemon: Sendable {
         return isProceeding
     }
 
-    /// Applies one event, but leaves what the ring delivers to `proceed`, which is called until it returns false before the next
-    /// event comes, or after the last of several requests of clients. So the effects that the other nodes wait for can be performed first.
+    /// Processes one event, but defers the ring's deliveries to `proceed`, so that the effects other nodes are waiting
+    /// for can be performed first. Call `proceed` until it returns false before the next event, or after the last of a
+    /// batch of client requests.
     package mutating func begin(_ event: Event, at now: Instant, into effects: inout [Effect]) {
         switch event {
         case .messaging(let event):
@@ -120,7 +121,7 @@ package struct MessagingDaemon: Sendable {
         case .clientRequested(let requests, let client): answer(requests, client)
         case .clientDisconnected(let client): disconnect(client)
         case .timerFired(let timer):
-            // A node that is alone has no token that would renew it.
+            // A lone node has no circulating token to renew the lease.
             renewLease(at: now)
             if !resources.timerFired(timer, &configurationMap, at: now, into: &asked) {
                 tell(.timerFired(timer), at: now)
@@ -147,7 +148,8 @@ package struct MessagingDaemon: Sendable {
             configurationMap.put("config.reload_in_progress", .uint8(1), into: &asked)
             configurationMap.reload(reloaded.map, keeping: reloaded.keptKeys, into: &asked)
             adopt(reloaded)
-            // Not for `tuned`: the other nodes, whose wait must cover the grace, do not learn of that.
+            // Do not do this for `tuned`: the other nodes' wait must cover the grace period, and they do not learn of
+            // cmap changes.
             if let grace = reloaded.watchdogGrace { resources.changeWatchdogGrace(grace) }
             configurationMap.put("config.reload_status", .int32(Int32(ServiceError.ok.rawValue)), into: &asked)
         }
@@ -161,7 +163,7 @@ package struct MessagingDaemon: Sendable {
         asked.append(.messaging(.quorumRulesChanged(settings.quorum)))
     }
 
-    /// Does what services asked for and what follows from it, until nothing is left.
+    /// Processes the services' pending effects, including any that they produce.
     private mutating func settle(at now: Instant, into effects: inout [Effect]) {
         var next = 0
         resources.follow(&configurationMap, at: now, into: &asked)
@@ -195,7 +197,7 @@ package struct MessagingDaemon: Sendable {
         drive(at: now, into: &effects) { node, nodeEffects in node.begin(event, at: now, into: &nodeEffects) }
     }
 
-    /// Lets the node work, and hands on what it wants done.
+    /// Runs `work` on the node and dispatches the resulting effects.
     private mutating func drive(
         at now: Instant, into effects: inout [Effect],
         _ work: (inout MessagingNode, inout [MessagingNode.Effect]) -> Void
@@ -237,7 +239,7 @@ package struct MessagingDaemon: Sendable {
         resources.quorumConfirmed(at: moment, &configurationMap, now: now, into: &asked)
     }
 
-    /// The order in which corosync's services hear of a change: by their numbers.
+    /// Notifies the services in the order of their IDs, as Corosync does.
     private mutating func tell(_ notice: ServiceNotice, at now: Instant) {
         switch notice {
         case .groupEvent, .groupMessages, .groupPiece, .bufferRead:
@@ -254,13 +256,13 @@ package struct MessagingDaemon: Sendable {
         voteQuorum.received(notice, node: node, at: now, into: &asked)
     }
 
-    /// From now on, what passes between the ring and the services is kept until it is taken.
+    /// Starts recording the traffic between the ring and the services, until `takeObservations` collects it.
     package mutating func observeRing() { node.observeRing() }
 
     package mutating func takeObservations() -> [RingObservation] { node.takeObservations() }
 }
 
-// One call for each service: they are values of different types.
+// Dispatch to each service. The services are values of different types, so each needs its own case.
 extension MessagingDaemon {
     private mutating func connect(_ client: LocalClient) {
         configurationMap.opened(figures.connected(client), into: &asked)

@@ -1,10 +1,10 @@
 internal import ClusterTypes
 internal import Totem
 
-// From the messages that the ring delivers to what processes get.
+// Delivery of the ring's messages to services and processes.
 extension MessagingNode {
-    /// What a process sends to its group comes many together: the first of such messages is read and decided on, and all of them
-    /// are delivered with one effect.
+    /// Processes the messages of one frame. For consecutive messages from one process to one group, only the first is
+    /// fully decoded, and all are delivered with a single effect.
     mutating func delivered(
         _ messages: ByteStrings, from sender: NodeID, at now: Instant, into effects: inout [Effect]
     ) {
@@ -25,7 +25,8 @@ extension MessagingNode {
         if let delivery = ended.delivery { deliver(delivery, to: ended.processIDs, into: &effects) }
     }
 
-    /// What was begun with a message to a group, which the next messages may belong to; `nil` when everything is done.
+    /// Processes one message. Returns a run that the following messages may join, or `nil` if the message is fully
+    /// handled.
     private mutating func delivered(
         _ range: Range<Int>, in block: ArraySlice<UInt8>, from sender: NodeID, at now: Instant,
         into effects: inout [Effect]
@@ -50,7 +51,7 @@ extension MessagingNode {
             versions.delivered(version, isOwn: sender == localNode)
             effects.append(.configurationVersion(version, of: sender))
         case .administration(let message):
-            // Every node hears it before the first one can have moved.
+            // Every node receives this before any node can have changed its address.
             if case .reload = message { expectMoves(at: now) }
             effects.append(.administration(message, from: sender))
         case .foreign: break
@@ -58,12 +59,12 @@ extension MessagingNode {
         return nil
     }
 
-    /// Connected clients get each message by itself; all other processes get theirs with one effect.
+    /// Delivers messages individually to in-process clients, and as one batch to all other processes.
     mutating func deliver(_ messages: GroupDelivery, to processIDs: [UInt32], into effects: inout [Effect]) {
         let own = clients.filter { processIDs.contains($0) }
         if !own.isEmpty {
             for payload in messages.payloads {
-                // With bytes of its own, so that it does not keep the packet.
+                // Copy the payload, so that the message does not keep the whole packet alive.
                 let message = GroupMessage(group: messages.group, sender: messages.sender, payload: Array(payload))
                 for processID in own {
                     deliver(.deliver(.messageDelivered(message), processID: processID), to: processID, into: &effects)
@@ -74,7 +75,7 @@ extension MessagingNode {
         if !others.isEmpty { deliver(.deliverMessages(messages, processIDs: others), to: nil, into: &effects) }
     }
 
-    /// - Parameter processID: of the client that it is for, whose end makes it void while it is held.
+    /// - Parameter processID: the recipient. If it disconnects while the effect is being held, the effect is discarded.
     mutating func deliver(_ effect: Effect, to processID: UInt32?, into effects: inout [Effect]) {
         if isHolding {
             held.append((processID, effect))

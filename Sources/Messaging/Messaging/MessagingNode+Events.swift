@@ -1,78 +1,83 @@
 package import ClusterTypes
 package import Totem
 
-// What a node is told and what it wants done.
+// The events that a node receives and the effects that it returns.
 extension MessagingNode {
     package enum Event: Sendable, Equatable {
-        /// The first event: the node begins to look for others.
+        /// The first event: the node starts looking for other nodes.
         case started
-        /// `from` is the node that the transport authenticated, if it knows.
+        /// `from` is the sender, if the transport authenticated it.
         case packetReceived([UInt8], from: NodeID?)
         case timerFired(Timer)
-        /// The links to a node: true when at least one is up.
+        /// A node's reachability changed. It is reachable if at least one link is up.
         case reachabilityChanged(NodeID, isReachable: Bool)
-        /// The machine of a node answered that no daemon listens there.
+        /// A node's host reported that no daemon is listening.
         case daemonMissing(NodeID)
-        /// A local client is there; it gets the quorum now (when there is a ring) and whenever it changes.
+        /// An in-process client connected. It receives the current quorum state, once there is a ring, and every
+        /// change.
         case clientConnected(processID: UInt32)
         case clientDisconnected(processID: UInt32)
-        /// A local process asks for something: a connected client, or a program that speaks corosync's cpg protocol.
+        /// A group request from an in-process client or a libcpg client.
         case groupRequested(GroupRequest)
-        /// An administrator wants all nodes to hear of this; it comes back as `administration`, here and elsewhere.
+        /// An administrative message to send to all nodes. It is delivered as `administration` on every node, including
+        /// this one.
         case administered(AdministrationMessage)
-        /// The configuration was read again: peers, timeouts and limits of the ring, and its version.
+        /// The configuration was reloaded, with these ring settings and this `config_version`.
         case reconfigured(RingSettings, version: UInt64)
-        /// A message that no service of any node reads, for those who watch the ring: corosync's promise safe delivery to nobody,
-        /// so this is also the only way to ask for it.
+        /// Sends a message that no service reads, for ring observers. Corosync's services never use safe delivery, so
+        /// this is the only way to request it.
         case probeRequested([UInt8], Guarantee)
-        /// The members agree on a new ring although nothing has happened.
+        /// Forces a new ring to form even though the membership has not changed.
         case newRingRequested
-        /// What `storeRingSequence` asked for is on stable storage.
+        /// The sequence number from `storeRingSequence` is now on stable storage.
         case ringSequenceStored(UInt64)
-        /// An operator changes votes in all of this partition; first see `refusal(of:)`.
+        /// An administrator changes votes for this whole partition. Check `refusal(of:)` first.
         case quorumChangeRequested(QuorumChange)
-        /// The program of a quorum device asks for something; first see `refusal(of:)`.
+        /// A request from the quorum device's client. Check `refusal(of:)` first.
         case quorumDeviceRequested(QuorumDeviceRequest)
-        /// The configuration was read again.
+        /// The quorum settings were reloaded.
         case quorumRulesChanged(QuorumRules)
-        /// Tell the others and stop; nothing is sent or delivered once `hasLeft`. The second time it stops at once.
+        /// Notifies the other nodes and stops; nothing is sent or delivered once `hasLeft` is true. A second request
+        /// stops immediately.
         case leaveRequested
     }
 
     package enum Effect: Sendable, Equatable {
         case send([UInt8], to: NodeID)
-        /// To every other node of the cluster.
+        /// Sends a packet to every other node.
         case broadcast([UInt8])
-        /// Starts a timer, afresh when it is running.
+        /// Starts a timer, or restarts it if it is running.
         case arm(Timer, after: Duration)
         case cancel(Timer)
         case deliver(MessagingEvent, processID: UInt32)
-        /// Messages for local processes that are no connected clients.
+        /// Delivers messages to local processes other than in-process clients.
         case deliverMessages(GroupDelivery, processIDs: [UInt32])
-        /// A piece of a message above the atomic limit, for a local process that puts the pieces together.
+        /// Delivers a fragment of a message that exceeds the atomic size limit. The client reassembles it.
         case deliverPiece(GroupMessagePiece, processID: UInt32)
-        /// All services know the new ring; the changes of groups that follow from it have been delivered.
+        /// All services have synchronised the new ring, and the resulting group changes have been delivered.
         case synchronised(NodeMembership)
-        /// The members of a new ring tell their votes, and ask their quorum device; `quorumChanged` follows.
+        /// The members of a new ring are exchanging votes and consulting the quorum device. `quorumChanged` follows.
         case votingBegan(RingID, members: [NodeID])
-        /// What every connected client is told, once for those that are none.
+        /// The quorum state, reported once for all processes other than in-process clients, which each get their own
+        /// event.
         case quorumChanged(QuorumView)
-        /// The sending queue is full, or no longer: told to every connected client too.
+        /// The send queue became full or has room again. In-process clients also get their own event.
         case flowControlChanged(isBlocked: Bool)
-        /// Make this durable, then return it as `ringSequenceStored`; a node that starts waits for the first.
+        /// Writes this number to stable storage and then reports `ringSequenceStored`. A starting node waits for the
+        /// first write.
         case storeRingSequence(UInt64)
-        /// Remember these expected votes for the next start (`QuorumRules.trackedExpectedVotes`).
+        /// Stores these expected votes for the next start (`QuorumRules.trackedExpectedVotes`).
         case storeExpectedVotes(UInt32)
-        /// What an administrator of node `from` wants, in the agreed order.
+        /// An administrative message from node `from`, in agreed order.
         case administration(AdministrationMessage, from: NodeID)
-        /// A node told the version of its configuration.
+        /// A node announced its `config_version`.
         case configurationVersion(UInt64, of: NodeID)
-        /// Others have a newer configuration: this node must not take part with its own.
+        /// Other nodes have a newer configuration, so this node must not join the cluster.
         case configurationOutdated(own: UInt64, newest: UInt64)
         case report(MessagingReport)
     }
 
-    /// The timers of a node; the driver keeps at most one running for each value.
+    /// A node's timers. The driver runs at most one timer per value.
     package enum Timer: Hashable, Sendable {
         case ring(RingTimer)
         /// `last_man_standing_window`.

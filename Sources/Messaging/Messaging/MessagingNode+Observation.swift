@@ -1,9 +1,9 @@
 internal import ClusterTypes
 internal import Totem
 
-// For those who watch whether the ring keeps its promises.
+// Support for checkers that verify the ring's delivery guarantees.
 extension MessagingNode {
-    /// From now on, what passes between the ring and the services is kept until it is taken.
+    /// Starts recording the traffic between the ring and the services, until `takeObservations` collects it.
     package mutating func observeRing() { observations = [] }
 
     package mutating func takeObservations() -> [RingObservation] {
@@ -12,7 +12,7 @@ extension MessagingNode {
         return taken
     }
 
-    /// A message that no service of any node reads, because none has this name.
+    /// Builds a message addressed to a stream name that no service uses.
     static func probe(_ payload: [UInt8]) -> [UInt8] {
         GroupAddress.prefix(for: Array("lockstep.probe".utf8)) + payload
     }

@@ -1,49 +1,49 @@
 package import ClusterTypes
 package import Totem
 
-/// The whole messaging of one node: the ring, the synchronisation of its members, process groups and quorum.
+/// The messaging layer of one node: the ring, member synchronisation, process groups and quorum.
 ///
-/// One value: events in, effects out. The driver owns sockets, clock, disk and local clients, feeds every event in order
-/// and performs every effect in order. What a client gets keeps virtual synchrony: all messages of the old configuration,
-/// then whether the new one is quorate, then the changes of its groups, then the messages of the new one.
+/// It is a pure value that takes events and returns effects. The driver owns the sockets, clock, disk and local
+/// clients; it supplies events and performs effects in order. Clients see virtual synchrony: all messages of the old
+/// configuration, then the quorum of the new one, then its group changes, and then its messages.
 ///
 /// - Source: extended virtual synchrony (Moser et al. 1994); corosync's main.c for how the services share the ring.
-/// - Deviation: quorum is told before the group changes of the same ring, so that nobody acts on the loss of a member
-///   while believing in an old quorum.
+/// - Deviation: quorum is delivered before the group changes of the same ring, so that no client reacts to a lost
+///   member with outdated quorum information.
 package struct MessagingNode: Sendable {
     private var ring: PackedRing
     private var synchronisation: Synchronisation
     var groups: ProcessGroups
     var quorum: VoteQuorum
     var versions: ConfigurationVersions
-    /// Messages of each service by function.
+    /// Message counts by service and function.
     package internal(set) var traffic = ServiceTraffic()
     let localNode: NodeID
     let serviceIDs: [UInt32]
-    /// Connected clients, in the order in which they came.
+    /// The in-process clients, in order of connection.
     var clients: [UInt32] = []
-    /// What the ring asked for and is not done yet; a queue, because doing it makes the ring ask for more.
+    /// The ring's unprocessed effects. This is a queue because processing one effect can produce more.
     private var pending: [PackedRing.Effect] = []
-    /// Group changes and messages of the new configuration, until its quorum is known.
+    /// The group changes and messages of the new configuration, held until its quorum is known.
     var held: [(processID: UInt32?, effect: Effect)] = []
     var isHolding = false
     private var announcedQuorum: QuorumView?
-    /// The ring whose synchronisation was completed last.
+    /// The membership of the most recently synchronised ring.
     package private(set) var membership: NodeMembership?
-    /// Nodes of the last completed synchronisation that are not in the present ring without interruption.
+    /// The members of the last synchronised ring that have since left, even if they have rejoined.
     private var lostNodes: [NodeID] = []
     private var nextMembers: [NodeID] = []
-    /// The last message of the synchronisation of votes: it waits until the quorum device has spoken.
+    /// The barrier that ends vote synchronisation, held until the quorum device has responded.
     private var heldBarrier: SynchronisationMessage?
-    /// Nothing is sent or delivered any more.
+    /// Whether the node has left the ring. If so, nothing more is sent or delivered.
     package private(set) var hasLeft = false
-    /// What passed between the ring and the services; `nil`, so that nothing is kept, unless somebody watches.
+    /// The recorded traffic between the ring and the services; `nil` unless `observeRing` was called.
     var observations: [RingObservation]?
 
     /// - Parameters:
-    ///   - ring: the settings of the ring, `node` being this node.
-    ///   - quorum: the same rules on all nodes, but for this node's own votes.
-    ///   - configurationVersion: of the configuration that both come from; 0 when it has none.
+    ///   - ring: the ring settings, in which `node` is this node.
+    ///   - quorum: the quorum rules, which are the same on all nodes except for this node's votes.
+    ///   - configurationVersion: the `config_version` of the configuration; 0 if it has none.
     package init(ring settings: RingSettings, quorum rules: QuorumRules, configurationVersion: UInt64 = 0) {
         let alone = RingID(representative: settings.node, sequence: settings.storedRingSequence)
         localNode = settings.node
@@ -57,18 +57,18 @@ package struct MessagingNode: Sendable {
         synchronisation = Synchronisation(services: serviceIDs)
     }
 
-    /// The quorum that the clients were told last; `nil` before the first ring.
+    /// The quorum state last reported to clients; `nil` before the first ring.
     package var quorumView: QuorumView? { announcedQuorum }
 
-    /// The latest moment at which this node is known to have been in a quorate ring that all its members were still in.
+    /// Returns the latest time at which this node is known to have been in a quorate ring with all its members present.
     ///
-    /// `nil` without quorum, and while a new ring forms or waits for the quorum device.
+    /// Returns `nil` without quorum, and while a new ring is forming or waiting for the quorum device.
     package func quorumLastConfirmed(at now: Instant) -> Instant? {
         guard announcedQuorum?.isQuorate == true, let membership else { return nil }
         return ring.lastConfirmed(membership.ring, at: now)
     }
 
-    /// Whether a process is a connected client: one inside the daemon, as the resource manager is.
+    /// Returns whether a process is an in-process client, such as the resource manager.
     package func isClient(_ processID: UInt32) -> Bool { clients.contains(processID) }
 
     /// The configuration that messages are delivered in; `nil` before the first ring.
@@ -77,26 +77,28 @@ package struct MessagingNode: Sendable {
     /// False when no provider is configured: then every partition is quorate.
     package var hasQuorumProvider: Bool { serviceIDs.contains(UInt32(ServiceID.voteQuorum)) }
 
-    /// The members of a process group now, ascending.
+    /// Returns the current members of a process group, sorted.
     package func members(of group: GroupName) -> [GroupMember] { groups.members(of: group) }
 
-    /// The names of all process groups with members, by their bytes.
+    /// The names of all non-empty process groups, sorted bytewise.
     package var groupNames: [GroupName] { groups.names }
 
     package var ringStatistics: RingStatistics { ring.statistics }
 
-    /// Starts the counting of the ring's packets and changes anew.
+    /// Resets the ring's packet and membership counters.
     package mutating func resetRingStatistics() { ring.resetStatistics() }
 
-    /// Applies one event at a moment of the driver's clock and appends what must be done, in order.
+    /// Processes one event at time `now` and appends the resulting effects in order.
     package mutating func receive(_ event: Event, at now: Instant, into effects: inout [Effect]) {
         begin(event, at: now, into: &effects)
         while proceed(at: now, into: &effects) {}
     }
 
-    /// Applies one event like `receive`, but leaves what the ring delivers to `proceed`, which is called until it returns false
-    /// before the next event comes, or after the last of several requests: the token travels on before anybody here works on
-    /// what it brought, and a node that is alone packs messages that come together.
+    /// Processes one event like `receive`, but defers the ring's deliveries to `proceed`.
+    ///
+    /// Call `proceed` until it returns false before the next event, or after the last of a batch of requests. This lets
+    /// the token move on before its messages are processed here, and lets a lone node pack a batch of messages
+    /// together.
     package mutating func begin(_ event: Event, at now: Instant, into effects: inout [Effect]) {
         switch event {
         case .started: ring.begin(.started, at: now, into: &pending)
@@ -115,7 +117,7 @@ package struct MessagingNode: Sendable {
             perform(quorum.deviceTimerFired(), lane: lane, at: now, into: &effects)
         case .quorumChangeRequested(let change): request(change, at: now, into: &effects)
         case .quorumDeviceRequested(let request):
-            if quorum.refusal(of: request) != nil { break }  // It was asked before; a change came between.
+            if quorum.refusal(of: request) != nil { break }  // The state changed after the caller checked.
             let lane = laneOfDevice
             perform(quorum.deviceRequested(request), lane: lane, at: now, into: &effects)
         case .quorumRulesChanged(let rules):
@@ -148,10 +150,10 @@ package struct MessagingNode: Sendable {
         settle(at: now, into: &effects)
     }
 
-    /// Nodes read their configuration again, and may have other addresses then.
+    /// Tells the ring that nodes are reloading their configuration and may change addresses.
     mutating func expectMoves(at now: Instant) { ring.begin(.addressesMayChange, at: now, into: &pending) }
 
-    /// Works on one frame that the ring delivered, or on one configuration change; false when nothing is left.
+    /// Processes one delivered frame or one configuration change. Returns false if there was nothing left.
     package mutating func proceed(at now: Instant, into effects: inout [Effect]) -> Bool {
         guard ring.proceed(at: now, into: &pending) else { return false }
         settle(at: now, into: &effects)
@@ -159,18 +161,19 @@ package struct MessagingNode: Sendable {
     }
 }
 
-// What operators ask of quorum.
+// Quorum queries and administrative changes.
 extension MessagingNode {
-    /// All that tools show about quorum.
+    /// The full quorum status, as the tools show it.
     package var quorumStatus: QuorumStatus { quorum.status }
 
-    /// Why a change of votes cannot be made; `nil` when it can.
+    /// Returns the reason why a vote change would be rejected, or `nil` if it is allowed.
     package func refusal(of change: QuorumChange) -> QuorumRefusal? { quorum.refusal(of: change) }
 
-    /// Why the program of a quorum device cannot have what it asks for; `nil` when it can.
+    /// Returns the reason why a quorum device request would be rejected, or `nil` if it is allowed.
     package func refusal(of request: QuorumDeviceRequest) -> QuorumDeviceRefusal? { quorum.refusal(of: request) }
 
-    /// Where a new ring waits for what the device says, that cannot wait for the ring.
+    /// The lane for the device's vote. While a new ring is waiting for that vote, it must not queue behind the
+    /// synchronisation.
     private var laneOfDevice: PackedRing.Lane { quorum.device.isAwaited ? .synchronisation : .application }
 
     private mutating func request(_ change: QuorumChange, at now: Instant, into effects: inout [Effect]) {
@@ -181,7 +184,7 @@ extension MessagingNode {
         }
     }
 
-    /// With downscaling, the others learn first that this node leaves for good.
+    /// Leaves the ring. With `allow_downscale`, first tells the other nodes that this node is leaving permanently.
     private mutating func leave(at now: Instant, into effects: inout [Effect]) {
         let farewell = quorum.leave()
         if farewell.isEmpty || ring.configuration == nil {
@@ -197,9 +200,9 @@ extension MessagingNode {
     }
 }
 
-// Between the ring and the services.
+// Dispatch between the ring and the services.
 extension MessagingNode {
-    /// Does what the ring asked for, and what follows from it, until nothing is left.
+    /// Processes the ring's pending effects, including any that they produce.
     private mutating func settle(at now: Instant, into effects: inout [Effect]) {
         var next = 0
         while next < pending.count {
@@ -273,7 +276,7 @@ extension MessagingNode {
                 perform(groups.activate(), lane: .application, at: now, into: &effects)
             case .activate(UInt32(ServiceID.voteQuorum)):
                 perform(quorum.activate(), lane: .application, at: now, into: &effects)
-            case .activate: break  // A service that only others have.
+            case .activate: break  // Only other nodes run this service.
             case .abort: groups.synchronisationAborted()
             case .complete: complete(at: now, into: &effects)
             }
@@ -315,8 +318,8 @@ extension MessagingNode {
         for client in clients { effects.append(.deliver(.quorumChanged(view), processID: client)) }
     }
 
-    /// A message of the synchronisation goes out only in the ring it is for: when the ring has moved on while its last
-    /// messages are still being worked through, the next synchronisation makes its own.
+    /// Sends a message. A synchronisation message is dropped if its ring has already been replaced, because the next
+    /// synchronisation sends its own.
     private mutating func send(
         _ message: [UInt8], tail: ArraySlice<UInt8> = [], _ guarantee: Guarantee = .agreed, lane: PackedRing.Lane,
         at now: Instant

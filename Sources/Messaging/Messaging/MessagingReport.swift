@@ -1,14 +1,14 @@
 internal import Totem
 
-/// Something a person reading the log may want to know, in words.
+/// A log message from the messaging layer.
 package struct MessagingReport: Sendable, Equatable, CustomStringConvertible {
     /// Who must act: nobody (`debug`, `notice`), somebody soon (`warning`), somebody now (`error`).
     package enum Level: Sendable, Equatable { case debug, notice, warning, error }
 
     package let level: Level
     package let text: String
-    /// Of a report that says who is in the ring now, and why others are not: for how long there had been no ring that worked. `nil`
-    /// for all others, which are no part of the cluster's timeline.
+    /// For a membership change report, how long there was no working ring. `nil` for all other reports, which are not
+    /// part of the cluster's timeline.
     package let interruption: Duration?
 
     package init(_ level: Level, _ text: String, interruption: Duration? = nil) {

@@ -1,15 +1,15 @@
 package import ClusterTypes
 package import Totem
 
-/// What passes between the ring and the services of a node, for somebody who watches whether the ring keeps its promises.
+/// Traffic between the ring and a node's services, recorded for checkers that verify the ring's delivery guarantees.
 package enum RingObservation: Sendable, Equatable {
-    /// A service gave the ring a message.
+    /// A service submitted a message to the ring.
     case sent(digest: UInt64, Guarantee, PackedRing.Lane)
-    /// The ring gave the services a message.
+    /// The ring delivered a message to the services.
     case delivered(digest: UInt64, from: NodeID)
     case configurationChanged(RingConfiguration)
 
-    /// Tells messages apart.
+    /// Returns a hash that identifies a message.
     static func digest(of head: some Sequence<UInt8>, _ tail: ArraySlice<UInt8> = []) -> UInt64 {
         var digest = FNV1a(head)
         digest.add(tail)

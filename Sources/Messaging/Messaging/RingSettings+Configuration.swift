@@ -3,16 +3,16 @@ package import ClusterTypes
 package import Totem
 
 extension RingSettings {
-    /// Corosync's `netmtu` without kronosnet, in bytes: what every Ethernet carries.
+    /// Corosync's default `netmtu` for udp and udpu, in bytes: the standard Ethernet MTU.
     private static let usualMTU = 1500
-    /// The headers of IPv6 and UDP, which count there.
+    /// The size of the IPv6 and UDP headers, which `netmtu` includes.
     private static let datagramHeaders = 48
 
-    /// The settings of the ring for one node of a cluster with these settings.
+    /// Creates the ring settings for one node.
     ///
     /// - Parameters:
-    ///   - storedRingSequence: what this node stored last, or 0.
-    ///   - packetSizeLimit: the largest packet of the transport, in bytes; `netmtu` may lower it.
+    ///   - storedRingSequence: the last ring sequence number that this node stored, or 0.
+    ///   - packetSizeLimit: the transport's maximum packet size, in bytes. `netmtu` may lower it.
     package init(_ settings: ClusterSettings, localNode: NodeID, storedRingSequence: UInt64, packetSizeLimit: Int) {
         let totem = settings.totem
         let usesDatagrams = totem.transport != .knet

@@ -1,14 +1,14 @@
-/// Any message of the ring that this node understands.
+/// A decoded service message from the ring.
 enum ServiceMessage: Equatable, Sendable {
     case synchronisation(SynchronisationMessage)
     case processGroups(ProcessGroupMessage)
     case voteQuorum(VoteQuorumMessage)
     case configurationMap(ConfigurationMapMessage, isSwapped: Bool)
     case administration(AdministrationMessage)
-    /// Of a service or stream that only other nodes have.
+    /// A message for a service or stream that only other nodes have.
     case foreign
 
-    /// Reads what `…Message.encoded` wrote, here or on a corosync node.
+    /// Decodes a message from Lockstep or Corosync.
     init(_ message: ArraySlice<UInt8>) throws(MessageFailure) {
         let opened = try GroupEnvelope.open(message)
         switch opened.stream {

@@ -1,4 +1,4 @@
-/// How many messages of each service went out to the ring and came from it, by function.
+/// The number of messages that each service has sent and received, by function.
 ///
 /// - Source: `runtime.services.NAME.FUNCTION.tx` and `.rx` of cmap_keys(8).
 package struct ServiceTraffic: Sendable, Equatable {
@@ -7,11 +7,11 @@ package struct ServiceTraffic: Sendable, Equatable {
         package var received: UInt64 = 0
     }
 
-    /// More than any service has.
+    /// An upper bound on the number of functions in a service.
     package static let functionLimit = 8
     private static let serviceLimit = 8
 
-    /// By service, then by function.
+    /// Indexed by service and then by function.
     private var counts = Array(repeating: Count(), count: serviceLimit * functionLimit)
 
     package init() {}
@@ -21,17 +21,17 @@ package struct ServiceTraffic: Sendable, Equatable {
         return counts.indices.contains(index) && function < Self.functionLimit ? counts[index] : Count()
     }
 
-    /// Messages of one service and function were sent, which begin like this.
+    /// Counts sent messages. `head` identifies their service and function.
     mutating func sent(_ count: Int, like head: ArraySlice<UInt8>) {
         if let index = Self.index(head) { counts[index].sent &+= UInt64(count) }
     }
 
-    /// Messages of one service and function came, which begin like this.
+    /// Counts received messages. `message` identifies their service and function.
     mutating func received(_ count: Int, like message: ArraySlice<UInt8>) {
         if let index = Self.index(message) { counts[index].received &+= UInt64(count) }
     }
 
-    /// Where the message is counted: its number follows the envelope of the services' stream, which is 5 bytes long.
+    /// Returns the counter index for a message. Its service and function follow the 5-byte envelope.
     private static func index(_ message: ArraySlice<UInt8>) -> Int? {
         let start = message.startIndex + 5
         guard message.count >= 9, message[start - 1] == UInt8(ascii: "a"), message[start - 3] == 1 else { return nil }

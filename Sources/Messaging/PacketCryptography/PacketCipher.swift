@@ -1,12 +1,13 @@
 internal import COpenSSL
 package import ClusterConfiguration
 
-/// Seals packets with a key and opens what others have sealed: AES in CBC mode with a random salt in front, HMAC behind.
+/// Encrypts and authenticates ("seals") packets, and verifies and decrypts ("opens") them. A packet consists of a
+/// random salt, AES-CBC ciphertext and an HMAC.
 ///
-/// Contexts are made once and used for every packet; that is most of the time that encryption takes for a short one. Confined to one
-/// thread.
+/// The OpenSSL contexts are reused, because creating them would dominate the cost of a short packet. An instance must
+/// be used from a single thread.
 ///
-/// The key file's content is the key of the HMAC, and its first bytes are that of the cipher: so do kronosnet's two libraries.
+/// As in both of libknet's crypto modules, the HMAC key is the whole key file and the cipher key is its first bytes.
 /// - Source: crypto_openssl.c and crypto_nss.c of kronosnet 1.25; RFC 2104, FIPS 197, SP 800-38A.
 package final class PacketCipher {
     package static let saltLength = 16
@@ -83,9 +84,10 @@ package final class PacketCipher {
 
     // MARK: Packets
 
-    /// Seals a packet that stands in `buffer` behind ``saltSize`` unused bytes; the result begins at the buffer's first.
+    /// Encrypts and authenticates a packet in place. The plaintext starts ``saltSize`` bytes into `buffer`, and the
+    /// result starts at its beginning.
     ///
-    /// - Returns: the length of the result; `nil` when the buffer is too small or libcrypto fails.
+    /// - Returns: the length of the result; `nil` if the buffer is too small or libcrypto fails.
     package func seal(_ buffer: UnsafeMutableRawBufferPointer, length: Int) -> Int? {
         let padded = blockSize == 0 ? length : length + blockSize - length % blockSize
         guard length >= 0, saltSize + padded + digestSize <= buffer.count,
@@ -108,10 +110,10 @@ package final class PacketCipher {
         return authenticated + digestSize
     }
 
-    /// Opens a sealed packet: first makes sure that who sealed it has the key.
+    /// Verifies a packet's HMAC and then decrypts it.
     ///
-    /// - Parameter buffer: as large as the packet.
-    /// - Returns: the length of what is in the buffer then; `nil` for a packet that was not sealed with this key.
+    /// - Parameter buffer: receives the plaintext; it must be at least as large as the packet.
+    /// - Returns: the length of the plaintext; `nil` if the packet was not protected with this key.
     package func open(_ packet: UnsafeRawBufferPointer, into buffer: UnsafeMutableRawBufferPointer) -> Int? {
         let length = packet.count - digestSize
         guard length > 0, buffer.count >= packet.count,
@@ -149,13 +151,13 @@ package final class PacketCipher {
     }
 }
 
-/// Why packets cannot be sealed as the configuration asks.
+/// The reason why the configured encryption cannot be set up.
 package struct CryptographyFailure: Error, Sendable, Equatable, CustomStringConvertible {
     package let description: String
     init(_ description: String) { self.description = description }
 }
 
-/// Random salts, drawn many at a time: a single one costs as much as encrypting a kilobyte.
+/// Random salts, generated in batches because generating one costs as much as encrypting a kilobyte.
 private struct Salts {
     private static let count = 64
     private var bytes = [UInt8](repeating: 0, count: count * PacketCipher.saltLength)

@@ -1,11 +1,12 @@
 package import ClusterTypes
 package import Messaging
 
-/// One line that a person or a script tells the simulator.
+/// One command for the quorum simulator.
 ///
-/// - Source: corosync-vqsim(8) and its `help`. `leave`, `wait`, `votes`, `expected` and `cancel-wait` are our own.
+/// - Source: corosync-vqsim(8) and its `help`. `leave`, `wait`, `votes`, `expected` and `cancel-wait` are Lockstep
+///   extensions.
 package enum VoteCommand: Sendable, Equatable {
-    /// Some nodes in a partition: `[PARTITION:]NODE[,NODE …]`, where the partition is 0 when it is not said.
+    /// Nodes in a partition, written `[PARTITION:]NODE[,NODE …]`. The partition defaults to 0.
     package struct Place: Sendable, Equatable {
         package var partition: Int
         package var nodes: [NodeID]
@@ -20,22 +21,22 @@ package enum VoteCommand: Sendable, Equatable {
     case down([NodeID])
     case leave([NodeID])
     case move([Place])
-    /// The first takes the nodes of the others.
+    /// Merges the other partitions into the first.
     case join([Int])
     case autofence(Bool)
-    /// Prints what nodes decide after each command (true), or as they decide.
+    /// Whether to print the quorum states after each command (true) or as they change (false).
     case sync(Bool)
-    /// The quorum device votes for the partition of these nodes, or no longer.
+    /// Grants or denies the quorum device's votes on these nodes.
     case device(Bool, [NodeID])
     case wait(Duration)
     case change(QuorumChange, on: NodeID)
     case show
-    /// What concerns a simulator that has to wait: `timeout N`, `assert on|off`.
+    /// `timeout N` or `assert on|off`, which matter only to a simulator that waits for real processes.
     case nothing
     case help
     case exit
 
-    /// Reads a line; `nil` for an empty one and a comment.
+    /// Parses a line. Returns `nil` for an empty line or a comment.
     package init?(_ line: String) throws(VoteCommandFailure) {
         if line.hasPrefix("#") { return nil }
         let words = line.split(separator: " ").map(String.init)
@@ -80,7 +81,7 @@ package enum VoteCommand: Sendable, Equatable {
     }
 }
 
-// The words of a line.
+// Argument parsing.
 extension VoteCommand {
     private static func enough(_ words: [String]) throws(VoteCommandFailure) -> [String] {
         if words.isEmpty { throw .isIncomplete }
@@ -136,9 +137,9 @@ extension VoteCommand {
     }
 }
 
-/// Why a line means nothing.
+/// The reason why a command is invalid.
 package struct VoteCommandFailure: Error, Sendable, Equatable {
-    /// `nil` when words are missing: the help says which.
+    /// `nil` if arguments are missing, in which case the help is shown.
     package let text: String?
 
     init(_ text: String) { self.text = text }

@@ -2,43 +2,43 @@ package import ClusterConfiguration
 internal import ClusterTypes
 internal import Messaging
 
-/// A session with the simulator: lines of a person or a script in, lines of text out.
+/// A session with the quorum simulator, which takes command lines and returns output lines.
 ///
-/// - Source: corosync-vqsim(8); what it prints about nodes, word by word.
-/// - Deviation: it waits for its nodes, which are processes, and may print one before it knows what it has decided; here
-///   every command is done when its output appears.
+/// - Source: corosync-vqsim(8), whose output about nodes is reproduced exactly.
+/// - Deviation: corosync-vqsim runs nodes as processes and may print a node's state before it has settled. Here, every
+///   command is complete when its output appears.
 package struct VoteSession: Sendable {
     package enum Output: Sendable, Equatable {
-        /// What nodes decided, and switches.
+        /// A node's quorum state, or the value of a setting.
         case state(String)
-        /// For the person at the terminal.
+        /// A message for the terminal.
         case console(String)
         case complaint(String)
-        /// Nothing follows.
+        /// The session has ended.
         case end
     }
 
     private var simulation: VoteSimulation
     private var printsAtOnce: Bool
     private var fences = false
-    /// Nodes without quorum are ended as soon as some node has it, if nodes are fenced at all.
+    /// With autofence on, whether inquorate nodes should be fenced as soon as any node has quorum.
     private var isFencingDue = false
     private var output: [Output] = []
 
-    /// - Parameter printsAtOnce: decisions are printed as they are made, and not after the command.
+    /// - Parameter printsAtOnce: whether to print quorum changes as they happen, instead of after each command.
     package init(_ settings: ClusterSettings, printsAtOnce: Bool = false) {
         simulation = VoteSimulation(settings)
         self.printsAtOnce = printsAtOnce
     }
 
-    /// What is printed before the first command.
+    /// Returns the output to print before the first command.
     package mutating func begin() -> [Output] {
         settle()
         if !printsAtOnce { show() }
         return takeOutput()
     }
 
-    /// One line, after some time since the last one.
+    /// Advances the clock by `elapsed`, executes one line and returns its output.
     package mutating func receive(_ line: String, after elapsed: Duration = .zero) -> [Output] {
         simulation.advance(by: elapsed)
         tellDecisions()
@@ -118,7 +118,7 @@ package struct VoteSession: Sendable {
         if hasChanged { finish() }
     }
 
-    /// Each node of some places for itself.
+    /// Applies `work` to each listed node separately.
     private mutating func attempt(
         _ places: [VoteCommand.Place],
         _ work: (inout VoteSimulation, NodeID, Int) throws(VoteSimulationFailure) -> Void
@@ -130,7 +130,7 @@ package struct VoteSession: Sendable {
         }
     }
 
-    /// Whether it could be done.
+    /// Applies `work`, reports any error, and returns whether it succeeded.
     @discardableResult
     private mutating func attempt(_ work: (inout VoteSimulation) throws(VoteSimulationFailure) -> Void) -> Bool {
         do {
@@ -148,7 +148,7 @@ package struct VoteSession: Sendable {
         finish()
     }
 
-    /// Something has changed: what follows from it, and the state of all nodes.
+    /// Processes the consequences of a change and shows the state of all nodes.
     private mutating func finish() {
         settle()
         if !printsAtOnce { show() }
@@ -166,7 +166,7 @@ package struct VoteSession: Sendable {
         }
     }
 
-    /// What nodes have decided and said meanwhile.
+    /// Outputs the quorum changes and log messages since the last call.
     private mutating func tellDecisions() {
         for occurrence in simulation.takeOccurrences() {
             switch occurrence {

@@ -2,32 +2,34 @@ package import ClusterConfiguration
 package import ClusterTypes
 package import Messaging
 
-/// The votes of a cluster without its network: nodes that decide about quorum by the daemon's own rules, in partitions that
-/// are cut and joined at will, on a clock that moves when it is told to.
+/// Simulates a cluster's quorum without a network. Nodes use the daemon's real quorum logic, partitions can be split
+/// and joined at will, and the clock advances only on request.
 ///
-/// A change of a partition is a new ring, which is synchronised at once: what is asked afterwards is settled.
+/// Every change to a partition forms a new ring that is synchronised immediately, so queries always see a settled
+/// state.
 ///
-/// - Source: corosync-vqsim(8) for what can happen; every ring of a partition has a number 4 above the last one.
+/// - Source: corosync-vqsim(8) for the operations, and for increasing a partition's ring sequence number by 4 each
+///   time.
 package struct VoteSimulation: Sendable {
-    /// Partitions are numbered from 0; all exist, most of them empty.
+    /// Partitions are numbered from 0. They always exist, even if empty.
     package static let partitionCount = 16
     package static let nodeLimit = 1024
 
-    /// What a node has decided.
+    /// A node's quorum state.
     package struct State: Sendable, Equatable {
         package var partition: Int
         package var node: NodeID
         package var isQuorate: Bool
         package var ring: RingID
-        /// In the order in which they came to the partition.
+        /// In the order in which they joined the partition.
         package var members: [NodeID]
     }
 
-    /// What happened, in order.
+    /// An event in the simulation.
     package enum Occurrence: Sendable, Equatable {
-        /// A node tells what it has decided: after every ring, and when that changes.
+        /// A node's quorum state, reported after every new ring and whenever it changes.
         case decided(State)
-        /// A node says something about its votes.
+        /// A node logged a message about votes.
         case reported(NodeID, String)
     }
 
@@ -38,10 +40,10 @@ package struct VoteSimulation: Sendable {
 
     private struct Node {
         var quorum: VoteQuorum
-        /// The ring that it was in last.
+        /// The node's most recent ring.
         var ring: RingID
         var lastManStandingAt: Instant?
-        /// What its quorum device says when it is asked; `nil` when no program asks it.
+        /// Whether the quorum device grants this node its votes; `nil` if no device is registered on the node.
         var deviceCastsVote: Bool?
     }
 
@@ -53,13 +55,13 @@ package struct VoteSimulation: Sendable {
     private let settings: ClusterSettings
     private var partitions: [Partition]
     private var nodes: [NodeID: Node] = [:]
-    /// The most votes that a node has ever expected, as its disk remembers.
+    /// Each node's highest expected votes so far, as it would store them on disk.
     private var trackedExpectedVotes: [NodeID: UInt32] = [:]
     private var now = Instant.origin
     private var multicasts: [Multicast] = []
     private var occurrences: [Occurrence] = []
 
-    /// All nodes of the configuration start in partition 0, one after the other, in the order of the file.
+    /// Starts all configured nodes in partition 0, one at a time in file order.
     package init(_ settings: ClusterSettings) {
         self.settings = settings
         partitions = (0..<UInt32(Self.partitionCount)).map { number in
@@ -68,16 +70,16 @@ package struct VoteSimulation: Sendable {
         for node in settings.nodes.sorted(by: { $0.line < $1.line }) { try? start(node.id, in: 0) }
     }
 
-    /// All nodes that are up, by partition.
+    /// The states of all running nodes, sorted by partition.
     package var states: [State] { partitions.indices.flatMap { states(in: $0) } }
 
-    /// What happened since the last time.
+    /// Returns and clears the events since the last call.
     package mutating func takeOccurrences() -> [Occurrence] {
         defer { occurrences = [] }
         return occurrences
     }
 
-    /// All that a node knows about votes; `nil` when it is not up.
+    /// Returns a node's full quorum status, or `nil` if it is not running.
     package func status(of node: NodeID) -> QuorumStatus? { nodes[node]?.quorum.status }
 
     private func states(in number: Int) -> [State] {
@@ -94,11 +96,12 @@ package struct VoteSimulation: Sendable {
     private func partition(of node: NodeID) -> Int? { partitions.firstIndex { $0.members.contains(node) } }
 }
 
-// What can happen to nodes.
+// Operations on nodes.
 extension VoteSimulation {
-    /// A node starts, alone at first. One that the configuration does not name has the votes of the first that it names.
+    /// Starts a node alone and then adds it to a partition. A node that is not configured gets the votes of the first
+    /// configured node.
     ///
-    /// - Parameter partition: below `partitionCount`.
+    /// - Parameter partition: less than `partitionCount`.
     package mutating func start(_ id: NodeID, in partition: Int) throws(VoteSimulationFailure) {
         if let present = self.partition(of: id) { throw .alreadyUp(id, partition: present) }
         guard nodes.count < Self.nodeLimit else { throw .tooManyNodes }
@@ -113,7 +116,7 @@ extension VoteSimulation {
         formRing(in: partition)
     }
 
-    /// A node is gone at once, as if its power went.
+    /// Stops a node abruptly, as in a power failure.
     ///
     /// - Returns: the partition that it was in.
     @discardableResult
@@ -125,7 +128,7 @@ extension VoteSimulation {
         return number
     }
 
-    /// A node leaves in good order: it tells the others first.
+    /// Shuts a node down cleanly, notifying the other nodes first.
     package mutating func leave(_ id: NodeID) throws(VoteSimulationFailure) -> Int {
         guard let number = partition(of: id) else { throw .notUp(id) }
         perform(nodes[id]?.quorum.leave() ?? [], of: id)
@@ -133,24 +136,24 @@ extension VoteSimulation {
         return try stop(id)
     }
 
-    /// Nodes go into another partition; `formRings` follows.
+    /// Moves a node to another partition. Call `formRings` afterwards.
     package mutating func move(_ id: NodeID, to partition: Int) throws(VoteSimulationFailure) {
         guard let present = self.partition(of: id) else { throw .unknown(id) }
         partitions[present].members.removeAll { $0 == id }
         partitions[partition].members.append(id)
     }
 
-    /// All nodes of one partition go into another; `formRings` follows.
+    /// Moves all nodes of `other` into `partition`. Call `formRings` afterwards.
     package mutating func join(_ partition: Int, with other: Int) {
         guard partition != other else { return }
         partitions[partition].members += partitions[other].members
         partitions[other].members = []
     }
 
-    /// Every partition has a new ring.
+    /// Forms a new ring in every partition.
     package mutating func formRings() { for number in partitions.indices { formRing(in: number) } }
 
-    /// Time passes.
+    /// Advances the clock and fires any timers that are due.
     package mutating func advance(by duration: Duration) {
         let end = now + max(.zero, duration)
         while let (id, moment) = nextTimer, moment <= end {
@@ -166,7 +169,7 @@ extension VoteSimulation {
         nodes.compactMap { id, node in node.lastManStandingAt.map { (id, $0) } }.min { ($0.1, $0.0) < ($1.1, $1.0) }
     }
 
-    /// An operator changes votes on a node.
+    /// Applies an administrator's vote change on a node.
     package mutating func change(_ change: QuorumChange, on id: NodeID) throws(VoteSimulationFailure) {
         guard let node = nodes[id], let number = partition(of: id) else { throw .notUp(id) }
         if let refusal = node.quorum.refusal(of: change) { throw .refused(refusal) }
@@ -174,7 +177,7 @@ extension VoteSimulation {
         deliver(to: partitions[number].members)
     }
 
-    /// The quorum device of a node votes for its partition from now on, or no longer. Its program is never late.
+    /// Sets whether the quorum device grants a node its votes from now on. The simulated device never times out.
     package mutating func setDevice(castsVote: Bool, on id: NodeID) throws(VoteSimulationFailure) {
         guard let node = nodes[id], let number = partition(of: id) else { throw .notUp(id) }
         if node.deviceCastsVote == nil {
@@ -187,7 +190,7 @@ extension VoteSimulation {
         deliver(to: partitions[number].members)
     }
 
-    /// As corosync-vqsim calls it.
+    /// The device name that corosync-vqsim uses.
     private static let deviceName = "VQsim_qdevice"
 
     private mutating func askDevice(of id: NodeID) {
@@ -207,7 +210,7 @@ extension VoteSimulation {
         for state in states(in: number) { occurrences.append(.decided(state)) }
     }
 
-    /// All members tell their votes, then each decides.
+    /// Exchanges votes among all members, and then lets each member decide quorum.
     private mutating func synchronise(_ members: [NodeID], ring: RingID) {
         let sorted = members.sorted()
         let previous = Dictionary(grouping: sorted) { nodes[$0]?.ring }
@@ -226,7 +229,7 @@ extension VoteSimulation {
         deliver(to: members)
     }
 
-    /// Everything that was sent reaches all members, in the order of sending.
+    /// Delivers all pending multicasts to all members, in the order in which they were sent.
     private mutating func deliver(to members: [NodeID]) {
         var next = 0
         while next < multicasts.count {
@@ -254,11 +257,11 @@ extension VoteSimulation {
     }
 }
 
-/// What cannot be done to a node.
+/// The reason why an operation on a node failed.
 package enum VoteSimulationFailure: Error, Sendable, Equatable {
     case alreadyUp(NodeID, partition: Int)
     case notUp(NodeID)
-    /// It cannot be moved.
+    /// The node to be moved does not exist.
     case unknown(NodeID)
     case tooManyNodes
     case refused(QuorumRefusal)
@@ -266,7 +269,7 @@ package enum VoteSimulationFailure: Error, Sendable, Equatable {
 }
 
 extension VoteSimulationFailure: CustomStringConvertible {
-    /// - Source: the words of corosync-vqsim for what it knows.
+    /// - Source: corosync-vqsim's wording, for the errors that it also has.
     package var description: String {
         switch self {
         case .alreadyUp(let node, let partition): "ERR: nodeid \(node) already exists in partition \(partition)"

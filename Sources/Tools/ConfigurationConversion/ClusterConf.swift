@@ -1,6 +1,6 @@
 internal import XMLTree
 
-/// cluster.conf(5) of CMAN (RHEL 5 and 6).
+/// Converts CMAN's cluster.conf(5) (RHEL 5 and 6).
 ///
 /// - Source: cluster.conf(5), cman(5), fenced(8), qdisk(5); its schema cluster.rng.
 extension ConvertedConfiguration {
@@ -70,7 +70,7 @@ extension ConvertedConfiguration {
         nodes.append(node)
     }
 
-    /// Methods become levels of a fencing topology.
+    /// Reports each fence method as a fencing topology level.
     private mutating func takeFence(_ fence: XMLElement, of node: String) {
         for (level, method) in fence.children("method").enumerated() {
             for device in method.children("device") {
@@ -94,7 +94,7 @@ extension ConvertedConfiguration {
                 + "stonith:\(element["agent"] ?? "AGENT")\(parameters)'")
     }
 
-    /// As a word of the crm shell.
+    /// Quotes a value for the crm shell.
     private static func quoted(_ value: String) -> String { value.contains("\"") ? "'\(value)'" : "\"\(value)\"" }
 
     private mutating func takeCMAN(_ element: XMLElement) {
@@ -103,7 +103,7 @@ extension ConvertedConfiguration {
             case "two_node":
                 if attribute.value == "1" { quorum.append(.init(key: "two_node", value: "1")) }
             case "expected_votes":
-                // The two-node mode of CMAN expects one vote, that of votequorum two.
+                // CMAN's two-node mode expects one vote, but votequorum's expects two.
                 if element["two_node"] != "1" {
                     quorum.append(.init(key: "expected_votes", value: Self.cleaned(attribute.value)))
                 }
@@ -169,7 +169,7 @@ extension ConvertedConfiguration {
         }
     }
 
-    /// Names an element that has no counterpart, and everything in it.
+    /// Adds a note for an element that has no equivalent, and for each of its descendants.
     private mutating func drop(_ element: XMLElement, _ reason: String) {
         let name = element["name"] ?? element["ref"]
         note(Int(element.line), "<\(element.name)>\(name.map { " '\($0)'" } ?? ""): \(reason)")

@@ -1,10 +1,11 @@
 internal import ClusterConfiguration
 internal import Glibc
 
-/// `lockstep convert FILE [--output FILE]`: the new configuration goes to standard output, what has no counterpart to
-/// standard error.
+/// Runs `lockstep convert FILE [--output FILE]`. Writes the new configuration to standard output, and notes about
+/// settings that have no equivalent to standard error.
 ///
-/// - Returns: 0; 64 for wrong arguments, 65 for a file that cannot be converted, 66 and 73 for files.
+/// - Returns: 0 on success, 64 for invalid arguments, 65 if the file cannot be converted, 66 if it cannot be read, or
+///   73 if the output cannot be written.
 package func runConvertCommand(arguments: [String]) -> Int32 {
     var input: String?
     var output: String?

@@ -1,16 +1,17 @@
-/// A corosync.conf(5) made from the configuration of an older cluster, and what of that has no counterpart.
+/// A corosync.conf(5) converted from a legacy cluster configuration, with notes on the settings that have no
+/// equivalent.
 package struct ConvertedConfiguration: Sendable, Equatable {
     package struct Node: Sendable, Equatable {
         package var id: UInt32
         package var name: String
-        /// By link.
+        /// Indexed by link number.
         package var addresses: [String]
         package var votes = 1
     }
 
-    /// Something of the old file that is not in the new one, or not in the same way.
+    /// A note about a setting in the old file that was dropped or changed.
     package struct Note: Sendable, Equatable, CustomStringConvertible {
-        /// Counted from 1; 0 for the whole file.
+        /// One-based; 0 if the note is about the whole file.
         package var line: Int
         package var text: String
 
@@ -23,7 +24,7 @@ package struct ConvertedConfiguration: Sendable, Equatable {
     }
 
     package internal(set) var nodes: [Node] = []
-    /// In the order in which they were found.
+    /// In order of discovery.
     package internal(set) var notes: [Note] = []
     var totem: [Entry] = []
     var quorum: [Entry] = []
@@ -33,7 +34,7 @@ package struct ConvertedConfiguration: Sendable, Equatable {
 
     mutating func note(_ line: Int, _ text: String) { notes.append(Note(line: line, text: text)) }
 
-    /// The text of the file.
+    /// The text of the generated corosync.conf.
     package var text: String {
         var lines = ["totem {", "    version: 2"]
         lines += totem.map { "    \($0.key): \($0.value)" } + ["    transport: knet"]
@@ -51,12 +52,12 @@ package struct ConvertedConfiguration: Sendable, Equatable {
         return lines.joined(separator: "\n") + "\n"
     }
 
-    /// A value that cannot end its line or open a section.
+    /// Replaces newlines and braces, so that a value cannot end its line or open a section.
     static func cleaned(_ value: String) -> String {
         String(value.map { $0.isNewline || $0 == "{" || $0 == "}" ? " " : $0 })
     }
 
-    /// Free node ids for the nodes without one.
+    /// Assigns unused node IDs to the nodes that have none.
     mutating func numberNodes() {
         var used = Set(nodes.map(\.id))
         var next: UInt32 = 1
@@ -68,14 +69,14 @@ package struct ConvertedConfiguration: Sendable, Equatable {
     }
 }
 
-/// Why a file cannot be converted.
+/// The reason why a file cannot be converted.
 package struct ConversionFailure: Error, Sendable, Equatable, CustomStringConvertible {
     package let description: String
     init(_ description: String) { self.description = description }
 }
 
 extension ConvertedConfiguration {
-    /// Converts a cluster.conf(5) or an ha.cf, told apart by their first character.
+    /// Converts a cluster.conf(5) or an ha.cf. The first non-blank character determines the format.
     package init(converting text: String) throws(ConversionFailure) {
         self = text.first { !$0.isWhitespace } == "<" ? try .fromClusterConf(text) : try .fromHeartbeat(text)
     }

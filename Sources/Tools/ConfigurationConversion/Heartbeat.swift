@@ -1,4 +1,4 @@
-/// ha.cf of Heartbeat.
+/// Converts Heartbeat's ha.cf.
 ///
 /// - Source: the comments of Heartbeat 3's example ha.cf and its manual page.
 extension ConvertedConfiguration {
@@ -67,7 +67,7 @@ extension ConvertedConfiguration {
         }
     }
 
-    /// What takes the place of a directive that has no counterpart.
+    /// Returns advice on what to use instead of a directive that has no equivalent.
     private static func remedy(for directive: String, _ value: String) -> String {
         switch directive {
         case "keepalive": "knet derives its ping interval from the token timeout"
@@ -95,12 +95,13 @@ extension ConvertedConfiguration {
     }
 }
 
-/// Heartbeat's times, which depend on each other in corosync.conf.
+/// Heartbeat's `deadtime` and `warntime`. They are converted together, because `token_warning` is a percentage of
+/// `token`.
 struct HeartbeatTimes {
     var dead: Int?
     var warn: Int?
 
-    /// `2`, `0.5`, `500ms`, `1s`; `nil` for anything else.
+    /// Parses a time such as `2`, `0.5`, `500ms` or `1s`. Returns `nil` if it is invalid.
     static func milliseconds(_ text: String) -> Int? {
         let digits = text.prefix { $0.isNumber || $0 == "." }
         let unit = text.dropFirst(digits.count)

@@ -2,7 +2,7 @@ internal import CorosyncClient
 package import CorosyncIPC
 internal import LocalServices
 
-/// `corosync-cpgtool`: shows process groups and their members.
+/// Runs `corosync-cpgtool`, which shows process groups and their members.
 ///
 /// - Source: corosync-cpgtool(8) of corosync 3.1.
 package func runGroupTool(_ arguments: [String], program: String, place: ServicePlace) -> Int32 {

@@ -1,6 +1,6 @@
 internal import Glibc
 
-/// `corosync-keygen`: makes the secret that the nodes of a cluster share.
+/// Runs `corosync-keygen`, which generates the authkey that the cluster's nodes share.
 ///
 /// - Source: corosync-keygen(8) of corosync 3.1.
 package func runKeyTool(_ arguments: [String], program: String, defaultPath: String) -> Int32 {

@@ -2,23 +2,23 @@ internal import ClusterConfiguration
 internal import CorosyncClient
 internal import LocalServices
 
-/// What is known of the nodes' links.
+/// The link status of all nodes, as reported by the daemon.
 struct LinkObservations {
     struct Node {
         var id: UInt32
-        /// `nil` when the daemon could not tell.
+        /// `nil` if the daemon returned an error.
         var status: AdministrationClient.NodeStatus?
         var error = ServiceError.ok
     }
 
     var local: UInt32
     var transport: String
-    /// By node id.
+    /// Sorted by node ID.
     var nodes: [Node]
-    /// What carries each link, by its number, where the configuration says so.
+    /// The configured `knet_transport` of each link, by link number.
     var linkTransports: [Int: String]
 
-    /// `totem.interface.N.knet_transport`.
+    /// Reads the `totem.interface.N.knet_transport` keys.
     static func linkTransports(_ map: MapClient) -> [Int: String] {
         let prefix = "totem.interface."
         var transports: [Int: String] = [:]
@@ -31,7 +31,7 @@ struct LinkObservations {
     }
 }
 
-/// The node ids and names in the configuration map.
+/// The node IDs and names in the configuration map.
 struct NodeListKeys {
     private(set) var identifiers: [UInt32] = []
     private var names: [UInt32: String] = [:]
@@ -50,7 +50,7 @@ struct NodeListKeys {
     func name(of node: UInt32) -> String? { names[node].flatMap { $0.isEmpty ? nil : $0 } }
 }
 
-/// `corosync-cfgtool -s` and `-n`.
+/// Formats the output of `corosync-cfgtool -s` and `-n`.
 struct LinkReport {
     private let observed: LinkObservations
     private var isKronosnet: Bool { observed.transport != "udp" && observed.transport != "udpu" }
@@ -87,7 +87,7 @@ struct LinkReport {
             streams.complain(
                 "Could not get the node status for nodeid \(node.id), the error is: \(node.error.rawValue)")
         }
-        // A node has one link to itself; all there are show at another.
+        // The local node has only one link to itself, so use another node to list all links.
         guard let shown = (observed.nodes.last { $0.id != observed.local } ?? observed.nodes.first)?.status else {
             return
         }

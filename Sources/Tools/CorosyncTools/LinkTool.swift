@@ -4,7 +4,7 @@ package import CorosyncIPC
 internal import Glibc
 internal import LocalServices
 
-/// `corosync-cfgtool`: shows links and nodes, reads the configuration again, ends daemons.
+/// Runs `corosync-cfgtool`, which shows links and nodes, reloads the configuration and stops daemons.
 ///
 /// - Source: corosync-cfgtool(8) of corosync 3.1.
 package func runLinkTool(_ arguments: [String], program: String, place: ServicePlace) -> Int32 {
@@ -18,7 +18,7 @@ package func runLinkTool(_ arguments: [String], program: String, place: ServiceP
 private struct LinkTool {
     let streams: ToolStreams
 
-    /// The exit status.
+    /// Performs the action and returns the exit status.
     func carryOut(_ order: LinkToolOrder) throws -> Int32 {
         switch order.action {
         case .help: streams.write(LinkToolOrder.help)
@@ -50,7 +50,7 @@ private struct LinkTool {
         return 0
     }
 
-    /// - Parameter named: the error is told by name.
+    /// - Parameter named: whether to report an error by name instead of by number.
     private func connect(named: Bool = false) throws -> AdministrationClient {
         do { return try AdministrationClient(at: streams.place) } catch {
             let text = named ? error.name : String(error.rawValue)

@@ -1,4 +1,4 @@
-/// What `corosync-cfgtool` is asked to do.
+/// The parsed options of `corosync-cfgtool`.
 struct LinkToolOrder {
     enum Action: Equatable {
         case help
@@ -37,7 +37,7 @@ struct LinkToolOrder {
             case .option("!", _): isForced = true
             case .option("k", let value): action = .kill(try Self.node(value, streams))
             case .option("a", let value): action = .addresses(try Self.node(value, streams))
-            case .option: break  // -i, -r and -h, which corosync's tool takes and does nothing about.
+            case .option: break  // Corosync's tool accepts and ignores -i, -r and -h.
             case .mistake(let text):
                 streams.complain(text)
                 throw ToolEnd.failure

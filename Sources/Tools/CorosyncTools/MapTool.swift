@@ -4,7 +4,7 @@ package import CorosyncIPC
 internal import Glibc
 internal import LocalServices
 
-/// `corosync-cmapctl`: reads, changes and follows the configuration map and the statistics.
+/// Runs `corosync-cmapctl`, which reads, changes and tracks the configuration map and the statistics.
 ///
 /// - Source: corosync-cmapctl(8) of corosync 3.1.
 package func runMapTool(_ arguments: [String], program: String, place: ServicePlace) -> Int32 {
@@ -113,7 +113,7 @@ struct MapTool {
         }
     }
 
-    /// `nil` for a binary value or text that is too long for the map.
+    /// Parses a value of the named type. Returns `nil` if a binary value or string is too long for the map.
     private func value(named type: String, _ text: String) throws -> MapValue? {
         guard let kind = MapValue.Kind(named: type) else {
             streams.complain("Unknown type \(type)")
@@ -135,7 +135,7 @@ struct MapTool {
         defer { if descriptor != 0 { close(descriptor) } }
         var content: [UInt8] = []
         var buffer = [UInt8](repeating: 0, count: 4096)
-        // What is longer than any value is refused by the map; it need not be read to its end.
+        // Stop reading once the content exceeds the length limit, because the map will reject it anyway.
         while content.count <= MapValue.lengthLimit {
             let count = read(descriptor, &buffer, buffer.count)
             if count < 0, errno == EINTR { continue }
@@ -182,7 +182,7 @@ struct MapTool {
         }
     }
 
-    // MARK: Following
+    // MARK: Tracking
 
     private func track(_ keys: [String], isPrefix: Bool) throws {
         for key in keys {
@@ -212,7 +212,7 @@ struct MapTool {
         }
     }
 
-    /// Reads what was typed: the end, or a line that begins with q.
+    /// Reads one line of input, and returns true at end of file or if the line starts with q.
     private func hasQuit() -> Bool {
         var byte: UInt8 = 0
         guard read(0, &byte, 1) == 1, byte != UInt8(ascii: "q") else { return true }

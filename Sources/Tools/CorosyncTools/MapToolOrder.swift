@@ -1,6 +1,6 @@
 internal import CorosyncClient
 
-/// What `corosync-cmapctl` is asked to do.
+/// The parsed options of `corosync-cmapctl`.
 struct MapToolOrder {
     enum Action: Equatable {
         case list
@@ -10,7 +10,7 @@ struct MapToolOrder {
         case deleteBelow
         case load(String)
         case track(isPrefix: Bool)
-        /// Sets statistics back; which.
+        /// Clears the named group of statistics.
         case clear(String)
     }
 

@@ -1,10 +1,10 @@
 internal import ClusterConfiguration
 
-/// Values of the map as they are typed.
+/// Parses cmap values from the command line.
 enum MapValueText {
     struct Mistake: Error, Equatable { var message: String }
 
-    /// Reads a text as a value of a kind, except binary ones; `nil` when it is too long for the map.
+    /// Parses text as a value of a non-binary kind. Returns `nil` if it is too long for the map.
     static func value(_ kind: MapValue.Kind, _ text: String) throws(Mistake) -> MapValue? {
         switch kind {
         case .int8: try signed(kind, text, as: Int8.self)
@@ -61,7 +61,7 @@ enum MapFileLine: Equatable {
     /// A key without type or value.
     case incomplete(String)
 
-    /// `nil` for empty lines and remarks.
+    /// Returns `nil` for empty lines and comments.
     init?(_ line: String) {
         let text = line.drop { $0 == " " || $0 == "\t" }
         if text.first == "#" { return nil }

@@ -3,7 +3,7 @@ internal import CorosyncClient
 internal import Glibc
 internal import LocalServices
 
-/// What nodes are called: by the configuration, else by their addresses.
+/// Finds the display names of nodes, from the nodelist or else from their addresses.
 struct NodeNames {
     private let order: QuorumToolOrder
     private let list: NodeListKeys?
@@ -28,7 +28,7 @@ struct NodeNames {
         return ([name] + shown.dropFirst().map(host)).joined(separator: ", ")
     }
 
-    /// The name that belongs to an address, or the address.
+    /// Returns the host name for an address, or the address itself.
     private func host(_ address: [UInt8]) -> String {
         if order.showsAddressesOnly { return AddressText.text(address) }
         var buffer = [CChar](repeating: 0, count: Int(NI_MAXHOST))

@@ -1,14 +1,14 @@
 internal import Glibc
 
-/// Numbers as the C library reads and writes them: what people have typed for corosync's tools must mean the same here.
+/// Parses and formats numbers with the C library, so that input means the same as in Corosync's tools.
 enum NumberText {
-    /// A whole text as a decimal number within a range; leading blanks and a sign are fine.
+    /// Parses the whole text as a decimal number within a range. Leading blanks and a sign are allowed.
     static func number(_ text: String, in range: ClosedRange<Int64>) -> Int64? {
         guard let (value, isWhole) = signed(text), isWhole, range.contains(value) else { return nil }
         return value
     }
 
-    /// The number at the beginning of a text, the nearest one that fits; `nil` when there is none.
+    /// Parses the number at the start of the text, clamping it on overflow. Returns `nil` if there is none.
     static func signed(_ text: String) -> (value: Int64, isWhole: Bool)? {
         read(text) { Int64(strtoll($0, $1, 10)) }
     }
@@ -30,29 +30,29 @@ enum NumberText {
         }
     }
 
-    /// With six digits after the point, as `%f`.
+    /// Formats a number with six decimal places, like `%f`.
     static func text(_ number: Double) -> String {
         var buffer = [CChar](repeating: 0, count: 512)
         let count = withVaList([number]) { vsnprintf(&buffer, buffer.count, "%f", $0) }
         return String(decoding: buffer.prefix(max(0, Int(count))).map { UInt8(bitPattern: $0) }, as: UTF8.self)
     }
 
-    /// Eight hexadecimal digits after `0x`.
+    /// Formats a number as `0x` and eight hexadecimal digits.
     static func hexadecimal(_ number: UInt32) -> String {
         let digits = String(number, radix: 16)
         return "0x" + String(repeating: "0", count: 8 - digits.count) + digits
     }
 
-    /// At the right of a field.
+    /// Right-aligns text in a field of the given width.
     static func padded(_ text: String, to width: Int) -> String {
         String(repeating: " ", count: max(0, width - text.count)) + text
     }
 }
 
-/// Bytes of which only those that can be seen are shown as they are.
+/// Escapes unprintable bytes.
 ///
-/// - Deviation from what would be right, kept so that the tools' outputs are equal: bytes from 0x80 are shown as the negative
-///   numbers that a C `char` holds, `\xFFFFFF80`.
+/// - Deviation: to match the output of Corosync's tools, bytes from 0x80 are sign-extended like a C `char`, as in
+///   `\xFFFFFF80`.
 func escaped(_ bytes: some Sequence<UInt8>) -> String {
     var text = ""
     for byte in bytes {

@@ -1,29 +1,29 @@
-/// Takes the options of a command line apart, one after the other, as getopt_long(3) of the C library does.
+/// Parses command-line options one at a time, like getopt_long(3).
 ///
-/// Options may stand after words; `--` ends them; long names may be shortened as far as they stay clear. What is wrong is said in
-/// the library's words.
+/// Options may follow other arguments, `--` ends the options, and long names may be abbreviated if they remain
+/// unambiguous. Error messages match those of the C library.
 struct OptionReader {
     struct LongOption {
         var name: String
-        /// What the option is reported as.
+        /// The letter that the option is returned as.
         var letter: Character
         var takesValue = false
     }
 
     enum Item: Equatable {
         case option(Character, value: String)
-        /// Something is wrong, in words.
+        /// A usage error, with its message.
         case mistake(String)
     }
 
     private let program: String
-    /// As in getopt: letters, those with a value followed by a colon.
+    /// The option letters in getopt format: a colon follows each letter that takes a value.
     private let letters: [Character]
     private let long: [LongOption]
     private var rest: ArraySlice<String>
-    /// What is left of letters in a row.
+    /// The remaining letters of a group of short options.
     private var row: Substring = ""
-    /// What is no option.
+    /// The arguments that are not options.
     private(set) var words: [String] = []
 
     init(_ arguments: [String], program: String, letters: String, long: [LongOption] = []) {
@@ -33,7 +33,7 @@ struct OptionReader {
         rest = arguments[...]
     }
 
-    /// The next option; `nil` after the last, when `words` is complete.
+    /// Returns the next option, or `nil` after the last one, at which point `words` is complete.
     mutating func next() -> Item? {
         if !row.isEmpty { return letter() }
         while let word = rest.popFirst() {

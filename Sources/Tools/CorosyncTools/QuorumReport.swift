@@ -2,21 +2,21 @@ internal import CorosyncClient
 internal import Glibc
 internal import LocalServices
 
-/// What `corosync-quorumtool` shows.
+/// Formats the output of `corosync-quorumtool`.
 struct QuorumReport {
     let order: QuorumToolOrder
     /// `nil` when no quorum is configured.
     let provider: String?
     let localNode: UInt32
     let notice: QuorumClient.Notice
-    /// Of the ring.
+    /// The ring's representative.
     let representative: UInt32
     let votes: VoteClient?
     let names: NodeNames
 
     private func text(_ node: UInt32) -> String { order.isHexadecimal ? NumberText.hexadecimal(node) : String(node) }
 
-    /// Everything; false when the votes could not be asked for, which has been said.
+    /// Prints the full status. Reports an error and returns false if the votes could not be retrieved.
     func show(isQuorate: Bool, _ streams: ToolStreams) -> Bool {
         let sequence = String(notice.ring, radix: 16)
         let ring = votes == nil ? sequence : String(representative, radix: 16) + "." + sequence

@@ -4,7 +4,7 @@ package import CorosyncIPC
 internal import Glibc
 internal import LocalServices
 
-/// `corosync-quorumtool`: shows quorum, votes and members, and changes votes.
+/// Runs `corosync-quorumtool`, which shows quorum, votes and members, and changes votes.
 ///
 /// - Source: corosync-quorumtool(8) of corosync 3.1.
 package func runQuorumTool(_ arguments: [String], program: String, place: ServicePlace) -> Int32 {
@@ -24,7 +24,7 @@ private struct QuorumTool {
     let quorum: QuorumClient
     let administration: AdministrationClient
     let provider: String?
-    /// `nil` where votequorum does not decide.
+    /// `nil` if the quorum provider is not votequorum.
     let votes: VoteClient?
     var localNode: UInt32 = 0
 
@@ -120,7 +120,7 @@ private struct QuorumTool {
             votes: votes, names: NodeNames(order, map, administration, streams))
     }
 
-    /// The first notice; `nil` when there was a failure, which has been said.
+    /// Starts tracking and returns the first notification. Reports an error and returns `nil` on failure.
     private func track(follows: Bool) throws -> QuorumClient.Notice? {
         do { try quorum.startTracking(follows: follows) } catch {
             streams.complain("Unable to start quorum status tracking: \(error.name)")
@@ -138,7 +138,7 @@ private struct QuorumTool {
         }
     }
 
-    /// The ring's representative, 0 without votequorum.
+    /// Starts tracking votes and returns the ring's representative, or 0 without votequorum.
     private func trackVotes(follows: Bool) throws -> UInt32? {
         guard let votes else { return 0 }
         do { try votes.startTracking(follows: follows) } catch {

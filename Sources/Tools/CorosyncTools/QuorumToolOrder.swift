@@ -1,4 +1,4 @@
-/// What `corosync-quorumtool` is asked to do.
+/// The parsed options of `corosync-quorumtool`.
 struct QuorumToolOrder {
     enum Action: Equatable {
         case status

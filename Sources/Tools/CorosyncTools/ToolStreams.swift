@@ -1,11 +1,12 @@
 internal import CorosyncIPC
 internal import Glibc
 
-/// Where a tool reaches the daemon, and writes: standard output is kept until it is full or flushed, standard error is written at once, as C programs do.
+/// A tool's output streams and the location of its daemon. As in C programs, standard output is buffered and standard
+/// error is not.
 final class ToolStreams {
-    /// The name that the program was called by, as it was typed.
+    /// The program name exactly as it was invoked.
     let program: String
-    /// Where the daemon's sockets are.
+    /// The location of the daemon's sockets.
     let place: ServicePlace
     private var waiting = ""
     private let sink: (_ isError: Bool, String) -> Void
@@ -21,7 +22,7 @@ final class ToolStreams {
 
     deinit { flush() }
 
-    /// The name without the folder.
+    /// The program name without its directory.
     var shortName: String { program.split(separator: "/").last.map(String.init) ?? program }
 
     func write(_ text: String) {
@@ -40,7 +41,7 @@ final class ToolStreams {
 
     private static func toTerminal(_ isError: Bool, _ text: String) { write(text, to: isError ? 2 : 1) }
 
-    /// Writes as much as the descriptor takes.
+    /// Writes the text to a descriptor, stopping at the first error.
     static func write(_ text: String, to descriptor: Int32) {
         var text = text
         text.withUTF8 { bytes in
@@ -55,7 +56,7 @@ final class ToolStreams {
     }
 }
 
-/// Ends a tool; what is to be said has been said.
+/// Thrown to exit a tool after any message has been printed.
 struct ToolEnd: Error {
     var status: Int32
 
@@ -63,5 +64,5 @@ struct ToolEnd: Error {
     static let failure = ToolEnd(status: 1)
 }
 
-/// What `errno` says.
+/// Returns the description of the current `errno`.
 func systemError() -> String { String(cString: strerror(errno)) }

@@ -3,10 +3,10 @@ internal import Glibc
 internal import ToolReports
 internal import VoteSimulation
 
-/// `corosync-vqsim`: tries out votes, splits and joins on the simulated nodes of a corosync.conf(5), command by command.
+/// Runs `corosync-vqsim`, which simulates votes, splits and joins for the nodes of a corosync.conf(5).
 ///
 /// - Source: corosync-vqsim(8) of corosync 3.1.
-/// - Parameter defaultConfiguration: the file that is read without `-c`.
+/// - Parameter defaultConfiguration: the file to read if `-c` is not given.
 package func runVoteSimulator(_ arguments: [String], program: String, defaultConfiguration: String) -> Int32 {
     let streams = ToolStreams(program: program)
     do {
@@ -22,7 +22,7 @@ private struct VoteSimulatorTool {
 
     var configuration: String
     let streams: ToolStreams
-    /// Where what nodes decide is written; `nil` for the standard output.
+    /// The destination for quorum states; `nil` for standard output.
     var file: ToolStreams?
     var printsAtOnce = false
 
@@ -98,7 +98,7 @@ private struct VoteSimulatorTool {
         var moment = clock.now
         _ = write(session.begin())
         while true {
-            // Those who read the output of a script skip lines that begin with "#".
+            // Programs that parse a script's output skip lines that start with "#".
             streams.write(isTerminal ? "vqsim> " : "#vqsim> ")
             streams.flush()
             guard let line = readLine() else { return }
@@ -110,7 +110,7 @@ private struct VoteSimulatorTool {
         }
     }
 
-    /// False when nothing follows.
+    /// Writes the output, and returns false if the session has ended.
     private func write(_ output: [VoteSession.Output]) -> Bool {
         for item in output {
             switch item {

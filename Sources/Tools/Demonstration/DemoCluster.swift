@@ -1,16 +1,16 @@
 internal import ClusterConfiguration
 internal import Glibc
 
-/// The two nodes of the demonstration in a directory of their own, with all that was started for them.
+/// The demo's two nodes, in a temporary directory.
 struct DemoCluster: Sendable {
     let directory: String
     let nodes: [DemoNode]
-    /// Of the web service, on 127.0.0.1.
+    /// The web service's port on 127.0.0.1.
     let port: UInt16
     let messaging: DemoMessaging
 
-    /// Makes the directory, a key and both nodes' configuration. Ports and addresses follow from this process's id, so that
-    /// two demonstrations on one machine do not meet.
+    /// Creates the directory and both nodes' configurations. Ports and addresses are derived from this process's PID,
+    /// so that two demos on one host do not conflict.
     init(_ messaging: DemoMessaging) throws(DemoFailure) {
         self.messaging = messaging
         let programs = try DemoPrograms()
@@ -32,14 +32,14 @@ struct DemoCluster: Sendable {
         }
     }
 
-    /// Ends every process of both nodes and removes the directory.
+    /// Kills every process of both nodes and removes the directory.
     func remove() {
         for node in nodes { node.kill() }
         NodeProcesses.reap()
         removeTree(directory)
     }
 
-    /// The cluster's corosync.conf(5): encrypted, and as it would be on two machines.
+    /// Returns a node's corosync.conf(5), with encryption enabled as on a real two-node cluster.
     private func configuration(of node: DemoNode) -> String {
         let entries = nodes.map { node in
             """
@@ -69,7 +69,7 @@ struct DemoCluster: Sendable {
             """
     }
 
-    /// What a user types, a line a change, applied in one go.
+    /// The `crm configure` commands that set up the resources. They are loaded as one update.
     var configureLines: [String] {
         [
             "primitive web ocf:lockstep:WebServer params port=\(port) op monitor interval=5s",

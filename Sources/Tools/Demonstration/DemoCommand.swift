@@ -1,7 +1,7 @@
 internal import AgentRunner
 internal import Glibc
 
-/// `lockstep demo [--messaging=KIND]`.
+/// Runs `lockstep demo [--messaging=KIND]`.
 package func runDemoCommand(arguments: [String]) -> Int32 {
     let messaging: DemoMessaging
     do { messaging = try chosenMessaging(arguments) } catch {
@@ -37,10 +37,10 @@ private func chosenMessaging(_ arguments: [String]) throws(DemoFailure) -> DemoM
     return messaging
 }
 
-/// Makes sure that this process may give its nodes mounts of their own, and that corosync is there.
+/// Checks that Corosync is installed and that this process can create mount namespaces for its nodes.
 ///
-/// Root may. Others become root of a user namespace, in which nothing is theirs that was not before: this program starts itself
-/// anew in one.
+/// Root can do so directly. For any other user, the process re-executes itself as root in a user namespace, which
+/// grants no additional access to the host.
 private func becomeAbleToMount() throws(DemoFailure) {
     guard succeeds(["corosync", "-v"]) else {
         throw DemoFailure("--messaging=corosync requires Corosync (package corosync)")
@@ -65,7 +65,7 @@ private func becomeAbleToMount() throws(DemoFailure) {
     throw DemoFailure("cannot run unshare: \(String(cString: strerror(errno)))")
 }
 
-/// Whether a program, looked for in PATH and the folders of administrators, ends well; what it says goes nowhere.
+/// Runs a command from the standard bin and sbin directories, discards its output, and returns whether it succeeded.
 private func succeeds(_ command: [String]) -> Bool {
     let path = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
     let process = NodeProcesses.start("/usr/bin/env", arguments: command, environment: [path], log: "/dev/null")

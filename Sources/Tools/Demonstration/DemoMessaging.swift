@@ -1,8 +1,8 @@
-/// What the nodes of the demonstration talk with.
+/// The messaging layer that the demo's nodes use.
 package enum DemoMessaging: String, Sendable, CaseIterable {
-    /// Lockstep's own messaging, in its daemon.
+    /// Lockstep's built-in messaging.
     case builtIn = "builtin"
-    /// A daemon of an installed corosync beside Lockstep's on each node: `messaging: corosync`.
+    /// A corosync daemon alongside lockstepd on each node: `messaging: corosync`.
     case corosync
 
     var daemons: String {
@@ -12,7 +12,7 @@ package enum DemoMessaging: String, Sendable, CaseIterable {
         }
     }
 
-    /// How long the nodes may take to find each other.
+    /// How long the nodes may take to form a cluster.
     var formationLimit: Duration {
         switch self {
         case .builtIn: .seconds(10)
@@ -20,7 +20,8 @@ package enum DemoMessaging: String, Sendable, CaseIterable {
         }
     }
 
-    /// What section totem says besides: the token is Lockstep's default, corosync's would be three seconds.
+    /// Returns additional lines for the `totem` section. Corosync gets Lockstep's default token timeout instead of its
+    /// own 3 s.
     func totemLines(keyFile: String) -> String {
         switch self {
         case .builtIn: ""
@@ -33,7 +34,7 @@ package enum DemoMessaging: String, Sendable, CaseIterable {
         }
     }
 
-    /// Sections of corosync.conf(5) besides those that both kinds need.
+    /// Returns the additional corosync.conf(5) sections that this messaging layer needs.
     func sections(root: String) -> String {
         switch self {
         case .builtIn: ""
@@ -55,11 +56,13 @@ package enum DemoMessaging: String, Sendable, CaseIterable {
         }
     }
 
-    /// The program, with its arguments, that becomes a node's daemon, and before starts what that needs.
+    /// Returns the command that starts a node's messaging layer, if it is separate, and then executes the node's
+    /// daemon.
     ///
-    /// Two corosyncs on one machine must not meet: each node has mounts of its own, with an empty /run, a file in /etc that makes libqb
-    /// use sockets with file names instead of names that the whole machine shares, and a layer over /tmp, where those files are;
-    /// and a host name of its own, by which corosync finds its node. Other programs see none of it.
+    /// Two corosync daemons on one host must be isolated from each other. Each node gets its own mount namespace, with
+    /// an empty /run, a file in /etc that makes libqb use filesystem sockets instead of abstract ones, and an overlay
+    /// on /tmp, where those sockets are created. It also gets its own host name, which corosync uses to identify its
+    /// node. Other processes see none of this.
     func command(startingAlso daemon: [String], node: String, configuration: String, root: String) -> [String] {
         switch self {
         case .builtIn: return daemon

@@ -2,22 +2,22 @@ internal import ClusterClient
 internal import ClusterConfiguration
 internal import Glibc
 
-/// One node of the demonstration: a directory, a daemon, and what the daemon runs.
+/// One node of the demo: its directory, its daemon, and the daemon's child processes.
 struct DemoNode: Sendable {
     let name: String
     let id: Int
     let directory: NodeDirectory
-    /// On the loopback network.
+    /// The node's loopback address.
     let address: String
     let programs: DemoPrograms
     let messaging: DemoMessaging
 
     var root: String { directory.root ?? "/" }
 
-    /// The node's local API.
+    /// A client for the node's local API.
     var client: NodeClient { NodeClient(socketPath: directory.socket, clientName: "demo") }
 
-    /// Starts the daemon; its messages go to `daemon.log` in the node's directory.
+    /// Starts the daemon, which logs to `daemon.log` in the node's directory.
     func start() throws(DemoFailure) {
         let daemon = [programs.daemon, "--root", root, "--node", name, "--foreground"]
         let command = messaging.command(
@@ -27,7 +27,7 @@ struct DemoNode: Sendable {
         guard pid != nil else { throw DemoFailure("\(command[0]) could not be started") }
     }
 
-    /// Whether the node takes part in a quorate cluster.
+    /// Whether the node is a member of a quorate cluster.
     var isMember: Bool {
         guard let status = try? client.status() else { return false }
         return status.phase == "member" && status.isQuorate
@@ -35,7 +35,7 @@ struct DemoNode: Sendable {
 
     func kill() { NodeProcesses.kill(root: root) }
 
-    /// Runs a `lockstep` command against this node; its exit status and output.
+    /// Runs a `lockstep` command against this node and returns its exit status and output.
     func command(_ words: [String]) -> (status: Int32, output: String) {
         let output = root + "/command.out"
         unlink(output)
@@ -49,7 +49,7 @@ struct DemoNode: Sendable {
         return (status & 0x7F == 0 ? (status >> 8) & 0xFF : 128 + (status & 0x7F), text)
     }
 
-    /// Marks every process of this node, so that it can be found and ended.
+    /// The environment for this node's processes. `LOCKSTEP_ROOT` marks them so that they can be found and killed.
     private var environment: [String] {
         [
             "LOCKSTEP_ROOT=\(root)", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
@@ -58,7 +58,7 @@ struct DemoNode: Sendable {
     }
 }
 
-/// Where the programs are that the demonstration runs: beside this one.
+/// The paths of `lockstep` and `lockstepd`, found relative to the running executable.
 struct DemoPrograms: Sendable {
     let daemon: String
     let command: String
@@ -79,7 +79,7 @@ struct DemoPrograms: Sendable {
     }
 }
 
-/// Why the demonstration ended early.
+/// The reason why the demo failed.
 struct DemoFailure: Error, CustomStringConvertible {
     let description: String
     init(_ description: String) { self.description = description }

@@ -1,7 +1,7 @@
 internal import ClusterTypes
 internal import Glibc
 
-/// How the demonstration talks: ticks and times, coloured on a terminal only.
+/// Prints the demo's progress, in color if standard output is a terminal.
 struct DemoOutput: Sendable {
     private let isTerminal = isatty(1) == 1
 
@@ -16,7 +16,7 @@ struct DemoOutput: Sendable {
         fflush(nil)
     }
 
-    /// A duration in seconds with two decimals, such as `1.42 s`.
+    /// Formats a duration in seconds with two decimal places, such as `1.42 s`.
     static func seconds(_ duration: Duration) -> String {
         let hundredths = (duration.milliseconds + 5) / 10
         let fraction = hundredths % 100

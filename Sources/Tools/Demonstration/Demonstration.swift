@@ -3,16 +3,18 @@ internal import ClusterConfiguration
 internal import ClusterTypes
 internal import Glibc
 
-/// The story that `lockstep demo` tells: start a pair, lose the active node, watch the service come back, bring it home.
+/// The scenario of `lockstep demo`: start two nodes, kill the active one, watch the service fail over, and move it
+/// back.
 ///
-/// Everything is real: two daemons, kronosnet between them, encryption, an agent that serves HTTP, and a fence agent that
-/// ends the other node's processes. It needs no privileges and removes all it made, on Ctrl-C too.
+/// Nothing is simulated. There are two daemons connected by encrypted knet, an agent that serves HTTP, and a fence
+/// agent that kills the other node's processes. The demo needs no privileges and cleans up after itself, even after
+/// Ctrl-C.
 struct Demonstration {
     private let cluster: DemoCluster
     private let output = DemoOutput()
     private let probe: ServiceProbe
 
-    /// Runs the story. Returns an exit status of sysexits(3): 0 when the service came back, 69 otherwise.
+    /// Runs the demo. Returns 0 on success, 130 if it was interrupted, or 69 (EX_UNAVAILABLE) on failure.
     static func run(_ messaging: DemoMessaging) -> Int32 {
         Interruption.watch()
         let story: Demonstration
@@ -47,7 +49,7 @@ struct Demonstration {
         try stopPair()
     }
 
-    // MARK: - Chapters
+    // MARK: - Stages
 
     private func startPair() throws(DemoFailure) {
         output.title("Starting a two-node cluster (n1 and n2) on the loopback interface")
@@ -70,8 +72,8 @@ struct Demonstration {
         output.done(
             "http://127.0.0.1:\(cluster.port)/ responds from n1, \(DemoOutput.seconds(answer.at - begin)) after startup"
         )
-        // The service answers before its agent has ended: the status would show it as starting, and its start would be told as if it
-        // came after the death of its node.
+        // The service responds before its start operation completes. Wait, or the status would show it as starting and
+        // the timeline would report the start after the node's failure.
         try succeed(first, ["crm_resource", "--wait"])
         try succeed(first, ["status"], isShown: true)
     }

@@ -2,15 +2,15 @@ package import ClusterClient
 internal import ClusterTypes
 internal import JSONText
 
-/// What happened after a node's death, in the words of the surviving node's events.
+/// The timeline of a failover, built from the surviving node's events.
 package struct FailoverTimeline {
-    /// Seconds since 1970 on the civil clock.
+    /// The wall-clock time of the node failure, in seconds since the epoch.
     private let death: Double
     private var entries: [(offset: Double, words: String)] = [(0, "failure: n1 killed")]
 
     package init(death: Double) { self.death = death }
 
-    /// Takes what the stream has, waiting a few milliseconds for more.
+    /// Reads the pending events from the stream, waiting a few milliseconds for more.
     package mutating func collect(from events: inout EventStream) {
         while let event = try? events.next(timeout: .milliseconds(4)) { note(event) }
     }
@@ -24,7 +24,7 @@ package struct FailoverTimeline {
         entries.append((event.seconds - death, words))
     }
 
-    /// `+0.312 s  detected: n1 is lost`, in the order of time.
+    /// The entries in chronological order, such as `+0.312 s  detected: n1 is unreachable`.
     package var lines: [String] {
         entries.sorted { $0.offset < $1.offset }.map { offset, words in
             let milliseconds = Int(offset * 1000)
@@ -34,7 +34,7 @@ package struct FailoverTimeline {
         }
     }
 
-    /// `nil` for events that say nothing about the failover.
+    /// Describes an event, or returns `nil` if it is not relevant to the failover.
     private func words(for event: TimelineEvent) -> String? {
         func field(_ name: String) -> String { event.fields[name]?.string ?? "?" }
         switch event.name {

@@ -1,7 +1,7 @@
 internal import Glibc
 internal import Synchronization
 
-/// Whether Ctrl-C or a termination was asked for: the story then ends at its next step and cleans up.
+/// Records Ctrl-C or a termination signal, so that the demo can stop at its next step and clean up.
 enum Interruption {
     private static let flag = Atomic<Bool>(false)
 

@@ -1,7 +1,7 @@
 internal import ClusterTypes
 internal import Glibc
 
-/// The monotonic clock and the pause between two looks: the demonstration is an edge, so it may have both.
+/// Clock access and sleeping for the demo, which is I/O code rather than a pure core.
 enum MonotonicClock {
     static func now() -> Instant {
         var time = timespec()
@@ -9,7 +9,7 @@ enum MonotonicClock {
         return Instant(nanoseconds: Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec))
     }
 
-    /// Seconds since 1970 on the civil clock, as the event stream counts them.
+    /// Returns the wall-clock time in seconds since the epoch, as used in the event stream.
     static func wallSeconds() -> Double {
         var time = timespec()
         clock_gettime(CLOCK_REALTIME, &time)

@@ -4,9 +4,9 @@ internal import Glibc
 /// `POSIX_SPAWN_SETSID` of spawn.h, which glibc offers to GNU sources only.
 private let sessionOfItsOwn: Int16 = 0x80
 
-/// Starts the daemon of a demonstration node, and finds and ends what runs on behalf of the node.
+/// Starts a demo node's daemon, and finds and kills the node's processes.
 ///
-/// Every process that a node starts carries `LOCKSTEP_ROOT=<its directory>` in its environment.
+/// Every process that a node starts has `LOCKSTEP_ROOT=<its directory>` in its environment.
 enum NodeProcesses {
     /// Starts `program` with its output in `log`; `nil` when it can't be started.
     static func start(_ program: String, arguments: [String], environment: [String], log: String) -> pid_t? {
@@ -19,7 +19,7 @@ enum NodeProcesses {
         var attributes = posix_spawnattr_t()
         posix_spawnattr_init(&attributes)
         defer { posix_spawnattr_destroy(&attributes) }
-        // A session of its own: Ctrl-C at the terminal reaches the demonstration, which then ends the nodes itself.
+        // Use a new session, so that Ctrl-C reaches only the demo, which then stops the nodes itself.
         posix_spawnattr_setflags(&attributes, sessionOfItsOwn)
         var pid = pid_t()
         let failed = withCStrings([program] + arguments) { argv in
@@ -30,7 +30,7 @@ enum NodeProcesses {
         return failed == 0 ? pid : nil
     }
 
-    /// The processes whose environment names `root`, this one excluded, in ascending order.
+    /// Returns the sorted PIDs of the processes whose environment names `root`, excluding this process.
     static func running(root: String) -> [pid_t] {
         let marker = Array("LOCKSTEP_ROOT=\(root)".utf8)
         guard let directory = opendir("/proc") else { return [] }
@@ -47,7 +47,7 @@ enum NodeProcesses {
         return found.sorted()
     }
 
-    /// Ends every process of the node at once with SIGKILL, as a power cut would, until none is left.
+    /// Sends SIGKILL to every process of the node until none remain, simulating a power failure.
     static func kill(root: String) {
         for _ in 0..<100 {
             let remaining = running(root: root)
@@ -58,7 +58,7 @@ enum NodeProcesses {
         }
     }
 
-    /// Collects children that have ended.
+    /// Reaps child processes that have exited.
     static func reap() {
         while waitpid(-1, nil, WNOHANG) > 0 {}
     }

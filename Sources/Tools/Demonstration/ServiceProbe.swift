@@ -1,20 +1,20 @@
 internal import ClusterTypes
 internal import Glibc
 
-/// What a client of the service saw.
+/// The result of one request to the service.
 struct ServiceAnswer: Equatable, Sendable {
-    /// The page, which names the node; `nil` when nothing answered.
+    /// The page, which contains the node name; `nil` if the request failed.
     var body: String?
     var at: Instant
 }
 
-/// Asks the service over HTTP, one request at a time on a fresh connection, as an impatient client would.
+/// Polls the service over HTTP, with a new connection and a short timeout for each request.
 struct ServiceProbe: Sendable {
-    /// On 127.0.0.1.
+    /// The service's port on 127.0.0.1.
     let port: UInt16
     let timeout = Duration.milliseconds(250)
 
-    /// One GET of `/`; blocks for at most the timeout.
+    /// Sends `GET /`, blocking for at most the timeout.
     func ask() -> ServiceAnswer {
         let body = exchange()
         return ServiceAnswer(body: body, at: MonotonicClock.now())
@@ -55,7 +55,7 @@ struct ServiceProbe: Sendable {
     }
 }
 
-/// The body of a successful HTTP response, `nil` for anything else.
+/// Returns the body of an HTTP 200 response, or `nil` for anything else.
 package func successfulBody(of response: [UInt8]) -> String? {
     let text = String(decoding: response, as: UTF8.self)
     guard text.hasPrefix("HTTP/1."), text.dropFirst(8).hasPrefix(" 200"),
@@ -65,7 +65,7 @@ package func successfulBody(of response: [UInt8]) -> String? {
 }
 
 extension [UInt8] {
-    /// The index behind the empty line that ends HTTP headers.
+    /// The index just past the empty line that ends the HTTP headers.
     fileprivate var firstHeaderEnd: Int? {
         let mark = Array("\r\n\r\n".utf8)
         guard count >= mark.count else { return nil }

@@ -1,8 +1,8 @@
 internal import Glibc
 
-/// The children of this process, as the kernel lists them.
+/// The child processes of this process, as listed in /proc.
 enum Children {
-    /// Every one of them, also those that have ended and are not reaped.
+    /// Returns all children, including zombies.
     static func all() -> [pid_t] {
         guard let directory = opendir("/proc") else { return [] }
         defer { closedir(directory) }
@@ -17,20 +17,20 @@ enum Children {
         return found
     }
 
-    /// Collects children that have ended, except `others`, whose end somebody waits for.
+    /// Reaps children that have exited, except `others`, which other code is waiting for.
     static func reap(except others: [pid_t]) {
         var information = siginfo_t()
         for _ in 0..<1000 {
             information._sifields._pad.0 = 0
             guard waitid(P_ALL, 0, &information, WEXITED | WNOHANG | WNOWAIT) == 0 else { return }
-            // 0 when nobody has ended.
+            // The PID is 0 if no child has exited.
             let process = information._sifields._sigchld.si_pid
             guard process > 0, !others.contains(process) else { return }
             waitpid(process, nil, WNOHANG)
         }
     }
 
-    /// - Source: proc(5), /proc/PID/stat: the name stands in brackets and may contain anything.
+    /// - Source: proc(5), /proc/PID/stat. The command name is in parentheses and may contain any character.
     private static func parent(of process: pid_t) -> pid_t? {
         let descriptor = open("/proc/\(process)/stat", O_RDONLY | O_CLOEXEC)
         guard descriptor >= 0 else { return nil }

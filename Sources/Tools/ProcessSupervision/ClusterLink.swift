@@ -7,10 +7,10 @@ internal import Glibc
 internal import LocalServices
 internal import Supervision
 
-/// What a supervisor tells the daemon of its node, and learns from it: the keys of the configuration map, and quorum.
+/// The supervisor's connection to the local daemon. It publishes the command's state in the cmap and tracks quorum.
 ///
-/// Lives on a thread of its own, since calls of the daemon's services wait for their answers: a daemon that hangs must not delay
-/// health checks. A daemon that is not there is looked for once a second; when it comes it gets all keys.
+/// It runs on its own thread because calls to the daemon block, and a hung daemon must not delay health checks. If the
+/// daemon is not running, the link retries once a second and publishes all keys when it connects.
 ///
 /// - Source: sam_overview(3), "Confdb integration"; the keys are those that libsam 3.1.7 writes.
 final class ClusterLink {
@@ -18,13 +18,13 @@ final class ClusterLink {
         case publish(PublishedState)
         case publishHealth
         case withdraw
-        /// Answered by `ended` when everything before is done.
+        /// Acknowledged by `ended` once all earlier messages have been processed.
         case end
     }
 
     enum Notice: Sendable {
         case quorum(isQuorate: Bool)
-        /// The daemon cannot be reached, for the first time or again.
+        /// The daemon has become unreachable.
         case unreachable(String)
         case ended
     }
@@ -67,12 +67,12 @@ final class ClusterLink {
 
     private func key(_ name: String) -> String { "resources.process.\(getpid()).\(name)" }
 
-    /// As libsam's time stamps: nanoseconds of CLOCK_MONOTONIC.
+    /// Returns a timestamp in libsam's format: nanoseconds of CLOCK_MONOTONIC.
     private static func now() -> UInt64 { UInt64(clamping: Instant.now().nanoseconds) }
 
     // MARK: - The connection
 
-    /// Connects to what is missing; tries again later when the daemon is not there.
+    /// Opens any missing connections, and retries later if the daemon is not running.
     func connect() {
         do throws(ServiceError) {
             if settings.followsQuorum, quorum == nil { try connectToQuorum() }
@@ -90,11 +90,11 @@ final class ClusterLink {
         try client.set(key("poll_period"), .uint64(pollPeriod))
         if let state { try client.set(key("state"), .string(state.rawValue)) }
         map = client
-        // Nothing is tracked, so what becomes readable is the end.
+        // No keys are tracked, so the descriptor becomes readable only when the connection closes.
         watch(client.descriptor) { [unowned self] in dropMap() }
     }
 
-    /// Milliseconds; 0 where nothing is checked.
+    /// The health check interval in milliseconds, or 0 if there is no health check.
     private var pollPeriod: UInt64 {
         settings.healthCheck == .none ? 0 : UInt64(clamping: settings.interval.milliseconds)
     }
@@ -128,7 +128,7 @@ final class ClusterLink {
         do throws(ServiceError) { try change(map) } catch {
             switch error {
             case .library: dropMap()
-            // A key that is gone already, a map that is full: nothing that a new connection would mend.
+            // Reconnecting would not fix errors such as an already deleted key or a full map.
             default: break
             }
         }

@@ -7,10 +7,11 @@ internal import EventLoop
 internal import Glibc
 package import Supervision
 
-/// Runs a command under a ``Supervisor`` until that is done: the edge that starts processes, keeps timers and talks to the daemon.
+/// Runs a command under a ``Supervisor``. This is the I/O layer, which starts processes, runs timers and talks to the
+/// daemon.
 package final class ProcessSupervisor {
     private static let signals = [SIGTERM, SIGINT, SIGQUIT, SIGHUP, SIGUSR1, SIGUSR2, SIGCHLD]
-    /// How long the daemon may take for the last changes of the map.
+    /// How long to wait at exit for the daemon to apply the final cmap changes.
     private static let farewell = Duration.seconds(2)
 
     private let settings: SupervisionSettings
@@ -28,14 +29,14 @@ package final class ProcessSupervisor {
     private var hasBegun = false
     private var status: Int32?
 
-    /// Supervises until the supervisor is done.
+    /// Supervises the command until the supervisor finishes.
     ///
     /// - Parameters:
-    ///   - command: the program, looked for in PATH, and its arguments.
-    ///   - environment: what the command inherits.
-    ///   - place: of the daemon's sockets.
-    ///   - complain: takes what somebody should read.
-    /// - Returns: the exit status: the command's, as a shell reports it.
+    ///   - command: the program, which is searched for in PATH, and its arguments.
+    ///   - environment: the command's environment.
+    ///   - place: the location of the daemon's sockets.
+    ///   - complain: receives messages for the user.
+    /// - Returns: the command's exit status, as a shell would report it.
     package static func run(
         _ command: [String], _ settings: SupervisionSettings, environment: [String: String], place: ServicePlace,
         complain: @escaping (String) -> Void
@@ -63,13 +64,13 @@ package final class ProcessSupervisor {
 
     private func run(_ place: ServicePlace) throws -> Int32 {
         if lockstep_adopt_orphans() != 0 { throw SystemCallFailure.latest("prctl") }
-        // Before any thread starts, so that signals come here.
+        // Do this before starting any thread, so that signals are delivered to this loop.
         try loop.watchSignals(Self.signals) { [unowned self] in signalCame($0) }
         let thread = try startLink(place)
         if !settings.followsQuorum { begin(isQuorate: false) }
         loop.run()
         thread.handle.stop()
-        // A daemon that hangs would hold the thread: the process ends without it.
+        // Do not join the thread: a hung daemon would block it, and the process can exit without it.
         return status ?? 70
     }
 
@@ -110,7 +111,7 @@ package final class ProcessSupervisor {
             instance.childEnded()
         case SIGTERM, SIGINT, SIGQUIT:
             receive(.endRequested(signal: signal.number, isDelivered: signal.isFromKernel))
-        // The terminal goes away; from a process it is the usual request to read a configuration again.
+        // SIGHUP from the kernel means that the terminal closed. From a process, it is the usual request to reload.
         case SIGHUP where signal.isFromKernel: receive(.endRequested(signal: SIGHUP, isDelivered: true))
         default: receive(.signalCame(signal.number))
         }
@@ -173,7 +174,7 @@ package final class ProcessSupervisor {
         checks.run(lastCheck, checkInvocation(text))
     }
 
-    /// The check runs where the command was started, with its environment; the shell goes there first.
+    /// Returns the health check's invocation, which uses the command's working directory and environment.
     private func checkInvocation(_ text: String) -> AgentInvocation {
         let folder = getcwd(nil, 0)
         defer { free(folder) }

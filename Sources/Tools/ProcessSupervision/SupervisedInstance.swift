@@ -5,18 +5,18 @@ internal import EventLoop
 internal import Glibc
 internal import Supervision
 
-/// One instance of the command: its process, its heartbeat, and the end of everything that it has started.
+/// One run of the supervised command: its process, its heartbeat, and the cleanup of its descendants.
 final class SupervisedInstance {
     private enum State {
         case running(pid_t, watch: Int32)
-        /// The command has ended so; what it has left behind is being ended.
+        /// The command has exited, and its remaining descendants are being killed.
         case sweeping(InstanceEnd, until: Instant)
         case over
     }
 
-    /// The number of the descriptor to which a command writes its heartbeats.
+    /// The file descriptor to which the command writes its heartbeats.
     static let heartbeatDescriptor: Int32 = 3
-    /// How long killed processes may take to vanish (uninterruptible sleep) before the end is reported without them.
+    /// How long to wait for killed processes, which may be in uninterruptible sleep, before reporting the exit anyway.
     private static let vanishGrace = Duration.seconds(1)
 
     private let loop: EventLoop
@@ -25,17 +25,18 @@ final class SupervisedInstance {
     private var state = State.over
     private var heartbeats: Int32 = -1
 
-    /// - Parameter commandEnded: called before other children are swept: whoever has some ends them now.
+    /// - Parameter commandEnded: called before leftover children are killed, so that the caller can stop its own
+    ///   children first.
     init(loop: EventLoop, commandEnded: @escaping () -> Void, report: @escaping (SupervisorEvent) -> Void) {
         self.loop = loop
         self.commandEnded = commandEnded
         self.report = report
     }
 
-    /// The command's process while it is not reaped.
+    /// The command's PID, until it is reaped.
     var process: pid_t? { if case .running(let process, _) = state { process } else { nil } }
 
-    /// - Returns: `nil`, or why the command does not run, with the status that a shell would report.
+    /// - Returns: `nil` on success, or the reason for the failure and the status that a shell would report.
     func start(_ command: [String], environment: [String: String], hasHeartbeat: Bool) -> (
         reason: String, status: Int32
     )? {
@@ -71,10 +72,10 @@ final class SupervisedInstance {
 
     func send(_ signal: Int32) { if let process { Glibc.kill(process, signal) } }
 
-    /// Somebody's child has ended: perhaps one of those that are being swept.
+    /// Handles SIGCHLD, which may come from one of the leftover processes being killed.
     func childEnded() { sweep() }
 
-    // MARK: - The end
+    // MARK: - Exit
 
     private func processEnded() {
         guard case .running(let process, let descriptor) = state else { return }
@@ -90,7 +91,8 @@ final class SupervisedInstance {
         sweep()
     }
 
-    /// Ends what the command has left behind: this process is its parent now. Its own children come here when it is gone.
+    /// Kills the command's leftover children, which have been reparented to this process. Their own children follow in
+    /// turn.
     private func sweep() {
         guard case .sweeping(let end, let limit) = state else { return }
         Children.reap(except: [])
@@ -117,7 +119,7 @@ final class SupervisedInstance {
         let count = read(heartbeats, &bytes, bytes.count)
         if count > 0 { return report(.heartbeatCame) }
         if count < 0, errno == EAGAIN || errno == EINTR { return }
-        // Closed by the command: the missing heartbeat will tell.
+        // The command closed the pipe. The heartbeat timeout will detect this.
         stopListening()
     }
 

@@ -4,7 +4,7 @@ internal import Scheduler
 internal import ToolReports
 internal import XMLTree
 
-/// Schedules every CIB of a directory, the last name first, and says how much processor time each took.
+/// Runs the scheduler on every CIB in a directory, in reverse name order, and reports the CPU time for each.
 func profile(_ directory: String, _ options: SimulateOptions, _ output: inout ToolOutput) {
     guard isDirectory(directory) else { return }
     output.begin("Timings", XMLElement("timings"))
@@ -32,7 +32,7 @@ private func schedule(_ document: XMLElement, _ options: SimulateOptions, _ outp
     for entry in result.scores { output.item(entry.text, entry.element) }
 }
 
-/// A number of seconds with that many decimal places.
+/// Formats a number of seconds with the given number of decimal places.
 private func decimal(_ seconds: Double, places: Int) -> String {
     let scale = places == 2 ? 100.0 : 1_000_000.0
     let scaled = Int64((seconds * scale).rounded())

@@ -5,7 +5,7 @@ internal import ToolReports
 internal import TransitionGraph
 internal import XMLTree
 
-/// Shows the state of a cluster, changes it as asked, schedules, and carries the result out on paper.
+/// Shows the cluster status, applies the requested injections, runs the scheduler and simulates the transition.
 func simulate(
     _ document: XMLElement, _ options: SimulateOptions, at time: Int64, _ output: inout ToolOutput
 ) throws(InputFailure) -> ExitCode {
@@ -27,13 +27,13 @@ func simulate(
     return code
 }
 
-/// Where the outcome goes: the file it came from, or the one named.
+/// Returns where to save the resulting CIB: the input file for `--in-place`, or the `--save-output` file.
 private func storePaths(_ options: SimulateOptions) -> [String] {
     if options.storesInPlace, let path = options.source.path { return path == "-" ? [] : [path] }
     return options.saveOutput.map { [$0] } ?? []
 }
 
-/// Makes sure before anything is said that the outcome can be stored.
+/// Checks that the resulting CIB can be saved, before any output is produced.
 private func prepareStore(_ document: XMLElement, _ options: SimulateOptions) -> ExitCode? {
     for path in storePaths(options) {
         if let failure = write(document, to: path) { return failure }
@@ -45,7 +45,7 @@ private func write(_ document: XMLElement, to path: String) -> ExitCode? {
     write(Array(document.formatted().utf8), to: path)
 }
 
-/// Writes a file, and says why when it cannot.
+/// Writes a file, and reports the error if that fails.
 private func write(_ bytes: [UInt8], to path: String) -> ExitCode? {
     report { () throws(FileFailure) in try writeFile(path, bytes) }
 }
@@ -72,7 +72,7 @@ private struct SimulationRun {
     var cib: SimulatedCIB
     private let options: SimulateOptions
     private let realTime: Int64
-    /// Whether something was said that needs an empty line behind it.
+    /// Whether the next section needs an empty line before it.
     private var needsSpacer = false
 
     init(_ document: XMLElement, _ options: SimulateOptions, at time: Int64) {
@@ -83,7 +83,7 @@ private struct SimulationRun {
 
     mutating func run(_ output: inout ToolOutput) throws(SimulatedCIB.Failure) -> ExitCode {
         var clock = EffectiveClock(cib.document, options, realTime, &output)
-        // What nothing changes before it is scheduled is read once for both.
+        // Without injections, one pass over the CIB provides both the status and the transition.
         let early =
             options.processes && options.injections.isEmpty ? scheduled(clock, reportsStatus: !output.isQuiet) : nil
         let status = early == nil ? readClusterStatus(input(clock)) : early?.status
@@ -154,7 +154,7 @@ private struct SimulationRun {
         choices.collectsUtilization = options.showsUtilization
         choices.reportsDetails =
             options.showsAttributes || options.showsFailCounts || !options.injections.operations.isEmpty
-        // What is written for people stays in their words.
+        // Upgrade only the scheduler's copy, so that saved CIBs keep the user's original syntax.
         return SchedulerInput(cib: CIBDocument.presentRoot(of: cib.document), now: clock.now, options: choices)
     }
 
@@ -202,11 +202,11 @@ private struct SimulationRun {
     }
 }
 
-/// The time to judge by: the one asked for, the one the input was saved at, or the present.
+/// The time at which rules are evaluated: `--set-datetime`, the input's `execution-date`, or the current time.
 struct EffectiveClock {
     var now: WallTime
 
-    /// Says which time it is when that is not the present.
+    /// Chooses the time, and reports it unless it is the current time.
     init(
         _ document: XMLElement, _ options: SimulateOptions, _ realTime: Int64, saysOriginal: Bool = true,
         _ output: inout ToolOutput

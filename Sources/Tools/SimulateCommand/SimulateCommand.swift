@@ -4,9 +4,9 @@ internal import Scheduler
 package import ToolReports
 internal import XMLTree
 
-/// The logic of `crm_simulate`: arguments in, text out, exit status back.
+/// Runs `crm_simulate` and returns its exit status.
 ///
-/// - Parameter arguments: without the name of the program.
+/// - Parameter arguments: the arguments, without the program name.
 /// - Source: crm_simulate(8); texts and exit statuses as of Pacemaker 2.1.
 package func runSimulateCommand(arguments: [String]) -> Int32 {
     let options: SimulateOptions
@@ -39,19 +39,19 @@ package func runSimulateCommand(arguments: [String]) -> Int32 {
     return deliver(output, descriptor) ? code.rawValue : ExitCode.failure.rawValue
 }
 
-/// Does what the options say.
+/// Performs the operations that the options select.
 ///
 /// - Parameters:
-///   - time: the present, in seconds since the epoch: when injected and executed operations are recorded to have run, and
-///     what rules are judged by unless the options or the document name a time.
-///   - output: gets all that is to be printed; what keeps the work from being done goes to the standard error output.
+///   - time: the current time, in seconds since the epoch. It is recorded for injected and simulated operations, and
+///     rules are evaluated against it unless the options or the CIB specify a time.
+///   - output: receives all normal output. Fatal errors go directly to standard error.
 package func perform(_ options: SimulateOptions, at time: Int64, saying output: inout ToolOutput) -> ExitCode {
     let code = options.showsVersion ? sayVersion(&output) : work(options, time, &output)
     output.finish(code)
     return code
 }
 
-/// Writes a message about what cannot be done.
+/// Writes an error message to standard error.
 func complain(_ message: String) { _ = writeAll(2, Array("crm_simulate: \(message)\n".utf8)) }
 
 private func work(_ options: SimulateOptions, _ time: Int64, _ output: inout ToolOutput) -> ExitCode {

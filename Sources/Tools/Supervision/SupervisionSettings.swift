@@ -1,47 +1,47 @@
-/// How a command is supervised.
+/// Settings for supervising a command.
 ///
-/// - Source: sam_overview(3), sam_initialize(3) of corosync 3.1 for the policies and the interval; limits on restarts are ours,
-///   after systemd.unit(5) (`StartLimitBurst`).
+/// - Source: sam_overview(3), sam_initialize(3) of corosync 3.1 for the policies and the interval. The restart limit is
+///   modeled on `StartLimitBurst` in systemd.unit(5).
 package struct SupervisionSettings: Sendable, Equatable {
     package enum Recovery: String, Sendable, CaseIterable {
-        /// The command has ended, or was ended because it failed: the supervisor ends too.
+        /// The supervisor exits when the command exits or fails.
         case quit
-        /// Another instance follows.
+        /// The supervisor restarts the command.
         case restart
     }
 
     package enum HealthCheck: Sendable, Equatable {
-        /// Only its end tells that a command has failed.
+        /// The command is considered failed only if it exits.
         case none
-        /// A shell command that must succeed, once an interval, each time within an interval.
+        /// A shell command that runs once per interval and must succeed within one interval.
         case command(String)
-        /// The command itself writes to a descriptor, at least once an interval.
+        /// The command must write to a file descriptor at least once per interval.
         case heartbeat
     }
 
     package var recovery = Recovery.restart
-    /// Runs only while this node's partition is quorate.
+    /// Whether the command runs only while this node's partition is quorate.
     package var followsQuorum = false
     package var healthCheck = HealthCheck.none
-    /// Of health checks.
+    /// The health check interval.
     package var interval = Duration.seconds(10)
-    /// How long a new instance may be unwell: no check, and no missing heartbeat counts.
+    /// The startup period of a new instance, during which no checks run and missing heartbeats are ignored.
     package var startup = Duration.zero
-    /// From the warning signal to SIGKILL.
+    /// The time between the warning signal and SIGKILL.
     package var grace = Duration.seconds(10)
-    /// The number of the signal that asks the command to end.
+    /// The signal that asks the command to exit.
     package var warningSignal: Int32
-    /// `nil` for no limit, as SAM has none.
+    /// `nil` for no limit, as in SAM.
     package var restartLimit: RestartLimit? = RestartLimit(count: 5, window: .seconds(60))
-    /// From the end of an instance to the start of the next.
+    /// The delay before a restart.
     package var pause = Duration.milliseconds(100)
-    /// Whether an end with status 0 is a failure too, as it is for SAM while health is checked.
+    /// Whether exit status 0 also counts as a failure, as it does in SAM while health checks are on.
     package var treatsSuccessAsFailure = false
 
     package init(warningSignal: Int32) { self.warningSignal = warningSignal }
 }
 
-/// How often something may happen: `count` times in any `window`.
+/// A limit of `count` restarts in any period of length `window`.
 package struct RestartLimit: Sendable, Equatable {
     package var count: Int
     package var window: Duration

@@ -1,21 +1,22 @@
 package import ClusterTypes
 
-/// Supervises one command: instance after instance, their health, quorum, and how it all ends.
+/// The state machine that supervises one command: restarts, health checks, quorum and shutdown.
 ///
-/// A value: events in, effects out. Whoever interprets the effects starts processes, sends signals and keeps timers.
+/// It is a pure value that takes events and returns effects. The caller starts processes, sends signals and runs
+/// timers.
 ///
-/// - Source: sam_overview(3) for what happens to a process that is unwell or loses quorum.
+/// - Source: sam_overview(3) for how an unhealthy process or a loss of quorum is handled.
 package struct Supervisor: Sendable {
     private enum Phase: Equatable {
         case waitingForQuorum
-        /// The end of an instance is a moment ago.
+        /// Waiting for the restart delay.
         case pausing
         case running
         case ending(Reason)
         case over
     }
 
-    /// Why an instance is made to end.
+    /// The reason why an instance is being stopped.
     private enum Reason: Equatable {
         case unwell
         case quorumLost
@@ -27,7 +28,7 @@ package struct Supervisor: Sendable {
     private var isQuorate = false
     private var instance = 0
     private var wasKilled = false
-    /// When instances followed failed ones, the latest last; those outside the limit's window are forgotten.
+    /// The times of the restarts within the limit's window, oldest first.
     private var restarts: [Instant] = []
     private var effects: [SupervisorEffect] = []
 
@@ -83,7 +84,7 @@ package struct Supervisor: Sendable {
         }
     }
 
-    /// A command that cannot be run now cannot be run later either.
+    /// Gives up without retrying, because a command that cannot be executed now will not work later either.
     private mutating func instanceNotStarted(_ reason: String, _ status: Int32) {
         effects.append(.say(reason))
         finish(status, .failed)
@@ -125,7 +126,7 @@ package struct Supervisor: Sendable {
         }
     }
 
-    // MARK: - Ending
+    // MARK: - Stopping
 
     private mutating func beginEnding(_ reason: Reason, saying text: String) {
         phase = .ending(reason)
@@ -143,7 +144,7 @@ package struct Supervisor: Sendable {
             effects.append(.setTimer(.grace, after: settings.grace))
         case .ending(.requested): kill()
         case .ending(.unwell), .ending(.quorumLost):
-            // It is ending already, but nothing shall follow.
+            // The instance is already stopping. Make sure that it is not restarted.
             phase = .ending(.requested(signal: signal))
         case .over: break
         }
@@ -166,7 +167,7 @@ package struct Supervisor: Sendable {
         effects += [.cancelTimer(.grace), .kill]
     }
 
-    // MARK: - After the end of an instance
+    // MARK: - After an instance exits
 
     private mutating func instanceEnded(_ end: InstanceEnd, _ now: Instant) {
         guard hasInstance else { return }
@@ -180,7 +181,7 @@ package struct Supervisor: Sendable {
         case .ending(.quorumLost):
             switch settings.recovery {
             case .quit: finish(end.failureStatus, .failed)
-            // Not the command's fault, so it does not count.
+            // Losing quorum is not the command's fault, so this restart does not count toward the limit.
             case .restart: startWhenQuorate()
             }
         case .ending(.requested): finish(end.status, .withdrawn)
@@ -223,6 +224,6 @@ extension InstanceEnd {
         }
     }
 
-    /// The status of a command that was ended because it failed: never success.
+    /// The exit status for a command that was stopped because it failed. It is never 0.
     fileprivate var failureStatus: Int32 { status == 0 ? 1 : status }
 }

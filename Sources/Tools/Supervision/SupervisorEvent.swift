@@ -1,22 +1,22 @@
-/// What a supervisor is told.
+/// An input to the supervisor.
 package enum SupervisorEvent: Sendable, Equatable {
-    /// Supervision begins; only with `followsQuorum` does it matter whether the partition is quorate.
+    /// Supervision starts. `isQuorate` matters only with `followsQuorum`.
     case began(isQuorate: Bool)
     case instanceStarted
     /// The command cannot be run; `status` is what a shell would report, 126 or 127.
     case instanceNotStarted(reason: String, status: Int32)
-    /// The command has ended, and everything that it had started.
+    /// The command and all its descendants have exited.
     case instanceEnded(InstanceEnd)
     case heartbeatCame
-    /// The health check that was asked for is over; `nil` when it succeeded.
+    /// The health check has finished. `failure` is `nil` if it succeeded.
     case checkEnded(failure: String?)
-    /// A daemon that cannot be reached is as good as no quorum.
+    /// An unreachable daemon is reported as a loss of quorum.
     case quorumChanged(isQuorate: Bool)
-    /// Somebody wants supervisor and command to end.
+    /// A signal has asked the supervisor and the command to exit.
     ///
-    /// - Parameter isDelivered: the command has got the signal as well, from the terminal.
+    /// - Parameter isDelivered: whether the terminal has also sent the signal to the command.
     case endRequested(signal: Int32, isDelivered: Bool)
-    /// A signal that is for the command.
+    /// A signal to forward to the command.
     case signalCame(Int32)
     case timerExpired(SupervisorTimer)
 }
@@ -26,7 +26,7 @@ package enum InstanceEnd: Sendable, Equatable {
     case exited(Int32)
     case killed(signal: Int32)
 
-    /// As shells report it.
+    /// The exit status as a shell reports it.
     package var status: Int32 {
         switch self {
         case .exited(let status): status
@@ -35,41 +35,41 @@ package enum InstanceEnd: Sendable, Equatable {
     }
 }
 
-/// At most one of a kind is set.
+/// The supervisor's timers. At most one of each kind is running.
 package enum SupervisorTimer: Sendable, Hashable, CaseIterable {
-    /// A heartbeat is missing, or it is time for the next check.
+    /// The heartbeat is overdue, or the next health check is due.
     case health
-    /// The warning signal was to no avail.
+    /// The command did not exit after the warning signal.
     case grace
-    /// It is time for the next instance.
+    /// The restart delay has passed.
     case pause
 }
 
-/// What a supervisor wants done.
+/// An action that the supervisor requests.
 package enum SupervisorEffect: Sendable, Equatable {
     case startInstance(number: Int)
-    /// To the command's process.
+    /// Sends a signal to the command's process.
     case sendSignal(Int32)
-    /// SIGKILL to the command and everything that it has started.
+    /// Sends SIGKILL to the command and all its descendants.
     case kill
     case runCheck
-    /// Its end need not be reported.
+    /// Cancels the running health check. Its result need not be reported.
     case abandonCheck
     case setTimer(SupervisorTimer, after: Duration)
     case cancelTimer(SupervisorTimer)
-    /// For the configuration map: key `state`.
+    /// Sets the cmap key `state`.
     case publish(PublishedState)
-    /// For the configuration map: key `last_updated`.
+    /// Updates the cmap key `last_updated`.
     case publishHealth
     /// Removes the keys from the configuration map.
     case withdraw
-    /// For whoever reads standard error.
+    /// Writes a message to standard error.
     case say(String)
-    /// The supervisor is done.
+    /// The supervisor has finished.
     case end(status: Int32)
 }
 
-/// The words of libsam for what a supervised process does.
+/// The state of a supervised process, in libsam's terms.
 ///
 /// - Source: `resources.process.PID.state` in sam_overview(3), with the values that libsam 3.1.7 writes.
 package enum PublishedState: String, Sendable, CaseIterable {

@@ -1,4 +1,4 @@
-/// How a command ended, as its exit status says it: sysexits(3), the results of agents, and the incumbents' own codes.
+/// A command's exit status: the sysexits(3) codes, the OCF return codes, and Pacemaker's own codes.
 ///
 /// - Source: crm_error(8), `crm_error --exit --list` of Pacemaker 2.1.5.
 package enum ExitCode: Int32, Sendable, CaseIterable {
@@ -12,32 +12,32 @@ package enum ExitCode: Int32, Sendable, CaseIterable {
     case notRunning = 7
     case promoted = 8
     case failedPromoted = 9
-    /// The command line is wrong.
+    /// The command line is invalid.
     case usage = 64
-    /// What was given as data (XML, a configuration line) is wrong.
+    /// The input data, such as XML or a configuration line, is invalid.
     case dataError = 65
     case noInput = 66
     case noUser = 67
     case noHost = 68
-    /// The service cannot be used now.
+    /// A required service is unavailable.
     case unavailable = 69
     case software = 70
     case osError = 71
-    /// A file of the system is missing or broken.
+    /// A system file is missing or corrupt.
     case osFile = 72
     case cannotCreate = 73
     case ioError = 74
     case temporaryFailure = 75
     case protocolError = 76
     case notPermitted = 77
-    /// The configuration is wrong.
+    /// The configuration is invalid.
     case configuration = 78
-    /// A daemon will not be started again.
+    /// A fatal error: the daemon should not be restarted.
     case fatal = 100
     case panic = 101
-    /// No connection to the cluster, or it ended.
+    /// The connection to the cluster failed or was lost.
     case disconnected = 102
-    /// The document changed meanwhile: the expected version is not the present one.
+    /// The CIB has changed: its version is not the expected one.
     case outdated = 103
     case digestMismatch = 104
     case noSuchObject = 105
@@ -54,9 +54,9 @@ package enum ExitCode: Int32, Sendable, CaseIterable {
     case degradedPromoted = 191
     case none = 193
 
-    /// The words for it.
+    /// Pacemaker's description of this code.
     package var message: String { meaning.message }
-    /// What the incumbent's sources call it.
+    /// The name of the constant in Pacemaker's source code.
     package var symbol: String { "CRM_EX_" + meaning.name }
 
     private var meaning: (name: String, message: String) {
@@ -107,7 +107,7 @@ package enum ExitCode: Int32, Sendable, CaseIterable {
         }
     }
 
-    /// The status for a call of the system that failed with this number.
+    /// Maps an `errno` value to an exit code.
     package init(systemError number: Int32) {
         switch number {
         case 2, 6: self = .noSuchObject  // ENOENT, ENXIO

@@ -1,10 +1,10 @@
 import XMLTree
 
-/// Headings and nested lists, collected line by line, as a page for browsers.
+/// Builds an HTML page of headings and nested lists, line by line.
 struct HTMLPage: Sendable {
     private struct Line {
         var text: String
-        /// 0 for headings and remarks, which stand in no list.
+        /// The nesting level; 0 for top-level headings and paragraphs.
         var level: Int
         var isTitle: Bool
     }
@@ -30,7 +30,7 @@ struct HTMLPage: Sendable {
         return "<!DOCTYPE html>\n" + page.formatted()
     }
 
-    /// The lines of a level and below it, up to one of a higher level.
+    /// Consumes the lines at `level` or deeper and returns their elements, stopping at the first shallower line.
     private func elements(_ rest: inout ArraySlice<Line>, level: Int) -> [XMLElement] {
         var result: [XMLElement] = []
         while let line = rest.first, line.level >= level {

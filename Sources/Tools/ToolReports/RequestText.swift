@@ -1,4 +1,4 @@
-/// A command line as documents repeat it: words with blanks in quotes.
+/// Formats a command line for the `request` attribute of XML output, quoting arguments that contain spaces.
 package func requestText(_ words: [String]) -> String { words.map(quoted).joined(separator: " ") }
 
 private func quoted(_ word: String) -> String {

@@ -1,11 +1,11 @@
 internal import Glibc
 
-/// Instants as the tools write them, in one time zone.
+/// Formats timestamps for the tools in a given time zone.
 package struct TimeText: Sendable {
-    /// Seconds east of Greenwich at an instant.
+    /// Returns the UTC offset, in seconds, at a given time.
     package let offset: @Sendable (Int64) -> Int64
 
-    /// The zone of the machine, or the one that `TZ` names.
+    /// The local time zone, or the one set in `TZ`.
     package static let local = TimeText { instant in
         var time = time_t(instant)
         var parts = tm()
@@ -17,7 +17,7 @@ package struct TimeText: Sendable {
 
     private init(offset: @escaping @Sendable (Int64) -> Int64) { self.offset = offset }
 
-    /// `Thu Jan  1 00:00:00 1970`.
+    /// Formats a time like `Thu Jan  1 00:00:00 1970`.
     package func local(_ instant: Int64) -> String {
         let date = CalendarDate(instant, offset(instant))
         let names = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"]
@@ -26,7 +26,7 @@ package struct TimeText: Sendable {
         return "\(names[date.weekday]) \(months[date.month - 1]) \(day) \(date.clock) \(date.year)"
     }
 
-    /// `1970-01-01 00:00:00Z`, or with the offset from Greenwich: `1970-01-01 01:00:00 +01:00`.
+    /// Formats a time like `1970-01-01 00:00:00Z`, or with a UTC offset: `1970-01-01 01:00:00 +01:00`.
     package func zoned(_ instant: Int64) -> String {
         let offset = offset(instant)
         let date = CalendarDate(instant, offset)
@@ -40,17 +40,17 @@ package struct TimeText: Sendable {
     }
 }
 
-/// A date of the Gregorian calendar, from an instant.
+/// The Gregorian date and time of a timestamp.
 private struct CalendarDate {
     let year: Int
     let month: Int
     let day: Int
-    /// From 0, Sunday.
+    /// 0 is Sunday.
     let weekday: Int
     let clock: String
 
     init(_ instant: Int64, _ offset: Int64) {
-        // Far beyond any calendar the arithmetic would overflow; such instants are shown at its end.
+        // Clamp extreme timestamps so that the arithmetic cannot overflow.
         let limit: Int64 = 253_402_300_799
         let seconds = Swift.min(Swift.max(instant, -limit), limit) + offset
         let days = seconds >= 0 ? seconds / 86_400 : (seconds - 86_399) / 86_400

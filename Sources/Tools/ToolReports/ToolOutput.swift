@@ -1,38 +1,38 @@
 package import XMLTree
 
-/// What a tool says, in the form its user asked for: lists for people, or one document for programs.
+/// Collects a tool's output in the requested format: text for people, or one XML document for programs.
 ///
-/// The tool says everything once, with the line and the element it has for it; the form decides which of them is kept.
-/// Nothing is written here: `chunks` holds what has to go where, in order.
+/// The tool adds each item once, with both its text line and its XML element, and the format determines which is kept.
+/// This type does no I/O: `chunks` holds the output in order.
 ///
 /// - Source: behaviour of the tools of Pacemaker 2.1 with `--output-as` (`text`, `xml`, `none`) and `--text-fancy`.
 package struct ToolOutput: Sendable {
     package enum Form: Sendable, Equatable {
-        /// Lines; with `isFancy` in titled lists with bullets.
+        /// Plain text; with `isFancy`, bulleted lists with titles.
         case text(isFancy: Bool)
         /// One `pacemaker-result` document.
         case xml
-        /// The lines for people as a page with this title, which browsers load again after so many seconds; `stylesheet`: its address.
+        /// An HTML page. `refresh` is the reload interval in seconds, and `stylesheet` is a URL.
         case html(title: String, refresh: Int64? = nil, stylesheet: String? = nil)
-        /// Only what goes wrong.
+        /// No output.
         case none
     }
 
-    /// A piece of text and where it belongs.
+    /// A piece of output, for either standard output or standard error.
     package struct Chunk: Sendable, Equatable {
         package var isProblem: Bool
         package var text: String
     }
 
     package let form: Form
-    /// Leaves out what is not essential; documents are always complete.
+    /// Whether to omit non-essential output. XML output is always complete.
     package let isQuiet: Bool
-    /// What to write so far; problems belong to the standard error output.
+    /// The output so far. Chunks marked as problems go to standard error.
     package private(set) var chunks: [Chunk] = []
     private var depth = 0
-    /// Whether something stands above the next section of a status, so that an empty line belongs between them.
+    /// Whether the next status section needs an empty line before it.
     var separatesSections = false
-    /// The elements that are open, outermost first, each with whether it closes with the list that is open.
+    /// The open XML elements, outermost first.
     private var open: [XMLElement]
     private var errors: [String] = []
     private var page = HTMLPage()
@@ -40,8 +40,8 @@ package struct ToolOutput: Sendable {
     private let saysHowItEnded: Bool
 
     /// - Parameters:
-    ///   - request: the command line, as the document repeats it.
-    ///   - root: what the document is called instead of `pacemaker-result`; it then does not say how the tool ended.
+    ///   - request: the command line to include in XML output.
+    ///   - root: a root element to use instead of `pacemaker-result`. The output then has no `status` element.
     package init(_ form: Form, isQuiet: Bool = false, request: String = "", root: XMLElement? = nil) {
         saysHowItEnded = root == nil
         self.form = form
@@ -49,9 +49,9 @@ package struct ToolOutput: Sendable {
         open = [root ?? XMLElement("pacemaker-result", ["api-version": "2.25", "request": request])]
     }
 
-    // MARK: - Saying things
+    // MARK: - Adding output
 
-    /// A remark for people, at the left margin; whether it was printed.
+    /// Adds an unindented informational line, and returns whether it will be printed.
     @discardableResult
     package mutating func remark(_ text: String) -> Bool {
         guard !isQuiet else { return false }
@@ -63,16 +63,16 @@ package struct ToolOutput: Sendable {
         return true
     }
 
-    /// Lines for people, exactly as they are.
+    /// Adds text unchanged. It is omitted from XML output.
     package mutating func verbatim(_ text: String) {
         if case .text = form { write(text) }
         if case .html = form { page.add(text) }
     }
 
-    /// An empty line between parts.
+    /// Adds an empty line to text output.
     package mutating func spacer() { if case .text = form { write("\n") } }
 
-    /// Begins a list; without a title it only moves what follows to the right.
+    /// Begins a list. Without a title, it only indents the items that follow.
     package mutating func begin(_ title: String?, _ element: XMLElement) {
         switch form {
         case .text(let isFancy):
@@ -96,11 +96,11 @@ package struct ToolOutput: Sendable {
         }
     }
 
-    /// An item for people and for programs.
+    /// Adds a list item, as a text line and optionally as an XML element.
     ///
     /// - Parameters:
-    ///   - label: what stands before the line in fancy lists.
-    ///   - deeper: how many levels below the open list.
+    ///   - label: a prefix for the line in fancy lists.
+    ///   - deeper: the number of extra indentation levels.
     package mutating func item(label: String? = nil, _ line: String, deeper: Int = 0, _ element: XMLElement? = nil) {
         switch form {
         case .text(let isFancy):
@@ -117,7 +117,7 @@ package struct ToolOutput: Sendable {
         }
     }
 
-    /// The title of a list within the open one, for people only; what follows says itself how deep it is.
+    /// Adds the title of a nested list to text or HTML output. The items that follow specify their own depth.
     package mutating func title(_ title: String, deeper: Int) {
         if case .html = form { page.add(title, level: depth + deeper, isTitle: true) }
         guard case .text(isFancy: true) = form else { return }
@@ -126,17 +126,17 @@ package struct ToolOutput: Sendable {
         depth -= deeper
     }
 
-    /// An element for programs only.
+    /// Adds an element to XML output only.
     package mutating func add(_ element: XMLElement) {
         if case .xml = form { open[open.count - 1].children.append(element) }
     }
 
-    /// Changes the attributes of the element that was opened last.
+    /// Sets an attribute of the innermost open XML element.
     package mutating func set(_ attribute: String, _ value: String?) {
         if case .xml = form { open[open.count - 1][attribute] = value }
     }
 
-    /// Something that went wrong.
+    /// Adds an error message.
     package mutating func problem(_ text: String) {
         switch form {
         case .text: chunks.append(Chunk(isProblem: true, text: text + "\n"))
@@ -146,7 +146,7 @@ package struct ToolOutput: Sendable {
         }
     }
 
-    /// Says how it ended; nothing can be said afterwards.
+    /// Completes the output with the exit status. Nothing may be added afterwards.
     package mutating func finish(_ code: ExitCode) {
         if case .html(let title, let refresh, let stylesheet) = form {
             let text = page.text(title: title, refresh: refresh, stylesheet: stylesheet)

@@ -1,12 +1,13 @@
 internal import ClusterTypes
 
-/// What the incumbents' tools answer to `--version`: scripts read it to learn which options and words to expect.
+/// The `--version` output of the Pacemaker-compatible tools. Scripts read it to find out which options and terms to
+/// expect.
 package enum ToolVersion {
     package static let program = "Pacemaker"
     package static let number = incumbentVersion
     package static let author = "Andrew Beekhof and the Pacemaker project contributors"
     package static let build = "lockstep"
-    /// Those of the incumbent's features that are here, by its names.
+    /// The Pacemaker features that Lockstep supports, under Pacemaker's names.
     package static let features = ["cibsecrets", "corosync-ge-2", "monotonic", "remote", "systemd"]
     package static let text = "\(program) \(number)\nWritten by \(author)\n"
 }

@@ -1,6 +1,7 @@
-/// The configuration map: typed values by name, in the order of the names.
+/// The configuration map (cmap): typed values, sorted by key.
 ///
-/// A plain value. Whoever owns it gets a ``MapChange`` for everything that changes and tells those who track the key.
+/// This is a plain value. Each mutation returns a ``MapChange``, which the owner passes on to clients that track the
+/// key.
 ///
 /// - Source: cmap_overview(3), cmap_keys(8).
 package struct ConfigurationMap: Sendable, Equatable {
@@ -14,21 +15,21 @@ package struct ConfigurationMap: Sendable, Equatable {
         }
     }
 
-    /// Lengths of a key, in bytes.
+    /// The allowed key lengths, in bytes.
     package static let keyLengths = 3...255
-    /// More keys than this are refused: clients make them, and each costs memory for the daemon's life.
+    /// The maximum number of keys. Clients can create keys, and each one uses memory until the daemon exits.
     package static let countLimit = 65_536
 
-    /// Ascending by the bytes of the key.
+    /// Sorted by key, bytewise.
     package private(set) var entries: [Entry] = []
     private var readOnly = ReadOnlyKeys()
 
     package init() {}
 
-    /// - Parameter readOnly: what clients may not change.
+    /// - Parameter readOnly: the keys that clients may not change.
     package init(readOnly: ReadOnlyKeys) { self.readOnly = readOnly }
 
-    /// Whether a new key may have this name: 3 to 255 letters, digits and `._-/:`.
+    /// Returns whether a key name is valid: 3 to 255 letters, digits and `._-/:`.
     package static func isValid(key: String) -> Bool {
         keyLengths.contains(key.utf8.count) && key.utf8.allSatisfy(isValid(byte:))
     }
@@ -47,12 +48,12 @@ package struct ConfigurationMap: Sendable, Equatable {
         return isTaken(place, by: key) ? entries[place].value : nil
     }
 
-    /// Whether clients are refused to change the key.
+    /// Returns whether clients are forbidden to change the key.
     package func isReadOnly(_ key: String) -> Bool { readOnly.contains(key) }
 
-    /// Sets a value whatever the rules for clients are.
+    /// Sets a value, even if the key is read-only for clients.
     ///
-    /// - Returns: the change; `nil` when the key has that value already.
+    /// - Returns: the change, or `nil` if the key already has that value.
     @discardableResult
     package mutating func set(_ key: String, to value: MapValue) throws(MapFailure) -> MapChange? {
         let place = place(of: key)
@@ -68,7 +69,7 @@ package struct ConfigurationMap: Sendable, Equatable {
         return MapChange(key: key, old: nil, new: value)
     }
 
-    /// Removes a key whatever the rules for clients are; `nil` when there is none.
+    /// Removes a key, even if it is read-only for clients. Returns `nil` if the key does not exist.
     @discardableResult
     package mutating func remove(_ key: String) -> MapChange? {
         let place = place(of: key)
@@ -76,7 +77,7 @@ package struct ConfigurationMap: Sendable, Equatable {
         return MapChange(key: key, old: entries.remove(at: place).value, new: nil)
     }
 
-    /// The entries whose keys begin with `prefix`, in order; all of them for an empty one.
+    /// Returns the entries whose keys start with `prefix`, in order. An empty prefix matches all entries.
     package func entries(withPrefix prefix: String) -> ArraySlice<Entry> {
         let first = place(of: prefix)
         var end = first
@@ -84,7 +85,7 @@ package struct ConfigurationMap: Sendable, Equatable {
         return entries[first..<end]
     }
 
-    /// The first key after `key` in order; `nil` at the end.
+    /// Returns the entry that follows `key`, or `nil` if there is none.
     package func key(after key: String) -> Entry? {
         var place = place(of: key)
         if isTaken(place, by: key) { place += 1 }
@@ -93,7 +94,7 @@ package struct ConfigurationMap: Sendable, Equatable {
 
     private func isTaken(_ place: Int, by key: String) -> Bool { place < entries.count && entries[place].key == key }
 
-    /// Where the key is, or would be inserted.
+    /// Returns the index of the key, or the index at which it would be inserted.
     private func place(of key: String) -> Int {
         var (low, high) = (0, entries.count)
         while low < high {
@@ -104,14 +105,14 @@ package struct ConfigurationMap: Sendable, Equatable {
     }
 }
 
-/// Why a key could not be set.
+/// The reason why a key could not be set.
 package enum MapFailure: Error, Sendable, Equatable {
-    /// The name is too short, too long or has other characters than letters, digits and `._-/:`.
+    /// The name is too short, too long, or contains characters other than letters, digits and `._-/:`.
     case invalidKey
     case tooManyKeys
 }
 
-/// One change of the map: an addition (no old value), a modification or a removal (no new value).
+/// One change to the map: an addition (no old value), a modification, or a removal (no new value).
 package struct MapChange: Sendable, Equatable {
     package var key: String
     package var old: MapValue?
@@ -125,10 +126,10 @@ package struct MapChange: Sendable, Equatable {
 }
 
 extension ConfigurationMap {
-    /// Makes the keys below some prefixes equal to those of another map.
+    /// Replaces the keys that have the given prefixes with those of another map.
     ///
-    /// - Parameter kept: keys that stay as they are.
-    /// - Returns: the changes in order: removals first, then what is new or different.
+    /// - Parameter kept: keys to leave unchanged.
+    /// - Returns: the changes, with removals before additions and modifications.
     package mutating func replace(
         prefixes: [String], with other: ConfigurationMap, keeping kept: Set<String> = []
     ) -> [MapChange] {

@@ -1,7 +1,8 @@
 extension ConfigurationMap {
-    /// The keys that corosync makes of a corosync.conf(5), with its types.
+    /// Returns the cmap keys that Corosync derives from a corosync.conf(5), with the same types.
     ///
-    /// - Parameter text: the text of a file that ``ClusterSettings/parse(_:file:)`` accepts; what cannot be read is left out.
+    /// - Parameter text: a file that ``ClusterSettings/parse(_:file:)`` accepts. Lines that cannot be parsed are
+    ///   skipped.
     package static func configuredKeys(of text: String, file: String) -> ConfigurationMap {
         var problems: [ConfigurationProblem] = []
         let document = ConfigurationSection.parse(text, file: file, problems: &problems)
@@ -11,7 +12,7 @@ extension ConfigurationMap {
     }
 }
 
-/// Walks the sections of a file and names what it finds as corosync's parser does.
+/// Walks the sections of a file and assigns cmap key names as Corosync's parser does.
 ///
 /// - Source: coroparse.c for names and types.
 private struct ConfiguredKeyReader {
@@ -26,7 +27,7 @@ private struct ConfiguredKeyReader {
         case "nodelist.node":
             for entry in section.entries { set("nodelist.node.\(nodeCount).\(entry.key)", entry.value, path) }
             nodeCount += 1
-        case "uidgid": break  // Users and groups are known by number; whoever looks them up adds the keys.
+        case "uidgid": break  // These keys use numeric IDs, so the code that looks up the accounts adds them.
         default:
             for entry in section.entries { set("\(path).\(entry.key)", entry.value, path) }
             for nested in section.sections { read(nested, path: "\(path).\(nested.name)") }
@@ -50,7 +51,7 @@ private struct ConfiguredKeyReader {
         for entry in section.entries { set("\(path).\(name).\(entry.key)", .string(entry.value)) }
     }
 
-    /// Corosync takes the section of the daemon `corosync` for its own.
+    /// Corosync treats the `logging_daemon` section named `corosync` as its own logging settings.
     private mutating func readLoggingDaemon(_ section: ConfigurationSection) {
         guard let daemon = section.entries.last(where: { $0.key == "name" })?.value else { return }
         let part = section.entries.last { $0.key == "subsys" }?.value
@@ -71,13 +72,13 @@ private struct ConfiguredKeyReader {
     }
 
     private mutating func set(_ key: String, _ value: MapValue) {
-        // A key that the map cannot have is one that no client can ask for.
+        // Skip invalid keys: no client could ask for them anyway.
         _ = try? map.set(key, to: value)
     }
 }
 
 extension MapValue {
-    /// A number of a kind, or the text itself when it is none in the kind's range.
+    /// Parses a number of the given kind. Falls back to a string if the text is not a number in that kind's range.
     fileprivate init(_ kind: Kind, parsing text: String) {
         let number: MapValue? =
             switch kind {
@@ -92,7 +93,7 @@ extension MapValue {
     }
 }
 
-/// The keys of corosync.conf(5) that are not strings.
+/// The types of the corosync.conf(5) keys that are not strings.
 private enum ConfiguredKinds {
     static func kind(of key: String, in path: String) -> MapValue.Kind {
         if let kind = exact[key] { return kind }

@@ -1,6 +1,6 @@
-/// Who wants to know about changes of which keys.
+/// Records which clients are tracking which cmap keys.
 package struct MapTracking<Tracker: Sendable & Hashable>: Sendable {
-    /// Kinds of changes, and whether the key is a prefix: `CMAP_TRACK_…` of cmap.h.
+    /// The kinds of change to track, and whether the key is a prefix: `CMAP_TRACK_…` in cmap.h.
     package struct Events: OptionSet, Sendable, Hashable {
         package let rawValue: Int32
         package init(rawValue: Int32) { self.rawValue = rawValue }
@@ -17,24 +17,24 @@ package struct MapTracking<Tracker: Sendable & Hashable>: Sendable {
         var events: Events
     }
 
-    /// In the order in which they came.
+    /// In order of subscription.
     private var subscriptions: [Subscription] = []
 
     package init() {}
 
     package var isEmpty: Bool { subscriptions.isEmpty }
 
-    /// In the order in which they came.
+    /// All trackers, in order of subscription.
     package var all: [Tracker] { subscriptions.map(\.tracker) }
 
-    /// - Parameter key: a key, or with `.prefix` the beginning of keys; an empty prefix means all keys.
+    /// - Parameter key: an exact key, or a key prefix if `events` contains `.prefix`. An empty prefix matches all keys.
     package mutating func add(_ tracker: Tracker, key: String, events: Events) {
         subscriptions.append(Subscription(tracker: tracker, key: key, events: events))
     }
 
     package mutating func remove(where isGone: (Tracker) -> Bool) { subscriptions.removeAll { isGone($0.tracker) } }
 
-    /// Those who are told about a change, in the order in which they came.
+    /// Returns the trackers to notify of a change, in order of subscription.
     package func trackers(of change: MapChange) -> [Tracker] {
         let event = change.event
         return subscriptions.compactMap { subscription in
@@ -48,6 +48,6 @@ package struct MapTracking<Tracker: Sendable & Hashable>: Sendable {
 }
 
 extension MapChange {
-    /// The number that clients know the kind of the change by: added 4, modified 2, deleted 1.
+    /// The event code that clients receive: 4 for added, 2 for modified, 1 for deleted.
     package var event: Int32 { old == nil ? 4 : new == nil ? 1 : 2 }
 }

@@ -1,7 +1,7 @@
-/// A value of the configuration map: a type and the bytes that stand for it.
+/// A value in the configuration map: a type and its raw bytes.
 ///
-/// Kept as the bytes that clients exchange (numbers in the machine's order, strings with their closing zero), so that two
-/// values are equal exactly when a client cannot tell them apart.
+/// The bytes are stored as clients exchange them (numbers in host byte order, strings NUL-terminated), so two values
+/// are equal exactly when a client cannot distinguish them.
 ///
 /// - Source: cmap_keys(8), cmap_set(3); `cmap_value_types_t` of cmap.h.
 package struct MapValue: Sendable, Hashable {
@@ -45,15 +45,15 @@ package struct MapValue: Sendable, Hashable {
         }
     }
 
-    /// The largest value, in bytes: `ICMAP_MAX_VALUE_LEN` of corosync.
+    /// The maximum length of a value, in bytes: Corosync's `ICMAP_MAX_VALUE_LEN`.
     package static let lengthLimit = 16 << 10
 
     package let kind: Kind
     package let bytes: [UInt8]
 
-    /// Takes a client's value; `nil` when the length does not fit the kind.
+    /// Creates a value from a client's bytes. Returns `nil` if the length is invalid for the kind.
     ///
-    /// A string ends at its first zero byte, or at the end of `bytes`, and is kept with one zero byte.
+    /// A string ends at its first NUL or at the end of `bytes`, and is stored with one terminating NUL.
     package init?(kind: Kind, bytes: ArraySlice<UInt8>) {
         guard bytes.count <= Self.lengthLimit else { return nil }
         if let length = kind.fixedLength, length != bytes.count { return nil }
@@ -75,7 +75,7 @@ package struct MapValue: Sendable, Hashable {
     package static func double(_ value: Double) -> MapValue { MapValue(.double, value.bitPattern) }
     package static func float(_ value: Float) -> MapValue { MapValue(.float, value.bitPattern) }
 
-    /// A text; cut at its first zero byte and at the longest value.
+    /// Returns a string value, truncated at the first NUL and at the length limit.
     package static func string(_ text: String) -> MapValue {
         let bytes = text.utf8.prefix { $0 != 0 }.prefix(lengthLimit - 1)
         return MapValue(text: Array(bytes) + [0])
@@ -94,7 +94,7 @@ extension MapValue {
         return value
     }
 
-    /// The value of a signed or unsigned integer kind; `nil` for other kinds and above 2⁶³ − 1.
+    /// The value as an integer; `nil` for non-integer kinds and for values above 2⁶³ − 1.
     package var integer: Int64? {
         switch kind {
         case .int8: Int64(number(as: Int8.self))
@@ -109,10 +109,10 @@ extension MapValue {
         }
     }
 
-    /// The text of a string; bytes that are not UTF-8 are replaced.
+    /// The value as a string, with invalid UTF-8 replaced; `nil` for other kinds.
     package var text: String? { kind == .string ? String(decoding: bytes.dropLast(), as: UTF8.self) : nil }
 
-    /// The floating-point number.
+    /// The value as a floating-point number; `nil` for other kinds.
     package var floating: Double? {
         switch kind {
         case .float: Double(Float(bitPattern: number(as: UInt32.self)))
@@ -121,7 +121,7 @@ extension MapValue {
         }
     }
 
-    /// The value as a person reads it; binary values are not shown.
+    /// The value formatted for display. Binary values are not shown.
     package var rendered: String {
         switch kind {
         case .string: text ?? ""
@@ -132,7 +132,7 @@ extension MapValue {
         }
     }
 
-    /// The integer changed by `step`, wrapping around within its kind as in corosync; `nil` for other kinds.
+    /// Returns the integer plus `step`, wrapping on overflow as Corosync does. Returns `nil` for non-integer kinds.
     package func adjusted(by step: Int32) -> MapValue? {
         switch kind {
         case .int8, .uint8: MapValue(kind, number(as: UInt8.self) &+ UInt8(truncatingIfNeeded: step))

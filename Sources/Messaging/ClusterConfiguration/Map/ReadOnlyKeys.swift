@@ -14,7 +14,7 @@ package struct ReadOnlyKeys: Sendable, Equatable {
         keys.contains(key) || prefixes.contains { key.utf8.starts(with: $0.utf8) }
     }
 
-    /// The rules of corosync 3.1.7.
+    /// The read-only keys of Corosync 3.1.7.
     package static let corosync = ReadOnlyKeys(
         prefixes: [
             "internal_configuration.", "runtime.services.", "runtime.config.", "runtime.totem.", "uidgid.config.",
@@ -30,6 +30,6 @@ package struct ReadOnlyKeys: Sendable, Equatable {
                     "expected_votes_tracking", "auto_tie_breaker", "auto_tie_breaker_node",
                 ].map { "quorum.\($0)" } + ["config.reload_in_progress", "config.totemconfig_reload_in_progress"]))
 
-    /// Statistics are read only but for the keys that reset them.
+    /// Returns whether a statistics key is read-only. All are, except the `stats.clear.` keys.
     package static func statistics(_ key: String) -> Bool { !key.utf8.starts(with: "stats.clear.".utf8) }
 }

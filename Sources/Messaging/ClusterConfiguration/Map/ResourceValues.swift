@@ -1,6 +1,6 @@
 internal import ClusterTypes
 
-// What the map says of the section `resources`, where that can be used.
+// Validated access to the cmap keys of the `resources` section.
 extension ConfigurationMap {
     /// `resources.watchdog_timeout`: seconds, type u32; `nil` when it is missing or out of range.
     package var watchdogTimeout: Duration? {
@@ -11,7 +11,8 @@ extension ConfigurationMap {
         return ResourceSettings.watchdogTimeouts.contains(timeout) ? timeout : nil
     }
 
-    /// A `poll_period`: a number of milliseconds, or a text that is one; `nil` when it is missing or out of range.
+    /// Returns a `poll_period`, stored in milliseconds as a number or a numeric string; `nil` if it is missing or out
+    /// of range.
     package func pollPeriod(_ key: String) -> Duration? {
         guard let value = self[key], let number = value.integer ?? value.text.flatMap({ Int64($0) }),
             let milliseconds = Int32(exactly: number)
@@ -20,7 +21,7 @@ extension ConfigurationMap {
         return ResourceSettings.pollPeriods.contains(period) ? period : nil
     }
 
-    /// Sets what holds where the file has no value for a resource, or one that cannot be used.
+    /// Sets defaults for the resource keys that are missing or invalid.
     mutating func putResourceDefaults() {
         if watchdogTimeout == nil {
             let seconds = ResourceSettings.watchdogTimeout.milliseconds / 1000

@@ -1,18 +1,18 @@
 package import ClusterTypes
 
 extension ConfigurationMap {
-    /// Prefixes of the keys that come from the configuration file and follow it when it is read again.
+    /// The prefixes of the keys that come from corosync.conf and are updated when it is reloaded.
     package static let configuredPrefixes =
         [
             "lockstep.", "logging.", "nodelist.", "nozzle.", "quorum.", "runtime.config.", "totem.", "uidgid.config.",
             ResourceSettings.deviceKey, ResourceSettings.timeoutKey,
         ] + SystemResource.allCases.flatMap { ["max", "poll_period", "recovery"].map($0.key) }
 
-    /// The map of a node with these settings before it has seen any other.
+    /// Returns a node's map at startup, before it has contacted any other node.
     ///
     /// - Parameters:
-    ///   - text: of the configuration file that `settings` was read from.
-    ///   - users: numbers of the users that may use the services, of `uidgid` sections; `groups` likewise.
+    ///   - text: the contents of the file that `settings` was parsed from.
+    ///   - users: the UIDs that `uidgid` sections allow to use the services. `groups` contains the GIDs.
     package static func initial(
         _ settings: ClusterSettings, text: String, localNode: NodeID, users: [UInt32] = [], groups: [UInt32] = []
     ) -> ConfigurationMap {
@@ -33,14 +33,14 @@ extension ConfigurationMap {
         return map
     }
 
-    /// The keys that follow from the file: what it says, what it leaves to defaults, and which node this is.
+    /// Returns the keys derived from the file: its explicit settings, the defaults, and the identity of the local node.
     package static func configuration(
         _ settings: ClusterSettings, text: String, localNode: NodeID, users: [UInt32] = [], groups: [UInt32] = []
     ) -> ConfigurationMap {
         var map = configuredKeys(of: text, file: settings.file)
-        // Positions are those of the file, as the keys of the nodes are.
+        // Node positions follow the order in the file, like the `nodelist.node.N` keys.
         let order = settings.nodes.sorted { $0.line < $1.line }
-        // Corosync adds what it has made of addresses and names.
+        // Corosync adds the node IDs and addresses that it derived.
         for (position, node) in order.enumerated() {
             map.put("nodelist.node.\(position).nodeid", .uint32(node.id.rawValue))
         }
@@ -60,7 +60,7 @@ extension ConfigurationMap {
         return map
     }
 
-    /// Sets a key that is known to be valid, or leaves out one that an odd file makes invalid.
+    /// Sets a key, or silently skips it if an unusual file made it invalid.
     package mutating func put(_ key: String, _ value: MapValue) { _ = try? set(key, to: value) }
 
     private mutating func addService(_ name: String, _ id: UInt16) {
@@ -74,7 +74,7 @@ extension ConfigurationMap {
         }
     }
 
-    /// The settings that hold, with defaults filled in: `runtime.config.totem.…`.
+    /// Returns the settings in effect, including defaults: `runtime.config.totem.…`.
     private static func effectiveTotem(_ settings: ClusterSettings) -> [(key: String, value: MapValue)] {
         let totem = settings.totem
         let count = settings.nodes.count

@@ -1,15 +1,15 @@
-/// One thing wrong or doubtful in a configuration file: where it is, what it is and what was expected.
+/// An error or warning about a configuration file, with its location.
 package struct ConfigurationProblem: Sendable, Equatable, CustomStringConvertible {
     package enum Severity: Sendable, Equatable {
-        /// The node must not start (or must keep its last good settings).
+        /// The node must not start or, on a reload, must keep its current settings.
         case error
-        /// The line has no effect, or not the effect it seems to have.
+        /// The line has no effect, or not the effect that it appears to have.
         case warning
     }
 
     package let severity: Severity
     package let file: String
-    /// Counted from 1; 0 when the problem is that something is absent from the whole file.
+    /// One-based; 0 if the problem is that something is missing from the file.
     package let line: Int
     package let message: String
 
@@ -27,7 +27,7 @@ package struct ConfigurationProblem: Sendable, Equatable, CustomStringConvertibl
     }
 }
 
-/// Everything wrong with a configuration file, in the order of its lines.
+/// All problems in a configuration file, in line order.
 package struct ConfigurationFailure: Error, Sendable, Equatable, CustomStringConvertible {
     package let problems: [ConfigurationProblem]
 

@@ -1,4 +1,4 @@
-/// A section of corosync.conf(5) with its lines, uninterpreted.
+/// A section of corosync.conf(5), parsed but not yet interpreted.
 struct ConfigurationSection {
     struct Entry {
         var key: String
@@ -7,7 +7,7 @@ struct ConfigurationSection {
     }
 
     var name: String
-    /// The line of `name {`; 0 for the whole file.
+    /// The line of `name {`; 0 for the top level of the file.
     var line: Int
     var entries: [Entry] = []
     var sections: [ConfigurationSection] = []
@@ -16,12 +16,13 @@ struct ConfigurationSection {
 }
 
 extension ConfigurationSection {
-    /// Sections nested deeper than this are an error; the format itself uses three levels.
+    /// The maximum nesting depth of sections. The format itself uses three levels.
     static let depthLimit = 8
 
-    /// Reads the syntax of corosync.conf(5): `name {`, `}`, `key: value`, and `#` at the start of a comment line.
+    /// Parses the syntax of corosync.conf(5): `name {`, `}`, `key: value`, and comment lines that start with `#`.
     ///
-    /// Problems go to `problems` with their lines; reading continues after each so that one pass shows all of them.
+    /// Syntax errors are appended to `problems`. Parsing continues after an error, so that one pass reports all of
+    /// them.
     static func parse(_ text: String, file: String, problems: inout [ConfigurationProblem]) -> ConfigurationSection {
         var open = [ConfigurationSection(name: "", line: 0)]
         var number = 0
@@ -63,7 +64,7 @@ extension ConfigurationSection {
     }
 }
 
-/// What one line of corosync.conf(5) is.
+/// The syntactic type of one line of corosync.conf(5).
 private enum ConfigurationLine {
     case sectionStart(String)
     case sectionEnd
@@ -79,7 +80,7 @@ private enum ConfigurationLine {
         } else if let colon = line.firstIndex(of: ":") {
             let key = line[..<colon].trimmed
             let value = line[line.index(after: colon)...].trimmed
-            // `uidgid { uid: 0 }` on one line would be a key that nobody knows.
+            // Reject `uidgid { uid: 0 }` on one line, which would otherwise parse as an unknown key.
             let isKey = !key.isEmpty && !key.contains { $0 == "{" || $0 == "}" }
             self = isKey ? .entry(key: String(key), value: String(value)) : .malformed
         } else {

@@ -1,6 +1,6 @@
 internal import ClusterTypes
 
-/// Reads typed values out of one section, remembers which keys were asked for, and reports the rest as unknown.
+/// Reads typed values from one section, remembers which keys were requested, and reports the rest as unknown.
 struct SectionReader {
     private let section: ConfigurationSection
     private let file: String
@@ -16,7 +16,7 @@ struct SectionReader {
 
     mutating func text(_ key: String) -> String? { entry(key)?.value }
 
-    /// The line of the last entry with this key, or of the section.
+    /// Returns the line of the last entry with this key, or the section's line if there is none.
     func line(of key: String) -> Int { section.entries.last { $0.key == key }?.line ?? section.line }
 
     mutating func integer(_ key: String, in range: ClosedRange<Int>) -> Int? {
@@ -30,23 +30,23 @@ struct SectionReader {
         return value
     }
 
-    /// A number, or `nil` for 0, which stands for the default as in corosync.
+    /// Reads a number. Returns `nil` for 0, which means the default, as in Corosync.
     mutating func integerOrDefault(_ key: String, in range: ClosedRange<Int>) -> Int? {
         if text(key).flatMap({ Int($0) }) == 0 { return nil }
         return integer(key, in: range)
     }
 
-    /// A duration written in whole milliseconds, or `nil` for 0, which stands for the default as in corosync.
+    /// Reads a duration in milliseconds. Returns `nil` for 0, which means the default, as in Corosync.
     mutating func millisecondsOrDefault(_ key: String, in range: ClosedRange<Int> = 1...3_600_000) -> Duration? {
         integerOrDefault(key, in: range).map { .milliseconds($0) }
     }
 
-    /// A duration written in whole milliseconds.
+    /// Reads a duration in milliseconds.
     mutating func milliseconds(_ key: String, in range: ClosedRange<Int> = 1...3_600_000) -> Duration? {
         integer(key, in: range).map { .milliseconds($0) }
     }
 
-    /// A switch: `yes`, `on`, `1` or `no`, `off`, `0`.
+    /// Reads a Boolean: `yes`, `on`, `1` or `true`; `no`, `off`, `0` or `false`.
     mutating func flag(_ key: String) -> Bool? {
         guard let entry = entry(key) else { return nil }
         switch entry.value.lowercased() {
@@ -58,7 +58,7 @@ struct SectionReader {
         }
     }
 
-    /// One of the raw values of an enumeration.
+    /// Reads one of the raw values of an enumeration.
     mutating func choice<Value: RawRepresentable & CaseIterable>(_ key: String, of type: Value.Type) -> Value?
     where Value.RawValue == String {
         guard let entry = entry(key) else { return nil }
@@ -68,21 +68,21 @@ struct SectionReader {
         return nil
     }
 
-    /// Accepts keys that the incumbent knows and that have no meaning here; their presence is worth a warning.
+    /// Accepts keys that Corosync supports but Lockstep ignores, and warns about each one that is present.
     mutating func ignore(_ keys: [String], because reason: String) {
         for key in keys {
             if let entry = entry(key) { report(.warning, at: entry.line, "\(key) has no effect: \(reason)") }
         }
     }
 
-    /// Accepts keys that another part of the reader looks at.
+    /// Accepts keys that are read elsewhere.
     mutating func accept(_ keys: [String]) { asked += keys }
 
     mutating func report(_ severity: ConfigurationProblem.Severity, at line: Int, _ message: String) {
         problems.append(.init(severity, file: file, line: line, message))
     }
 
-    /// Reports every key and subsection that nobody asked for; call it last.
+    /// Reports every key and subsection that was not requested. Call this last.
     mutating func finish(subsections: [String] = []) -> [ConfigurationProblem] {
         for entry in section.entries where !asked.contains(entry.key) {
             report(.warning, at: entry.line, unknown("key", entry.key, among: asked))
@@ -99,7 +99,7 @@ struct SectionReader {
         return "unknown \(kind) '\(name)' in \(place)\(hint)"
     }
 
-    /// The last entry wins, as in corosync; the earlier ones are reported.
+    /// Returns the last entry for a key, as Corosync does, and warns about any earlier ones.
     private mutating func entry(_ key: String) -> ConfigurationSection.Entry? {
         if !asked.contains(key) {
             asked.append(key)

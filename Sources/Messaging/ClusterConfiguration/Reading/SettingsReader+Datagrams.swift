@@ -1,8 +1,8 @@
 internal import ClusterTypes
 
-// The transports without kronosnet: what only they read, and what they cannot do.
+// Settings and restrictions of the udp and udpu transports.
 extension SettingsReader {
-    /// Where packets for all nodes go with `transport: udp`.
+    /// Reads the multicast or broadcast address for `transport: udp`.
     mutating func readSharedAddress(
         _ interfaces: [ConfigurationSection], clusterName: String?, line: Int
     ) -> SharedAddress? {
@@ -34,14 +34,14 @@ extension SettingsReader {
         return nil
     }
 
-    /// The number that corosync gives a node without `nodeid`: its IPv4 address.
+    /// Returns the ID that Corosync gives a node without a `nodeid`: its IPv4 address.
     func derivedID(_ address: String, hasHighBit: Bool) -> NodeID? {
         let numbers = ([address] + lookUp(address)).compactMap { NetworkAddress.number($0) }
         return numbers.first.map { NodeID(hasHighBit ? $0 : $0 & 0x7FFF_FFFF) }.flatMap { $0 == NodeID(0) ? nil : $0 }
     }
 
-    /// Corosync refuses a file that asks for `udpu` or `udp` and for what only kronosnet does. Here kronosnet does it, so that the
-    /// file gets the cluster that it describes.
+    /// Switches to knet if the file selects `udpu` or `udp` but also uses features that only knet has. Corosync rejects
+    /// such a file.
     mutating func settleTransport(_ settings: inout ClusterSettings, line: Int) {
         let transport = settings.totem.transport
         guard transport != .knet else { return }

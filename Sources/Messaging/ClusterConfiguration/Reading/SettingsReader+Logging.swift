@@ -30,7 +30,7 @@ extension SettingsReader {
         return settings
     }
 
-    /// What is debugged of one part, or of one daemon of those that corosync's packages know.
+    /// Reads the debug setting of a `logger_subsys` or `logging_daemon` section.
     private mutating func readPart(_ section: ConfigurationSection) -> LoggingSettings.Part? {
         var part = SectionReader(section, file: file)
         defer { problems += part.finish() }

@@ -52,7 +52,7 @@ extension SettingsReader {
         return node
     }
 
-    /// Ids, names and addresses must tell the nodes apart, and all nodes must have the same links.
+    /// Checks that node IDs, names and addresses are unique, and that all nodes have the same links.
     mutating func checkNodes(_ settings: ClusterSettings) {
         var ids: [NodeID: Int] = [:]
         var names: [NodeName: Int] = [:]

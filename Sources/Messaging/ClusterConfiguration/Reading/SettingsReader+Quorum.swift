@@ -45,8 +45,8 @@ extension SettingsReader {
         }
     }
 
-    /// The combinations that votequorum(5) forbids: refused where the choice would be unsafe, otherwise without the
-    /// feature that Corosync switches off too.
+    /// Checks for option combinations that votequorum(5) forbids. Unsafe combinations are errors; for the others, the
+    /// same feature is disabled as in Corosync.
     mutating func checkQuorum(_ settings: inout ClusterSettings, line: Int) {
         let quorum = settings.quorum
         guard quorum.provider != nil else {

@@ -1,7 +1,7 @@
 internal import ClusterTypes
 
 extension SettingsReader {
-    /// Reads `quorum.device`: `nil` when it names no model, which is no device for corosync either.
+    /// Reads `quorum.device`. Returns `nil` if it has no model, which Corosync also treats as no device.
     mutating func readQuorumDevice(_ section: ConfigurationSection) -> QuorumDeviceSettings? {
         var reader = SectionReader(section, file: file)
         var settings = QuorumDeviceSettings()
@@ -9,7 +9,7 @@ extension SettingsReader {
         settings.votes = reader.integer("votes", in: 0...100_000)
         settings.timeout = reader.milliseconds("timeout") ?? settings.timeout
         settings.synchronisationTimeout = reader.milliseconds("sync_timeout") ?? settings.synchronisationTimeout
-        // Its program sets it when it runs, whatever stands here.
+        // corosync-qdevice sets this at runtime, regardless of the file.
         reader.accept(["master_wins"])
         if let model, model != "net" {
             reader.report(
@@ -32,7 +32,7 @@ extension SettingsReader {
         return settings
     }
 
-    /// What corosync-qdevice ends for, said before it is started.
+    /// Reads `quorum.device.net` and warns in advance about settings that would make corosync-qdevice exit.
     private mutating func readDeviceNetwork(_ section: ConfigurationSection, into settings: inout QuorumDeviceSettings)
     {
         var reader = SectionReader(section, file: file)
@@ -44,7 +44,7 @@ extension SettingsReader {
         case "highest": settings.tieBreaker = .highestNode
         case let id?: settings.tieBreaker = UInt32(id).map { .listed([NodeID($0)]) } ?? .lowestNode
         }
-        // The program reads these itself.
+        // corosync-qdevice reads these itself.
         reader.accept([
             "port", "tls", "connect_timeout", "force_ip_version", "keep_active_partition_tie_breaker",
         ])
@@ -69,7 +69,7 @@ extension SettingsReader {
         problems += reader.finish()
     }
 
-    /// What votequorum(5) forbids beside a quorum device: corosync does not start then.
+    /// Rejects the options that votequorum(5) forbids with a quorum device. Corosync also refuses to start with them.
     mutating func checkQuorumDevice(_ settings: ClusterSettings, line: Int) {
         let quorum = settings.quorum
         guard let device = quorum.device else { return }

@@ -1,6 +1,6 @@
 internal import ClusterTypes
 
-// Section `resources`: the watchdog, and what the node watches of itself.
+// The `resources` section: the watchdog and the system resource monitors.
 extension SettingsReader {
     mutating func readResources(_ section: ConfigurationSection) -> ResourceSettings {
         var reader = SectionReader(section, file: file)

@@ -1,14 +1,14 @@
 internal import ClusterTypes
 
-// Timeouts that do not fit each other, or the time that a kernel needs to wake a thread up.
+// Checks for timeouts that conflict with each other or are too short for the kernel's scheduling granularity.
 extension SettingsReader {
-    /// The shortest timeout that corosync accepts: three ticks of a kernel with 100 a second.
+    /// The shortest timeout that Corosync accepts: three ticks of a 100 Hz kernel.
     private static let shortest = Duration.milliseconds(30)
-    /// The shortest time that a token is held: 0.8 × the shortest retransmit timeout, less a tick.
+    /// The shortest token hold time: 0.8 × the shortest retransmit timeout, minus one tick.
     private static let shortestHold = Duration.milliseconds(14)
 
-    /// - Source: `totem_volatile_config_validate` of corosync 3.1.7. It also takes a consensus timeout below the token's,
-    ///   as long as it is not below `join`.
+    /// - Source: `totem_volatile_config_validate` of corosync 3.1.7, which also accepts a consensus timeout below the
+    ///   token timeout, as long as it is not below `join`.
     mutating func checkTimeouts(_ settings: ClusterSettings, in section: ConfigurationSection) {
         let totem = settings.totem
         let reader = SectionReader(section, file: file)

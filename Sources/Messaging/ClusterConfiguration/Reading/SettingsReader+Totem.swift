@@ -104,7 +104,7 @@ extension SettingsReader {
         for section in sections {
             let number = section.entries.last { $0.key == "linknumber" || $0.key == "ringnumber" }?.value ?? "0"
             if let place = merged.firstIndex(where: { $0.number == number }) {
-                // As in corosync: together they are one section, and the later entries win.
+                // As in Corosync, merge the sections and let later entries win.
                 merged[place].section.entries += section.entries.filter { $0.key != "linknumber" }
                 merged[place].section.sections += section.sections
                 report(

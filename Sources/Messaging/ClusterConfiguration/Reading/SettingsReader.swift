@@ -1,11 +1,11 @@
 internal import ClusterTypes
 
-/// Turns the sections of a corosync.conf(5) into settings, collecting every problem on the way.
+/// Converts the sections of a corosync.conf(5) into settings, collecting all errors and warnings.
 struct SettingsReader {
     let file: String
     var problems: [ConfigurationProblem]
     let lookUp: HostLookup
-    /// What holds where the file says nothing of logging.
+    /// The defaults for logging settings that the file omits.
     let logging: LoggingSettings
 
     init(
@@ -41,7 +41,8 @@ struct SettingsReader {
         }
         let problemsWithoutQuorum = problems
         if let quorum = single("quorum", in: document) { settings.quorum = readQuorum(quorum) }
-        // What a corosync daemon reads is its affair: it may know a transport or a quorum device that is unknown here.
+        // Leave validation to the corosync daemon, which may support transports or quorum devices that Lockstep does
+        // not.
         if isCorosyncs { problems = problemsWithoutQuorum }
         if let logging = single("logging", in: document) { settings.logging = readLogging(logging) }
         for section in document.sections(named: "uidgid") { readAllowed(section, into: &settings.lockstep) }
@@ -64,7 +65,7 @@ struct SettingsReader {
         problems.append(.init(severity, file: file, line: line, message))
     }
 
-    /// The one section of this name: repeated sections are merged, as in corosync, the later entries winning.
+    /// Returns the section with this name. As in Corosync, repeated sections are merged and later entries win.
     mutating func single(
         _ name: String, in document: ConfigurationSection, isRequired: Bool = false
     ) -> ConfigurationSection? {
@@ -109,7 +110,7 @@ struct SettingsReader {
         return nil
     }
 
-    /// Adds the `uidgid` sections of a file of their own to the settings; such a file has nothing else.
+    /// Adds the `uidgid` sections of a `uidgid.d` file to the settings. Such a file may contain nothing else.
     mutating func readAllowed(_ document: ConfigurationSection, into settings: inout ClusterSettings) {
         var top = SectionReader(document, file: file)
         problems += top.finish(subsections: ["uidgid"])
@@ -153,7 +154,7 @@ struct SettingsReader {
 
     private enum IPCKind: String, CaseIterable { case native, shm, socket }
 
-    /// Sections of corosync.conf(5) that mean nothing here, with the reason.
+    /// Warns about the sections of corosync.conf(5) that Lockstep ignores.
     private mutating func readIgnored(_ document: ConfigurationSection) {
         let reasons = [
             ("nozzle", "Lockstep does not create virtual network interfaces"),

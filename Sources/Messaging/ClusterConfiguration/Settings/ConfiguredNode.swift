@@ -2,7 +2,7 @@ package import ClusterTypes
 
 /// A `node` section of the `nodelist` of corosync.conf(5).
 package struct ConfiguredNode: Sendable, Equatable {
-    /// The largest number of nodes in one ring: `PROCESSOR_COUNT_MAX` of Corosync.
+    /// The maximum number of nodes in a ring: Corosync's `PROCESSOR_COUNT_MAX`.
     package static let countLimit = 384
 
     package struct LinkAddress: Sendable, Equatable {
@@ -18,15 +18,15 @@ package struct ConfiguredNode: Sendable, Equatable {
     }
 
     package var id: NodeID
-    /// The `name`, or the address of the first link when there is none.
+    /// The node's `name`, or its first link address if it has none.
     package var name: String
-    /// Whether that is a name. Digits are none: such a node is called as its machine is, which only the node itself knows.
+    /// False if `name` is only a numeric address. Such a node takes its host name, which only the node itself knows.
     package var isNamed = true
-    /// In ascending order of the link.
+    /// Sorted by link number.
     package var addresses: [LinkAddress]
-    /// Default 1; 0 is a node that never counts.
+    /// Default 1. A node with 0 votes never counts toward quorum.
     package var votes: Int
-    /// Where the section starts.
+    /// The line on which the section starts.
     package var line: Int
 
     package init(id: NodeID, name: String, addresses: [LinkAddress], votes: Int = 1, line: Int = 0) {

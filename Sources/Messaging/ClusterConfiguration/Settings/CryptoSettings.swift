@@ -4,35 +4,37 @@ package struct CryptoSettings: Sendable, Equatable {
     package enum Hash: String, Sendable, CaseIterable { case none, md5, sha1, sha256, sha384, sha512 }
     package enum Model: String, Sendable, CaseIterable { case nss, openssl }
 
-    /// What the file says; `nil` when it is silent.
+    /// The value of `secauth`; `nil` if the file does not set it.
     package var isRequired: Bool?
     package var cipher: Cipher?
     package var hash: Hash?
     package var model: Model?
-    /// The key itself, as text in the file.
+    /// The key itself, if the file contains it inline.
     package var key: String?
-    /// Where the key is; the node directory's `authkey` when absent.
+    /// The path of the key file; defaults to the node's `authkey`.
     package var keyFile: String?
 
     package init() {}
 
-    /// Whether the file asks for protected packets, key or no key.
+    /// Whether the file enables encryption or authentication, regardless of whether a key exists.
     var isRequested: Bool {
         (isRequired ?? false) || cipher.map { $0 != .none } ?? false || hash.map { $0 != .none } ?? false
     }
 
-    /// What the transport must use.
+    /// The algorithms that the transport must use.
     package struct Choice: Sendable, Equatable {
-        /// The library; `nil` leaves it to the transport. All give the same packets, so nodes need not agree on it.
+        /// The crypto library; `nil` lets the transport choose. All libraries produce the same packets, so nodes may
+        /// differ.
         package var model: Model?
         package var cipher: Cipher
         package var hash: Hash
     }
 
-    /// The choice for a node that has a key or has none; `nil` means plain packets.
+    /// Returns the algorithms to use, or `nil` for unprotected packets.
     ///
-    /// Closed by default: where corosync needs `secauth: on`, ours encrypts as soon as there is a key, unless the file
-    /// says `secauth: off` or names `none` for both. The algorithms are those of `secauth: on`: AES-256 and SHA-256.
+    /// Corosync requires `secauth: on`, but Lockstep is secure by default: it encrypts whenever a key exists, unless
+    /// the file sets `secauth: off` or sets both algorithms to `none`. The defaults are those of `secauth: on`: AES-256
+    /// and SHA-256.
     package func choice(hasKey: Bool) -> Choice? {
         let isOn = isRequired ?? (hasKey || isRequested)
         let cipher = cipher ?? (isOn ? .aes256 : .none)

@@ -1,29 +1,29 @@
-/// An `interface` section of corosync.conf(5): one link of kronosnet.
+/// An `interface` section of corosync.conf(5), which configures one knet link.
 package struct LinkSettings: Sendable, Equatable {
-    /// The largest number of links between two nodes.
+    /// The maximum number of links between two nodes.
     package static let countLimit = 8
-    /// The UDP port of link 0; each further link uses the next.
+    /// The UDP port of link 0. Link N uses this port plus N.
     package static let defaultPort = 5405
 
     /// 0 to 7.
     package var number: Int
     /// The UDP port, 1 to 65535. Default 5405 plus the link's number.
     package var port: UInt16
-    /// 0 to 255; the highest is used first when the mode is passive. Default 1.
+    /// 0 to 255. In passive mode, the link with the highest priority is used. Default 1.
     package var priority: UInt8 = 1
-    /// Time between two pings; derived from the token timeout when absent.
+    /// The time between pings; derived from the token timeout if `nil`.
     package var pingInterval: Duration?
-    /// Time without an answer after which the link is down; derived from the token timeout when absent.
+    /// The time without a pong after which the link is down; derived from the token timeout if `nil`.
     package var pingTimeout: Duration?
-    /// How many samples the average latency covers. Default 2048.
+    /// The number of samples in the average latency. Default 2048.
     package var pingPrecision: UInt32 = 2048
-    /// Answers that must come before the link counts as up. Default 2.
+    /// The number of pongs required before the link is considered up. Default 2.
     package var pongCount: UInt8 = 2
     package var protocolName = TransportProtocol.udp
 
     package enum TransportProtocol: String, Sendable, CaseIterable { case udp, sctp }
 
-    /// Link `number` (0 to 7) with all defaults.
+    /// Creates link `number` (0 to 7) with default settings.
     package init(number: Int) {
         self.number = number
         self.port = UInt16(clamping: Self.defaultPort + number)

@@ -1,18 +1,20 @@
-/// The `lockstep` section: settings that corosync.conf(5) has no word for. Corosync ignores the section.
+/// The `lockstep` section: settings that corosync.conf(5) does not have. Corosync ignores this section.
 package struct LockstepSettings: Sendable, Equatable {
-    /// `node`: the name of this node, for directories whose node cannot be told by host name or address.
+    /// `node`: the local node's name, for when it cannot be determined from the host name or addresses.
     package var localNodeName: String?
-    /// `ocf_root`: where resource agents are (`resource.d` below it). Default `/usr/lib/ocf`.
+    /// `ocf_root`: the directory that contains `resource.d`. Default `/usr/lib/ocf`.
     package var ocfRoot = "/usr/lib/ocf"
     /// `fence_agents`: directories of fence agents, separated by colons, searched in order. Default `/usr/sbin`.
     package var fenceAgentDirectories = ["/usr/sbin"]
     /// `group`: members of this Unix group may use the local API. Default `haclient`.
     package var group = "haclient"
-    /// `messaging`: who does membership, quorum and ordered messages. Default `built-in`.
+    /// `messaging`: the provider of membership, quorum and ordered messages. Default `built-in`.
     package var messaging = Messaging.builtIn
-    /// `resource_manager`: `lockstep` (the default), or `none` where another one, such as Pacemaker, runs on this messaging.
+    /// `resource_manager`: `lockstep` (the default), or `none` to run another one, such as Pacemaker, on this messaging
+    /// layer.
     package var runsResourceManager = true
-    /// `panic_action`: how the machine is reset with `fencing-reaction=panic`. Default: what `PCMK_panic_action` says, else `reboot`.
+    /// `panic_action`: how the node is reset with `fencing-reaction=panic`. Defaults to `PCMK_panic_action`, or else
+    /// `reboot`.
     package var panicAction: PanicAction?
     /// `member_timeout`, in milliseconds (at least 1000): how long a reachable node's resource manager may be unresponsive before
     /// the node is treated as failed. Default 30 s.
@@ -25,10 +27,10 @@ package struct LockstepSettings: Sendable, Equatable {
 
     package enum PanicAction: String, Sendable, CaseIterable {
         case reboot
-        /// The kernel crashes, so that a configured dump is written.
+        /// Crashes the kernel, so that a crash dump is written if one is configured.
         case crash
         case off
-        /// The same after all has been written to the disks, which may take for ever.
+        /// The `sync-` variants flush all disks first, which can block indefinitely.
         case syncedReboot = "sync-reboot"
         case syncedCrash = "sync-crash"
         case syncedOff = "sync-off"
@@ -37,7 +39,7 @@ package struct LockstepSettings: Sendable, Equatable {
     package enum Messaging: String, Sendable, CaseIterable {
         /// lockstepd itself.
         case builtIn = "built-in"
-        /// A corosync daemon on the same node, which reads the same file.
+        /// A corosync daemon on the same node, which reads the same corosync.conf.
         case corosync
     }
 }

@@ -23,9 +23,9 @@ package struct LoggingSettings: Sendable, Equatable {
 
     package var toStandardError = true
     package var toSyslog = true
-    /// Default yes (corosync: no): the node directory has a place for it.
+    /// Default yes (Corosync: no), because every node has a default log file.
     package var toLogFile = true
-    /// The node directory's log file when absent.
+    /// Defaults to the node's standard log file.
     package var logFile: String?
     package var syslogFacility = SyslogFacility.daemon
     package var syslogPriority = Priority.info
@@ -33,10 +33,11 @@ package struct LoggingSettings: Sendable, Equatable {
     package var debug = Debug.off
     /// Default `hires`, as in corosync.
     package var timestamp = Timestamp.highResolution
-    /// Whether anything is to be debugged: then everything is, since lines do not say which part they come from.
+    /// Whether debugging is on for any subsystem. If so, it is on for all, because log lines are not tagged by
+    /// subsystem.
     package var isVerbose: Bool { debug != .off || parts.contains { $0.debug != .off } }
 
-    /// Debugging of single parts, by name (`TOTEM`, `CPG`, `QUORUM` …), in the order of the file.
+    /// The debug settings of individual subsystems (`TOTEM`, `CPG`, `QUORUM`, …), in file order.
     package var parts: [Part] = []
 
     package struct Part: Sendable, Equatable {

@@ -4,19 +4,19 @@ package import ClusterTypes
 package struct QuorumSettings: Sendable, Equatable {
     package enum Provider: String, Sendable, CaseIterable { case votequorum = "corosync_votequorum" }
 
-    /// How an even split is decided.
+    /// Decides which partition keeps quorum in an even split.
     package enum TieBreaker: Sendable, Equatable {
         case none, lowestNode, highestNode
         /// The first listed node that is alive.
         case listed([NodeID])
     }
 
-    /// `nil`: every partition is quorate, as in corosync.
+    /// `nil` means that every partition is quorate, as in Corosync.
     package var provider: Provider?
-    /// The sum of the votes of all nodes and of the device when absent.
+    /// Defaults to the total votes of all nodes and the quorum device.
     package var expectedVotes: Int?
     package var isTwoNode = false
-    /// `nil`: follows `isTwoNode`.
+    /// Defaults to `isTwoNode`.
     package var waitForAll: Bool?
     package var tieBreaker = TieBreaker.none
     package var lastManStanding = false

@@ -1,19 +1,20 @@
-/// What a node watches of itself, so that a hardware watchdog can reset it: the section `resources` of corosync.conf(5).
+/// The `resources` section of corosync.conf(5): the hardware watchdog, and the self-monitoring that can trigger it.
 ///
 /// - Source: wd.c and mon.c of corosync 3.1.7 for keys, defaults and ranges; cmap_keys(7).
 package struct ResourceSettings: Sendable, Equatable {
-    /// `watchdog_device`; `nil` when there is none, it is empty or `off`.
+    /// `watchdog_device`; `nil` if it is missing, empty or `off`.
     package var watchdogDevice: String?
-    /// `watchdog_fencing`: whether the watchdog also resets this machine when the node has lost quorum or its daemon fails, so that the
-    /// other nodes can rely on it. Default no.
+    /// `watchdog_fencing`: whether the watchdog also resets this node when it loses quorum or its daemon fails, so that
+    /// other nodes can rely on the reset. Default no.
     package var fencesByWatchdog = false
-    /// `watchdog_timeout`: the machine is reset when it was not pinged for so long. In the file and the map in seconds.
+    /// `watchdog_timeout`: the node is reset if the watchdog is not pinged for this long. In seconds in the file and
+    /// the cmap.
     package var timeout = watchdogTimeout
 
     /// The default of `watchdog_timeout`.
     package static let watchdogTimeout: Duration = .seconds(6)
     package static let watchdogTimeouts: ClosedRange<Duration> = .seconds(2) ... .seconds(120)
-    /// `poll_period`: how often a resource is looked at.
+    /// The allowed range of `poll_period`, the interval at which a resource is checked.
     package static let pollPeriods: ClosedRange<Duration> = .milliseconds(500) ... .seconds(120)
 
     package static let deviceKey = "resources.watchdog_device"
@@ -21,27 +22,27 @@ package struct ResourceSettings: Sendable, Equatable {
 
     package init() {}
 
-    /// Which device a value of `watchdog_device` means.
+    /// Returns the device path for a `watchdog_device` value, or `nil` if the watchdog is disabled.
     package static func device(_ text: String?) -> String? {
         guard let text, !text.isEmpty, text != "off" else { return nil }
         return text
     }
 }
 
-/// What the system monitors look at.
+/// A system resource that the node can monitor.
 package enum SystemResource: String, Sendable, CaseIterable, Hashable {
-    /// The share of memory and swap that is in use, in percent; what the page cache holds counts as free.
+    /// The percentage of memory and swap in use. The page cache counts as free.
     case memoryUsed = "memory_used"
     /// The load average of the last 15 minutes.
     case load15Minutes = "load_15min"
 
-    /// How often it is looked at, unless `poll_period` says otherwise.
+    /// The default `poll_period`.
     package static let pollPeriod: Duration = .seconds(3)
 
-    /// A key of the configuration map: `max`, `poll_period`, `recovery`, `state`, `current` or `last_updated`.
+    /// Returns the resource's cmap key for `max`, `poll_period`, `recovery`, `state`, `current` or `last_updated`.
     package func key(_ name: String) -> String { "resources.system.\(rawValue).\(name)" }
 
-    /// What the map shows before it was looked at.
+    /// The value of `current` before the first reading.
     package var initialValue: MapValue {
         switch self {
         case .memoryUsed: .int32(0)
@@ -49,7 +50,7 @@ package enum SystemResource: String, Sendable, CaseIterable, Hashable {
         }
     }
 
-    /// A reading as the map shows it.
+    /// Converts a reading to its cmap value.
     package func value(_ reading: Double) -> MapValue {
         switch self {
         case .memoryUsed: .uint32(UInt32(max(0, min(100, reading))))
@@ -57,7 +58,7 @@ package enum SystemResource: String, Sendable, CaseIterable, Hashable {
         }
     }
 
-    /// The number that a value of `max` means: a number, or a text that begins with one; `nil` for others.
+    /// Parses a `max` value: a number, or a string that starts with one. Returns `nil` for anything else.
     package static func limit(_ value: MapValue?) -> Double? {
         guard let value else { return nil }
         if let number = value.integer { return Double(number) }

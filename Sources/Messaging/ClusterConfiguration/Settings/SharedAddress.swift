@@ -1,8 +1,8 @@
-/// Where packets for all nodes go with `transport: udp`: `mcastaddr`, `broadcast` and `ttl` of corosync.conf(5).
+/// The multicast or broadcast address for `transport: udp`: `mcastaddr`, `broadcast` and `ttl` in corosync.conf(5).
 package struct SharedAddress: Sendable, Equatable {
-    /// An IPv4 address in digits.
+    /// A numeric IPv4 address.
     package var address: String
-    /// Routers that a packet may pass, and one: 0 to 255. Default 1, this network only.
+    /// The TTL, from 0 to 255. The default of 1 keeps packets on the local network.
     package var hops: Int
 
     package init(_ address: String, hops: Int = 1) {
@@ -10,12 +10,12 @@ package struct SharedAddress: Sendable, Equatable {
         self.hops = hops
     }
 
-    /// Every machine of the network.
+    /// The broadcast address, which reaches every host on the network.
     package static let broadcast = SharedAddress("255.255.255.255")
 
     package var isBroadcast: Bool { address == Self.broadcast.address }
 
-    /// The address that corosync makes of a cluster's name where the file has none.
+    /// Returns the multicast address that Corosync derives from the cluster name if the file has none.
     ///
     /// - Source: behaviour of corosync 3.1.7: `totem.interface.0.mcastaddr` of its configuration map.
     static func derived(from clusterName: String) -> String {

@@ -1,13 +1,13 @@
-/// The `system` section of corosync.conf(5), as far as it means something here.
+/// The settings in the `system` section of corosync.conf(5) that Lockstep uses.
 package struct SystemSettings: Sendable, Equatable {
-    /// How the messaging thread is preferred to others.
+    /// The scheduling priority of the messaging thread.
     package enum Priority: Sendable, Equatable {
         /// The highest or lowest real-time priority.
         case highest, lowest
         /// An ordinary thread with this nice value, -20 to 19.
         case nice(Int32)
 
-        /// `max`, `min`, or a nice value.
+        /// Parses `max`, `min` or a nice value.
         init?(_ text: String) {
             switch text {
             case "max": self = .highest

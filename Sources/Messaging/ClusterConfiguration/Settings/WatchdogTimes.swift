@@ -1,16 +1,16 @@
-/// The times that make `watchdog_fencing` safe: how long a node that has lost the others may go on pinging its watchdog, and
-/// therefore how long the others must wait before they count it as fenced.
+/// The timeouts that make `watchdog_fencing` safe: how long an isolated node may keep pinging its watchdog, and
+/// therefore how long the other nodes must wait before they consider it fenced.
 ///
 /// Both sides derive them from the same corosync.conf. The reasoning is in docs/fencing.md, "Fencing by watchdog".
 package struct WatchdogTimes: Sendable, Equatable {
     /// `watchdog_timeout`.
     package let timeout: Duration
-    /// How long a node goes on pinging after it last knew that it was in a quorate ring. It is long enough for a healthy node to
-    /// notice a failure, form a new ring and hear from the quorum device.
+    /// How long a node keeps pinging after it last confirmed that it was in a quorate ring. This is long enough for a
+    /// healthy node to detect a failure, form a new ring and get the quorum device's vote.
     package let grace: Duration
     /// The lowest `stonith-watchdog-timeout` that is accepted.
     package let shortestSetting: Duration
-    /// The time from a ring without a node until that node must have been reset.
+    /// The time from the formation of a ring without a node until that node is guaranteed to have been reset.
     package let shortestWait: Duration
 
     /// - Parameters:
@@ -27,7 +27,8 @@ package struct WatchdogTimes: Sendable, Equatable {
         // qnetd. If it stalls just then, that vote counts for one more timeout.
         let staleVote = (device?.timeout ?? .zero) * 26 / 10
         grace = ringChange + deviceAnswer
-        // Twice: a ping may be delayed by almost one timeout after it was decided on, and then counts for another.
+        // Count the timeout twice: a ping can be delayed by almost one timeout, and then extends the deadline by
+        // another.
         shortestSetting = Self.roundedUp(timeout * 2 + deviceAnswer + staleVote)
         // Time daemons slew clocks by a few percent.
         shortestWait = Self.roundedUp((shortestSetting + ringChange) * 105 / 100)

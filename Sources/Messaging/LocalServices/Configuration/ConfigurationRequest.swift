@@ -1,7 +1,7 @@
 internal import ClusterTypes
 internal import Messaging
 
-/// What a libcfg program asks.
+/// A request from a libcfg client.
 ///
 /// - Source: ipc_cfg.h.
 enum ConfigurationRequest: Equatable, Sendable {
@@ -10,7 +10,7 @@ enum ConfigurationRequest: Equatable, Sendable {
     case killNode(NodeID, reason: String)
     case tryShutdown(ShutdownFlags)
     case replyToShutdown(isAgreed: Bool)
-    /// 0 is this node.
+    /// Node 0 means the local node.
     case addresses(NodeID)
     case localNode
     case reload
@@ -19,11 +19,11 @@ enum ConfigurationRequest: Equatable, Sendable {
     case startTracking
     case stopTracking
 
-    /// How a shutdown is asked for.
+    /// The kind of shutdown request.
     enum ShutdownFlags: Equatable, Sendable {
-        /// Programs may refuse.
+        /// Clients may veto the shutdown.
         case request
-        /// Programs are told and may take their time, but cannot refuse.
+        /// Clients are notified and may delay the shutdown, but cannot veto it.
         case regardless
         case immediate
     }
@@ -43,7 +43,7 @@ enum ConfigurationRequest: Equatable, Sendable {
         static let stopTracking: UInt32 = 11
     }
 
-    /// The answers' numbers differ from the requests'.
+    /// The response IDs, which differ from the request IDs.
     enum Answer {
         static let linkStatus: UInt32 = 0
         static let reenableLinks: UInt32 = 1
@@ -51,7 +51,7 @@ enum ConfigurationRequest: Equatable, Sendable {
         static let stopTracking: UInt32 = 3
         static let killNode: UInt32 = 8
         static let tryShutdown: UInt32 = 9
-        /// Not an answer but the question whether the node may shut down.
+        /// An event rather than a response: it asks a client whether the node may shut down.
         static let testShutdown: UInt32 = 10
         static let addresses: UInt32 = 11
         static let localNode: UInt32 = 12
@@ -98,7 +98,7 @@ enum ConfigurationRequest: Equatable, Sendable {
         }
     }
 
-    /// The number of the answer to a function; 0 for an unknown one.
+    /// Returns the response ID for a function, or 0 if the function is unknown.
     static func answer(to function: UInt32) -> UInt32 {
         switch function {
         case Function.killNode: Answer.killNode
@@ -117,7 +117,7 @@ enum ConfigurationRequest: Equatable, Sendable {
     }
 }
 
-/// Answers that carry more than how it went.
+/// Encodes the responses that contain more than a status code.
 enum ConfigurationAnswer {
     private static let nameLength = 128
     private static let statusLength = 512
@@ -131,7 +131,7 @@ enum ConfigurationAnswer {
         return writer.bytes
     }
 
-    /// The old form: a line for each link of this node, with a digit for each node.
+    /// Encodes the legacy link status: one line per local link, with one digit per node.
     static func linkStatus(_ transport: TransportObservation, localNode: NodeID) -> [UInt8] {
         let numbers = transport.linkNumbers.prefix(interfaceLimit)
         let size = 8 + interfaceLimit * (nameLength + statusLength)
@@ -192,7 +192,7 @@ enum ConfigurationAnswer {
 }
 
 extension WireWriter {
-    /// A text in a field of fixed length that ends with a zero byte.
+    /// Writes a NUL-terminated string in a fixed-length field.
     fileprivate mutating func field(_ text: String, _ length: Int) {
         let bytes = Array(text.utf8.prefix(length - 1))
         append(bytes)
@@ -201,6 +201,6 @@ extension WireWriter {
 }
 
 extension TransportObservation {
-    /// All links that some node has, ascending.
+    /// The sorted numbers of all links that any node has.
     package var linkNumbers: [Int] { Set(nodes.flatMap { $0.links.map(\.number) }).sorted() }
 }

@@ -1,21 +1,21 @@
 package import ClusterTypes
 package import Messaging
 
-/// Administration of the node and the cluster, for programs linked with libcfg.
+/// The cfg service: node and cluster administration for libcfg clients.
 ///
-/// - Source: corosync_cfg_…(3), cfg.c for what each request answers.
+/// - Source: corosync_cfg_…(3), and cfg.c for the response to each request.
 package struct ConfigurationService: LocalService {
-    /// How long programs may think about a shutdown: `cfg.shutdown_timeout`. Default 5 s.
+    /// How long clients have to respond to a shutdown request: `cfg.shutdown_timeout`. Default 5 s.
     package var shutdownTimeout: Duration = .seconds(5)
 
     private let localNode: NodeID
     private var members: [NodeID] = []
-    /// Programs that want to be asked before a shutdown, in the order in which they came.
+    /// The clients to consult before a shutdown, in order of subscription.
     private var trackers: [ClientID] = []
     private var vote: ShutdownVote?
-    /// Requests that wait for the transport's answer.
+    /// The requests that are waiting for the transport's link status.
     private var waiting: [(client: ClientID, request: ConfigurationRequest)] = []
-    /// Reloads that were asked for here and are not done.
+    /// The local clients whose reload requests are still pending.
     private var reloads: [ClientID] = []
     private var isObserving = false
     private var keyChange = KeyChange()
@@ -112,7 +112,7 @@ package struct ConfigurationService: LocalService {
         }
     }
 
-    /// Tells who asked for a reload how it went on this node.
+    /// Sends the result of this node's reload to the client that requested it.
     package mutating func reloaded(
         requester: UInt64, isSuccessful: Bool, into effects: inout [ServiceEffect]
     ) {
@@ -124,7 +124,7 @@ package struct ConfigurationService: LocalService {
     }
 }
 
-// What reaches all nodes.
+// Administrative messages, which reach all nodes.
 extension ConfigurationService {
     private mutating func obey(
         _ message: AdministrationMessage, from sender: NodeID, into effects: inout [ServiceEffect]
@@ -213,7 +213,7 @@ extension ConfigurationService {
     }
 }
 
-// What only the transport knows.
+// Requests that need the transport's link status.
 extension ConfigurationService {
     private mutating func answerWaiting(_ transport: TransportObservation, into effects: inout [ServiceEffect]) {
         isObserving = false

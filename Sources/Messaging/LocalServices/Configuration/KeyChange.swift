@@ -1,25 +1,26 @@
 internal import ClusterTypes
 
-/// Which nodes are how far with new keys, so that nobody sends with a key that another does not know yet, nor forgets one that another
-/// still uses. Every node learns the same in the agreed order, and so takes each step at the same place of it.
+/// Tracks each node's progress through a key change. No node may send with a key that another does not have yet, or
+/// discard a key that another still uses. All nodes see the same messages in agreed order, so they take each step at
+/// the same point.
 ///
-/// - Source: the phases of cfg.c in corosync 3.1.7, where each node takes a step with its own message: there, reading the file holds
-///   up all messages behind it, here it does not.
+/// - Source: the phases in cfg.c of corosync 3.1.7, where each node takes a step when its own message is delivered.
+///   Corosync blocks later messages while it reads the file; Lockstep does not.
 struct KeyChange: Sendable, Equatable {
     enum Step: Equatable {
-        /// Send with the new keys: every member can read them.
+        /// Send with the new key, because every member has it.
         case use
-        /// Forget the old keys: nobody sends with them any more.
+        /// Discard the old key, because no member sends with it any more.
         case forget
     }
 
     private var knowing: Set<NodeID> = []
     private var using: Set<NodeID> = []
 
-    /// All nodes read their configuration again: who knows new keys says so again after that.
+    /// Handles a cluster-wide reload, after which each node that has a new key announces it again.
     mutating func began() { knowing = [] }
 
-    /// A node says that it knows the new keys (phase 1), or sends with them (phase 2).
+    /// Records that a node has the new key (phase 1) or is sending with it (phase 2).
     mutating func reached(phase: UInt32, by node: NodeID) {
         switch phase {
         case 1: knowing.insert(node)
@@ -28,7 +29,7 @@ struct KeyChange: Sendable, Equatable {
         }
     }
 
-    /// What can be done now; call it again until there is nothing.
+    /// Returns the next step that can be taken. Call this repeatedly until it returns `nil`.
     mutating func next(members: [NodeID], localNode: NodeID) -> Step? {
         if knowing.contains(localNode), members.allSatisfy(knowing.contains) {
             knowing = []
@@ -41,7 +42,7 @@ struct KeyChange: Sendable, Equatable {
         return nil
     }
 
-    /// The members that this node waits for before it uses its new keys.
+    /// Returns the members that this node is waiting for before it uses its new key.
     func missing(of members: [NodeID], localNode: NodeID) -> [NodeID] {
         knowing.contains(localNode) ? members.filter { !knowing.contains($0) } : []
     }

@@ -1,14 +1,14 @@
-/// Asks the programs that track the configuration service whether the node may shut down.
+/// Collects the answers of the cfg service's tracking clients on whether the node may shut down.
 ///
 /// - Source: corosync_cfg_try_shutdown(3) and its callback; cfg.c.
 struct ShutdownVote: Sendable, Equatable {
     enum Decision: Equatable { case undecided, agreed, refused }
 
-    /// Who asked, and waits for the answer.
+    /// The client that requested the shutdown and is waiting for the result.
     let requester: ClientID
-    /// Refusals do not count.
+    /// Whether vetoes are ignored.
     let isRegardless: Bool
-    /// Who has not answered yet.
+    /// The clients that have not answered yet.
     private(set) var undecided: [ClientID]
     private(set) var hasRefusal = false
 
@@ -18,7 +18,7 @@ struct ShutdownVote: Sendable, Equatable {
         undecided = asked
     }
 
-    /// Somebody began to track while the vote runs.
+    /// Adds a client that started tracking during the vote.
     mutating func ask(_ client: ClientID) { undecided.append(client) }
 
     mutating func answered(_ client: ClientID, isAgreed: Bool) {
@@ -27,10 +27,10 @@ struct ShutdownVote: Sendable, Equatable {
         if !isAgreed { hasRefusal = true }
     }
 
-    /// Who is gone has nothing against it.
+    /// Removes a client that has disconnected, which counts as agreement.
     mutating func left(_ client: ClientID) { undecided.removeAll { $0 == client } }
 
-    /// Who has not answered in time refuses.
+    /// Ends the vote. A client that has not answered counts as a veto.
     mutating func timedOut() {
         if !undecided.isEmpty { hasRefusal = true }
         undecided = []

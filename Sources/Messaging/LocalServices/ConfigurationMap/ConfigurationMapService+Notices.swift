@@ -2,7 +2,7 @@ package import ClusterConfiguration
 package import ClusterTypes
 package import Messaging
 
-// What changes the map from inside.
+// Changes that the daemon itself makes to the map.
 extension ConfigurationMapService {
     package mutating func received(
         _ notice: ServiceNotice, node: borrowing MessagingNode, at now: Instant, into effects: inout [ServiceEffect]
@@ -15,7 +15,7 @@ extension ConfigurationMapService {
         case .configurationVersion(let version, let sender):
             update("runtime.members.\(sender).config_version", .uint64(version), into: &effects)
         case .statisticsGathered(let transport, let clients):
-            // Another service may have asked.
+            // Another service may have requested these statistics.
             guard isGathering || !statisticsTracking.isEmpty else { break }
             gathered(StatisticsKeys.gather(transport, clients, node, at: now), into: &effects)
             answerWaiting(node: node, into: &effects)
@@ -30,7 +30,7 @@ extension ConfigurationMapService {
         }
     }
 
-    /// `runtime.members`: who has been in a ring with this node, and who is.
+    /// Updates `runtime.members`, which lists the current and past members.
     private mutating func follow(_ membership: NodeMembership, into effects: inout [ServiceEffect]) {
         for node in membership.left where !membership.members.contains(node) {
             update("runtime.members.\(node).status", .string("left"), into: &effects)
@@ -47,7 +47,7 @@ extension ConfigurationMapService {
         }
     }
 
-    /// `runtime.votequorum`: how this partition decides.
+    /// Updates `runtime.votequorum` with this partition's quorum state.
     private mutating func follow(_ quorum: QuorumStatus, into effects: inout [ServiceEffect]) {
         guard map["internal_configuration.service.5.name"] != nil else { return }
         let base = "runtime.votequorum."
@@ -78,7 +78,7 @@ extension ConfigurationMapService {
         }
     }
 
-    /// All addresses of a node in the form of corosync: `r(0) ip(10.0.0.1) r(1) ip(10.1.0.1) `.
+    /// Returns a node's addresses in Corosync's format: `r(0) ip(10.0.0.1) r(1) ip(10.1.0.1) `.
     private func addresses(of node: NodeID) -> String {
         let nodes = map.entries(withPrefix: "nodelist.node.")
         guard
@@ -90,7 +90,8 @@ extension ConfigurationMapService {
         }
     }
 
-    /// The service counters change with every message; they are brought up to date when somebody looks.
+    /// Updates the service counters under `prefix`. They change with every message, so they are refreshed only when
+    /// read.
     mutating func updateTraffic(of node: borrowing MessagingNode, for prefix: String) {
         let place = "runtime.services."
         guard place.utf8.starts(with: prefix.utf8) || prefix.utf8.starts(with: place.utf8) else { return }
@@ -109,9 +110,10 @@ extension ConfigurationMapService {
         }
     }
 
-    /// The configuration was read again: its keys follow, whoever tracks them is told.
+    /// Updates the map after a reload and notifies the clients that track the changed keys.
     ///
-    /// - Parameter kept: what only a restart changes: the map says what holds.
+    /// - Parameter kept: the keys that require a restart. They keep their values, so that the map shows the settings in
+    ///   effect.
     package mutating func reload(
         _ configured: ConfigurationMap, keeping kept: Set<String>, into effects: inout [ServiceEffect]
     ) {
@@ -121,7 +123,7 @@ extension ConfigurationMapService {
         }
     }
 
-    /// Keeps what went wrong with the last reload where corosync-cfgtool looks for it, from 3.1.8 on.
+    /// Stores the last reload's error message in the key that corosync-cfgtool 3.1.8 and later reads.
     mutating func noteReload(complaint: String?, into effects: inout [ServiceEffect]) {
         let key = "config.reload_error_message"
         if let complaint {
@@ -131,7 +133,7 @@ extension ConfigurationMapService {
         }
     }
 
-    /// How long programs may think about a shutdown.
+    /// How long clients have to respond to a shutdown request.
     var shutdownTimeout: Duration { map["cfg.shutdown_timeout"]?.integer.map { .milliseconds($0) } ?? .seconds(5) }
 
     /// Sets a key on the daemon's behalf.
@@ -142,19 +144,19 @@ extension ConfigurationMapService {
 
 // Statistics.
 extension ConfigurationMapService {
-    /// Asks for statistics unless they are on their way.
+    /// Requests statistics unless a request is already pending.
     mutating func gatherStatistics(into effects: inout [ServiceEffect]) {
         if isGathering { return }
         isGathering = true
         effects.append(.daemon(.observeTransport))
     }
 
-    /// Who tracks statistics also learns of a loss that is over before the next regular look.
+    /// Gathers statistics immediately, so that trackers also see a link failure that ends before the next regular poll.
     mutating func linkChanged(into effects: inout [ServiceEffect]) {
         if !statisticsTracking.isEmpty { gatherStatistics(into: &effects) }
     }
 
-    /// A program has come: who tracks statistics is told at once, since it may be gone before they are gathered.
+    /// Notifies statistics trackers of a new connection immediately, because it may close before the next poll.
     mutating func opened(_ connection: ClientFigures.Connection, into effects: inout [ServiceEffect]) {
         if statisticsTracking.isEmpty { return }
         for (key, value) in StatisticsKeys.figures(connection) {
@@ -183,7 +185,7 @@ extension ConfigurationMapService {
         for change in trackedStatistics.replace(prefixes: [""], with: fresh) { tell(change, into: &effects) }
     }
 
-    /// The keys that set something back to zero.
+    /// Handles a write to a `stats.clear.` key, which resets statistics.
     mutating func reset(_ key: String, into effects: inout [ServiceEffect]) -> [UInt8] {
         let function = MapRequest.Function.set
         let prefix = "stats.clear."
@@ -199,7 +201,7 @@ extension ConfigurationMapService {
         return ResponseHeader.status(function, .ok)
     }
 
-    /// What setting a key of the map makes the node do.
+    /// Performs the side effects of setting certain keys.
     mutating func obey(_ change: MapChange, into effects: inout [ServiceEffect]) {
         switch change.key {
         case "runtime.force_gather":
@@ -217,7 +219,7 @@ extension ConfigurationMapService {
         }
     }
 
-    /// What has changed below `resources.` since the last time.
+    /// Returns and clears the changes under `resources.` since the last call.
     mutating func takeResourceChanges() -> [MapChange] {
         if resourceChanges.isEmpty { return [] }
         defer { resourceChanges = [] }

@@ -1,15 +1,16 @@
 package import ClusterConfiguration
 
-// Settings of a running node that programs change through the map: tried first, stored when they hold.
+// Runtime setting changes that clients make through the map. Each change is applied first, and stored only if it
+// succeeds.
 extension ConfigurationMapService {
-    /// A change of a setting that a running node follows.
+    /// A requested change to a setting that takes effect at runtime.
     struct Tuning: Sendable {
         var client: ClientID
         var key: String
         /// `nil` deletes the key.
         var value: MapValue?
 
-        /// `nil` for requests that change no such setting, or will be refused for another reason.
+        /// Returns `nil` if the request does not change such a setting, or will be rejected for another reason.
         init?(_ request: MapRequest, _ client: ClientID, _ map: ConfigurationMap) {
             switch request {
             case .set(let key, let value): (self.key, self.value) = (key, value)
@@ -39,9 +40,9 @@ extension ConfigurationMapService {
         effects.append(.daemon(.tune(changes)))
     }
 
-    /// The daemon has tried the change that is first.
+    /// Completes the first pending change after the daemon has tried to apply it.
     ///
-    /// - Parameter configured: the map of the new settings; `nil` when they are not possible.
+    /// - Parameter configured: the map for the new settings; `nil` if they were rejected.
     package mutating func tuned(_ configured: ConfigurationMap?, into effects: inout [ServiceEffect]) {
         guard !tunings.isEmpty else { return }
         let tuning = tunings.removeFirst()

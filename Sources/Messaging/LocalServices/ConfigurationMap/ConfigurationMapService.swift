@@ -2,21 +2,21 @@ package import ClusterConfiguration
 package import ClusterTypes
 package import Messaging
 
-/// The configuration map and the statistics, for programs linked with libcmap.
+/// The cmap service: the configuration map and the statistics map for libcmap clients.
 ///
-/// The map is this node's alone; it follows the ring (`runtime.members`), quorum (`runtime.votequorum`), the services and the
-/// configuration file. Statistics are gathered when somebody asks for them and then serve all requests for a moment.
+/// The map is local to this node. It reflects the ring (`runtime.members`), quorum (`runtime.votequorum`), the services
+/// and corosync.conf. Statistics are gathered on demand and cached briefly.
 ///
-/// - Source: cmap_overview(3), cmap_keys(8); cmap.c for what each request answers.
+/// - Source: cmap_overview(3), cmap_keys(8); cmap.c for the response to each request.
 package struct ConfigurationMapService: LocalService {
-    /// Which of the two maps a program looks at.
+    /// The map that a client has selected.
     enum Chosen: UInt32 { case configuration = 0, statistics = 1 }
 
     struct Session {
         var chosen = Chosen.configuration
         var iterators: [UInt64: [ConfigurationMap.Entry]] = [:]
         var trackers: [UInt64] = []
-        /// Requests that wait for statistics.
+        /// The requests that are waiting for statistics to be gathered.
         var waiting: [MapRequest] = []
     }
 
@@ -26,39 +26,40 @@ package struct ConfigurationMapService: LocalService {
         var instance: UInt64
     }
 
-    /// Iterators and trackers of one connection.
+    /// The maximum number of iterators and trackers per connection.
     static let handleLimit = 1024
-    /// How long gathered statistics serve.
+    /// How long gathered statistics are cached.
     static let statisticsAge: Duration = .milliseconds(100)
-    /// How often trackers of statistics are told.
+    /// The interval at which statistics trackers are updated.
     static let trackingInterval: Duration = .seconds(1)
 
     package internal(set) var map: ConfigurationMap
     var sessions: [ClientID: Session] = [:]
     var tracking = MapTracking<Tracker>()
     var statisticsTracking = MapTracking<Tracker>()
-    /// `nil` when they must be gathered first.
+    /// The cached statistics; `nil` if they must be gathered first.
     var statistics: ConfigurationMap?
     var isGathering = false
-    /// What trackers of statistics know.
+    /// The statistics as last reported to trackers.
     var trackedStatistics = ConfigurationMap()
     private var lastHandle: UInt64 = 0
-    /// Settings that programs have changed since the configuration was read.
+    /// The settings that clients have changed since the configuration was last loaded.
     var liveChanges = LiveChanges()
-    /// What programs want to change of the settings; the first is being tried.
+    /// The queue of requested setting changes. The first one is being applied.
     var tunings: [Tuning] = []
-    /// Changes of keys `resources.…` that nobody has taken yet.
+    /// The unprocessed changes to `resources.…` keys.
     var resourceChanges: [MapChange] = []
 
     let localNode: NodeID
 
-    /// - Parameter map: as the configuration says.
+    /// - Parameter map: the initial map, built from the configuration.
     package init(localNode: NodeID, map: ConfigurationMap) {
         self.localNode = localNode
         self.map = map
     }
 
-    /// Whether the keys `uidgid.uid.N`, `uidgid.gid.N` and `uidgid.config.…`, of type u8, let a user or group use the services.
+    /// Returns whether the u8 keys `uidgid.uid.N`, `uidgid.gid.N` or `uidgid.config.…` allow a user or group to use the
+    /// services.
     package func permits(user: UInt32, group: UInt32) -> Bool {
         ["uidgid.", "uidgid.config."].contains { prefix in
             map["\(prefix)uid.\(user)"] == .uint8(1) || map["\(prefix)gid.\(group)"] == .uint8(1)
@@ -131,7 +132,7 @@ package struct ConfigurationMapService: LocalService {
         effects.append(.respond(response, to: client))
     }
 
-    /// Answers what waited for statistics.
+    /// Answers the requests that were waiting for statistics.
     mutating func answerWaiting(node: borrowing MessagingNode, into effects: inout [ServiceEffect]) {
         for client in sessions.keys.sorted() {
             let waiting = sessions[client]?.waiting ?? []
@@ -147,7 +148,7 @@ package struct ConfigurationMapService: LocalService {
         }
     }
 
-    /// A number that no iterator or tracker has had.
+    /// Returns a new, unique handle for an iterator or tracker.
     mutating func makeHandle() -> UInt64 {
         lastHandle += 1
         return lastHandle
@@ -187,12 +188,12 @@ extension ConfigurationMapService {
         return ResponseHeader.status(function, .ok)
     }
 
-    /// Sets a key on the daemon's behalf and tells who tracks it.
+    /// Sets a key on the daemon's behalf and notifies its trackers.
     mutating func update(_ key: String, _ value: MapValue, into effects: inout [ServiceEffect]) {
         if let change = try? map.set(key, to: value) { publish(change, into: &effects) }
     }
 
-    /// Tells who tracks the key, and does what setting some keys means.
+    /// Notifies the key's trackers and performs any side effects of the change.
     mutating func publish(_ change: MapChange, into effects: inout [ServiceEffect]) {
         for tracker in tracking.trackers(of: change) {
             effects.append(.sendEvent(MapAnswer.changed(change, instance: tracker.instance), to: tracker.client))
@@ -212,7 +213,7 @@ extension ConfigurationMapService {
         guard handles(of: client) < Self.handleLimit else { return MapAnswer.handle(function, 0, .noResources) }
         let found = entries(of: chosen).entries(withPrefix: prefix)
         let handle = makeHandle()
-        // In the order in which they are taken from the end.
+        // Store the entries in reverse, because they are popped from the end.
         sessions[client]?.iterators[handle] = found.reversed()
         return MapAnswer.handle(function, handle)
     }
@@ -235,7 +236,7 @@ extension ConfigurationMapService {
         switch chosen {
         case .configuration: tracking.add(tracker, key: key, events: Events(rawValue: events))
         case .statistics:
-            // Below a prefix, only that keys come and go can be told.
+            // For a prefix, only additions and deletions can be tracked.
             let isPrefix = events & Events.prefix.rawValue != 0
             if isPrefix, events & Events.add.rawValue == 0 || events & Events.delete.rawValue == 0 {
                 return MapAnswer.handle(function, 0, .notSupported)
@@ -275,7 +276,7 @@ extension ConfigurationMapService {
 }
 
 extension MapRequest {
-    /// Whether the content of the map is needed for the answer.
+    /// Whether answering this request requires the map's contents.
     fileprivate var needsEntries: Bool {
         switch self {
         case .get, .iterate, .track: true

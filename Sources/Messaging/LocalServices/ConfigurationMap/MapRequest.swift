@@ -1,15 +1,15 @@
 internal import ClusterConfiguration
 internal import Messaging
 
-/// What a libcmap program asks.
+/// A request from a libcmap client.
 ///
 /// - Source: ipc_cmap.h; every field of its structures is aligned to 8 bytes.
 enum MapRequest: Equatable, Sendable {
     case set(key: String, MapValue)
-    /// The value does not have the length of its type.
+    /// A set request whose value has an invalid type or length.
     case setInvalid(key: String)
     case delete(key: String)
-    /// The program has room for a value of `room` bytes; 0 when it wants to know type and length only.
+    /// `room` is the size of the client's buffer in bytes; 0 requests only the type and length.
     case get(key: String, room: UInt64)
     case adjust(key: String, step: Int32)
     case iterate(prefix: String)
@@ -20,7 +20,7 @@ enum MapRequest: Equatable, Sendable {
     /// 0 is the configuration map, 1 the statistics.
     case chooseMap(UInt32)
 
-    /// Functions of the service; answers have the same numbers but for the last.
+    /// The service's function IDs. Responses use the same IDs, except for `chooseMap`.
     enum Function {
         static let set: UInt32 = 0
         static let delete: UInt32 = 1
@@ -70,22 +70,22 @@ enum MapRequest: Equatable, Sendable {
 }
 
 extension WireReader {
-    /// A name of corosync's structures as text.
+    /// Reads a `mar_name_t` as a string.
     mutating func mapKey() throws(MessageFailure) -> String {
         String(decoding: try mapName().prefix { $0 != 0 }, as: UTF8.self)
     }
 
-    /// One byte in a field of eight.
+    /// Reads one byte from an 8-byte field.
     mutating func byte() throws(MessageFailure) -> UInt8 {
         let field = try take(8)
         return field[field.startIndex]
     }
 }
 
-/// Answers and notifications of the service.
+/// Encodes the service's responses and notifications.
 enum MapAnswer {
     static func get(_ value: MapValue, room: UInt64) -> [UInt8] {
-        // A program without room asks for type and length; one with too little room made a mistake.
+        // A buffer size of 0 requests only the type and length. A buffer that is too small is an error.
         guard room == 0 || room >= UInt64(value.bytes.count) else {
             return ResponseHeader.status(MapRequest.Function.get, .invalidParameter)
         }
@@ -97,7 +97,7 @@ enum MapAnswer {
         return writer.bytes
     }
 
-    /// An answer that ends in the number of an iterator or tracker.
+    /// Encodes a response that contains an iterator or tracker handle.
     static func handle(_ function: UInt32, _ handle: UInt64, _ error: ServiceError = .ok) -> [UInt8] {
         var writer = ResponseHeader.begin(function, error, bodySize: 8)
         writer.uint64(handle)

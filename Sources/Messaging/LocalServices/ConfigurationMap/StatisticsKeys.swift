@@ -3,7 +3,7 @@ internal import ClusterTypes
 internal import Messaging
 internal import Totem
 
-/// Names the figures of all parts as the statistics map of corosync does.
+/// Builds the statistics map with Corosync's key names.
 ///
 /// - Source: stats.c for names and types; cmap_keys(8).
 enum StatisticsKeys {
@@ -23,7 +23,7 @@ enum StatisticsKeys {
         return map
     }
 
-    /// What the keys of a connection begin with.
+    /// Returns the key prefix for a connection.
     static func place(of client: LocalClient) -> String {
         let number = String(client.id.rawValue, radix: 16)
         return "stats.ipcs.service\(client.service.rawValue).\(client.processID).0x\(number)."
@@ -58,7 +58,7 @@ enum StatisticsKeys {
         ]
     }
 
-    /// The keys of a connection.
+    /// Returns the statistics entries for a connection.
     static func figures(_ connection: ClientFigures.Connection) -> [(key: String, value: MapValue)] {
         let place = place(of: connection.client)
         let figures: [(String, MapValue)] = [

@@ -1,7 +1,7 @@
-/// Values by connection: a hash table for numbers that are given one after the other.
+/// A hash table keyed by connection ID, optimized for sequentially assigned IDs.
 ///
-/// Every message looks up some of its connections; the library's dictionary, which stands up to keys that others choose, takes ten
-/// times as long for that.
+/// Every message requires several lookups. The standard `Dictionary`, which must resist attacker-chosen keys, is ten
+/// times slower.
 struct ClientTable<Value: Sendable>: Sendable {
     private struct Entry {
         let id: ClientID
@@ -9,12 +9,12 @@ struct ClientTable<Value: Sendable>: Sendable {
     }
 
     private var entries: [Entry] = []
-    /// Where in `entries` a connection is, -1 for nothing: a power of two of places, of which at most half are taken. A connection
-    /// has the place that its number names, or the next free one.
+    /// The slots, each holding an index into `entries` or -1 if empty. The count is a power of two, and at most half
+    /// are in use. Collisions are resolved by linear probing.
     private var places = [Int32](repeating: -1, count: 16)
 
     var count: Int { entries.count }
-    /// In no order.
+    /// The values, in no particular order.
     var values: [Value] { entries.map(\.value) }
 
     subscript(id: ClientID) -> Value? {
@@ -34,13 +34,13 @@ struct ClientTable<Value: Sendable>: Sendable {
         }
     }
 
-    /// Changes a value in place; does nothing when there is none.
+    /// Modifies a value in place. Does nothing if there is none.
     mutating func update(_ id: ClientID, _ change: (inout Value) -> Void) {
         let index = self.index(atPlace: place(of: id))
         if index >= 0 { change(&entries[index].value) }
     }
 
-    /// Looks at a value without copying it; `nil` when there is none.
+    /// Reads from a value without copying it. Returns `nil` if there is none.
     func read<Part>(_ id: ClientID, _ look: (borrowing Value) -> Part) -> Part? {
         let index = self.index(atPlace: place(of: id))
         return index < 0 ? nil : look(entries[index].value)
@@ -57,7 +57,7 @@ struct ClientTable<Value: Sendable>: Sendable {
     private func home(_ id: ClientID) -> Int { Int(truncatingIfNeeded: id.rawValue) & (places.count - 1) }
     private func next(_ place: Int) -> Int { (place + 1) & (places.count - 1) }
 
-    /// The place that a connection has, or would get.
+    /// Returns the slot that a connection occupies, or would occupy.
     private func place(of id: ClientID) -> Int {
         var place = home(id)
         while places[place] >= 0, entries[index(atPlace: place)].id != id { place = next(place) }
@@ -73,7 +73,7 @@ struct ClientTable<Value: Sendable>: Sendable {
         }
     }
 
-    /// The last entry moves to where the removed one was.
+    /// Removes an entry by moving the last entry into its position.
     private mutating func remove(_ index: Int, at place: Int) {
         let last = entries.count - 1
         if index < last {
@@ -85,7 +85,7 @@ struct ClientTable<Value: Sendable>: Sendable {
         closeGap(at: place)
     }
 
-    /// Moves up what would not be found any more because the place before it is free now.
+    /// Shifts later entries back, so that the freed slot does not break their probe sequences.
     private mutating func closeGap(at start: Int) {
         var gap = start
         var place = next(gap)

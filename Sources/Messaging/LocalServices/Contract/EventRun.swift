@@ -1,23 +1,23 @@
 package import ClusterTypes
 
-/// Events of a program that differ in their payload only: what stands before it is made anew in place for each.
+/// A batch of client events that differ only in their payloads. One header is rewritten in place for each event.
 package struct EventRun: Sendable, Equatable {
-    /// What stands before the payload that `describe` was called for last.
+    /// The header for the payload that was last passed to `describe`.
     package private(set) var header: [UInt8]
     package let payloads: ByteStrings
-    /// Where in the header the size of the payload is, in bytes.
+    /// The offset of the payload size within the header.
     private let countField: Int
 
     /// - Parameters:
-    ///   - header: with a ``ResponseHeader`` first, for a payload of any size.
-    ///   - countField: where in it the size of the payload is, a number of 32 bits.
+    ///   - header: a header template that starts with a ``ResponseHeader``.
+    ///   - countField: the offset of the 32-bit payload size within the header.
     init(header: [UInt8], countField: Int, payloads: ByteStrings) {
         self.header = header
         self.countField = countField
         self.payloads = payloads
     }
 
-    /// Makes the header that of a payload.
+    /// Updates the header's size fields for a payload.
     package mutating func describe(_ payload: Range<Int>) {
         let size = UInt32(clamping: header.count + payload.count)
         let count = UInt32(clamping: payload.count)

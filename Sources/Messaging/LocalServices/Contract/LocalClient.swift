@@ -1,11 +1,11 @@
-/// One connection of a local program to one service; never used again for another.
+/// Identifies one connection from a local client to one service. IDs are never reused.
 package struct ClientID: Hashable, Sendable, Comparable {
     package let rawValue: UInt64
     package init(_ rawValue: UInt64) { self.rawValue = rawValue }
     package static func < (left: ClientID, right: ClientID) -> Bool { left.rawValue < right.rawValue }
 }
 
-/// The services of corosync that local programs reach, by their numbers in corodefs.h.
+/// The Corosync services that local clients can connect to, with their IDs from corodefs.h.
 package enum LocalServiceKind: UInt32, Sendable, CaseIterable {
     case configurationMap = 0
     case configuration = 1
@@ -25,15 +25,15 @@ package enum LocalServiceKind: UInt32, Sendable, CaseIterable {
     }
 }
 
-/// Who is at the other end of a connection, as the kernel says.
+/// A connected client, with its credentials as reported by the kernel.
 package struct LocalClient: Sendable, Equatable {
     package let id: ClientID
     package let service: LocalServiceKind
-    /// Of the connecting process; 0 when it is in another process namespace.
+    /// The client's PID; 0 if it is in another PID namespace.
     package let processID: Int32
     package let userID: UInt32
     package let groupID: UInt32
-    /// What the process is called, at most 15 bytes; empty when that is not known.
+    /// The process name, at most 15 bytes long; empty if it is unknown.
     package let processName: String
 
     package init(

@@ -1,45 +1,45 @@
 package import Messaging
 
-/// The bytes of one request of a client: a header of 16 bytes, `struct qb_ipc_request_header`, then what the function needs.
+/// One raw client request: a 16-byte `struct qb_ipc_request_header`, followed by the function's arguments.
 ///
-/// Fields are in the byte order of the machine, aligned as the C structures in corosync's ipc_….h.
+/// Fields are in host byte order, aligned like the C structures in Corosync's ipc_….h.
 package struct LocalRequest: Sendable, Equatable {
     /// The header: function and size, 8 bytes each.
     package static let headerSize = 16
 
     /// The whole request as it was sent.
     package let bytes: ArraySlice<UInt8>
-    /// Which function of the service is meant.
+    /// The ID of the requested function.
     package let function: UInt32
 
-    /// `nil` for what is shorter than a header.
+    /// Returns `nil` if the bytes are shorter than a header.
     ///
-    /// The size that the header states is not believed: what counts is how much was sent.
+    /// The size in the header is not trusted; only the number of bytes received counts.
     package init?(_ bytes: ArraySlice<UInt8>) {
         guard let function = Self.function(of: bytes) else { return nil }
         self.bytes = bytes
         self.function = function
     }
 
-    /// Which function a request means; `nil` for what is shorter than a header.
+    /// Returns a request's function ID, or `nil` if the bytes are shorter than a header.
     static func function(of bytes: ArraySlice<UInt8>) -> UInt32? {
         guard bytes.count >= headerSize else { return nil }
         return bytes.withUnsafeBytes { UInt32(littleEndian: $0.loadUnaligned(as: UInt32.self)) }
     }
 
-    /// Reads what follows `offset` bytes; alignment counts from there, so `offset` is a multiple of 8.
+    /// Returns a reader for the bytes after `offset`. Alignment is relative to `offset`, which must be a multiple of 8.
     package func body(after offset: Int = Self.headerSize) -> WireReader {
         WireReader(bytes.dropFirst(offset), isSwapped: false)
     }
 }
 
-/// What stands before every answer and event: `struct qb_ipc_response_header`, 24 bytes: function, size, error.
+/// The 24-byte header of every response and event (`struct qb_ipc_response_header`): function, size and error.
 package enum ResponseHeader {
     package static let size = 24
-    /// Where the size of the whole message is.
+    /// The offset of the message size.
     static let sizeField = 8
 
-    /// Starts a message of `bodySize` further bytes.
+    /// Starts a message with a body of `bodySize` bytes.
     package static func begin(_ function: UInt32, _ error: ServiceError = .ok, bodySize: Int) -> WireWriter {
         var writer = WireWriter(capacity: size + bodySize)
         writer.padded(function)
@@ -48,12 +48,12 @@ package enum ResponseHeader {
         return writer
     }
 
-    /// An answer that only says how it went.
+    /// Returns a response that contains only a status code.
     package static func status(_ function: UInt32, _ error: ServiceError) -> [UInt8] {
         begin(function, error, bodySize: 0).bytes
     }
 
-    /// The answer to a request that has no function or cannot be read.
+    /// Returns the response to a request that is malformed or has an unknown function.
     package static func failure(_ error: ServiceError) -> [UInt8] { status(0, error) }
 }
 

@@ -2,20 +2,21 @@ package import ClusterConfiguration
 package import ClusterTypes
 package import Messaging
 
-/// One service that local programs reach through libqb's IPC, such as cpg or cmap: a core with state per connection.
+/// A service that local clients reach through libqb IPC, such as cpg or cmap. It is a pure core with per-connection
+/// state.
 ///
-/// **The contract.** ``MessagingDaemon`` owns one value of each service and calls it in the order of the messaging thread's inbox;
-/// a service never sees another's clients. For every client: one `connected`, then requests in the order in which they were sent,
-/// then one `disconnected`, after which nothing may be sent to it. A service appends its effects in the order in which they must
-/// happen.
+/// ``MessagingDaemon`` owns one instance of each service and calls it in the order of the messaging thread's inbox. A
+/// service never sees another service's clients. For each client, there is one `connected` call, then its requests in
+/// order, and then one `disconnected` call, after which nothing may be sent to it. A service appends its effects in the
+/// order in which they must happen.
 ///
-/// - libqb's clients wait for the answer to one request at a time: every request gets exactly one `respond`, at once or later,
-///   but for those that the library sends without waiting (`cpg_mcast_joined`). An answer to a request that cannot be read is
+/// - libqb clients wait for one response at a time. Every request gets exactly one `respond`, immediately or later,
+///   except those that the library sends without waiting (`cpg_mcast_joined`). The response to a malformed request is
 ///   ``ResponseHeader/failure(_:)``.
-/// - `sendEvent` reaches the program's dispatch function; a program that does not read is disconnected by the edge when too much
-///   waits for it. Neither effect ever blocks.
-/// - Requests are untrusted bytes: decode with ``LocalRequest/body(after:)`` and `WireReader`, which check every length.
-/// - `node` is there to be asked. To make it do something, append `.messaging(…)`; what follows from it comes after this call.
+/// - `sendEvent` goes to the client's dispatch function. The I/O layer disconnects a client that lets too many events
+///   queue up. Neither effect ever blocks.
+/// - Requests are untrusted. Decode them with ``LocalRequest/body(after:)`` and `WireReader`, which check every length.
+/// - `node` is read-only. To make it act, append `.messaging(…)`, which is processed after the call returns.
 package protocol LocalService: Sendable {
     mutating func connected(_ client: LocalClient, node: borrowing MessagingNode, into effects: inout [ServiceEffect])
 
@@ -25,97 +26,99 @@ package protocol LocalService: Sendable {
 
     mutating func disconnected(_ client: LocalClient, into effects: inout [ServiceEffect])
 
-    /// Something changed in the cluster or in the daemon; every service is told everything, in the same order.
+    /// Handles a change in the cluster or the daemon. Every service receives every notice, in the same order.
     mutating func received(
         _ notice: ServiceNotice, node: borrowing MessagingNode, at now: Instant, into effects: inout [ServiceEffect])
 }
 
-/// What every service is told.
+/// A notification for the local services.
 package enum ServiceNotice: Sendable {
-    /// A ring is synchronised: the members, and who joined and left since the last one.
+    /// A ring has been synchronised, with these members and these changes since the previous ring.
     case synchronised(NodeMembership)
-    /// The members of a new ring tell their votes, and ask their quorum device; `quorumChanged` follows.
+    /// The members of a new ring are exchanging votes and consulting the quorum device. `quorumChanged` follows.
     case votingBegan(RingID, members: [NodeID])
-    /// The decision about quorum, after every synchronisation and whenever votes change.
+    /// The quorum decision, sent after every synchronisation and whenever votes change.
     case quorumChanged(QuorumView)
-    /// The sending queue is full, or no longer.
+    /// The send queue became full or has room again.
     case flowControlChanged(isBlocked: Bool)
-    /// Something for the group member `processID` on this node: a change of its group.
+    /// A group change for the local member `processID`.
     case groupEvent(MessagingEvent, processID: UInt32)
     case groupMessages(GroupDelivery, processIDs: [UInt32])
     case groupPiece(GroupMessagePiece, processID: UInt32)
-    /// What an administrator of a node wants, in the agreed order.
+    /// An administrative message from a node, in agreed order.
     case administration(AdministrationMessage, from: NodeID)
-    /// A node told the version of its configuration.
+    /// A node announced its `config_version`.
     case configurationVersion(UInt64, of: NodeID)
-    /// What `DaemonRequest.observeTransport` asked for.
+    /// The result of `DaemonRequest.observeTransport`.
     case statisticsGathered(TransportObservation, ClientFigures)
     case timerFired(ServiceTimer)
-    /// What a request of the process group service about a shared buffer of a client came to.
+    /// The result of a `shareBuffer` or `readBuffer` effect.
     case bufferRead(SharedBufferOutcome, ClientID)
 }
 
-/// What a service wants done, in order.
+/// An action that a service requests. Effects are performed in order.
 package enum ServiceEffect: Sendable, Equatable {
-    /// The answer to the request that the client waits for.
+    /// Sends the response that the client is waiting for.
     case respond([UInt8], to: ClientID)
-    /// Something for the client's dispatch function.
+    /// Sends an event to the client's dispatch function.
     case sendEvent([UInt8], to: ClientID)
-    /// The same for messages that come together, for several clients: what other nodes sent goes from the packet into the
-    /// programs' memory.
+    /// Sends a batch of events to several clients, copying the payloads directly from the packet into each client's
+    /// shared memory.
     case sendEvents(EventRun, to: [ClientID])
-    /// Ends a connection for the reason that is logged; `disconnected` follows.
+    /// Closes a connection and logs the reason. `disconnected` follows.
     case disconnect(ClientID, reason: String)
     case messaging(MessagingNode.Event)
-    /// Reads no further requests of a service's clients until told otherwise; they wait in the clients' rings.
+    /// Pauses or resumes reading a service's requests. Paused requests wait in the clients' ring buffers.
     case holdRequests(LocalServiceKind, Bool)
-    /// Maps a file that the client made and owns, and writes the ticket into its second 8 bytes; comes back as `bufferRead`.
+    /// Maps a file that the client created and owns, and writes the ticket at offset 8. The result arrives as
+    /// `bufferRead`.
     case shareBuffer(UInt64, path: [UInt8], size: UInt64, with: ClientID)
     case unshareBuffer(UInt64, of: ClientID)
-    /// Reads a shared buffer after its first 16 bytes; comes back as `bufferRead`.
+    /// Reads a shared buffer from offset 16. The result arrives as `bufferRead`.
     case readBuffer(UInt64, of: ClientID)
-    /// Starts a timer, afresh when it is running; comes back as a notice.
+    /// Starts or restarts a timer. Its expiry arrives as a notice.
     case arm(ServiceTimer, after: Duration)
     case cancel(ServiceTimer)
     case report(MessagingReport)
-    /// What only the daemon can do.
+    /// A request that only the daemon can perform.
     case daemon(DaemonRequest)
 }
 
 /// The timers of all services.
 package enum ServiceTimer: Hashable, Sendable {
-    /// Gathered statistics are too old to serve.
+    /// The cached statistics have expired.
     case statisticsAge
-    /// Trackers of statistics want to know what is new.
+    /// Statistics trackers are due for an update.
     case statisticsTracking
-    /// Programs have thought long enough about a shutdown.
+    /// The time for clients to respond to a shutdown request is over.
     case shutdownVote
-    /// A resource of the system is to be looked at again.
+    /// A system resource is due to be polled.
     case systemMonitor(SystemResource)
-    /// Whether a watched resource is in order; its keys begin with this.
+    /// The watched resource with this key prefix is due to be checked.
     case watchedResource(String)
-    /// The watchdog is to be pinged.
+    /// The watchdog is due to be pinged.
     case watchdogPing
 }
 
-/// What services ask of the daemon around the messaging.
+/// A request from a service to the surrounding daemon.
 package enum DaemonRequest: Sendable, Equatable {
-    /// Look at the links, then report `MessagingDaemon.Event.transportObserved`.
+    /// Collects the link status, and then reports `MessagingDaemon.Event.transportObserved`.
     case observeTransport
     case resetStatistics(StatisticsPart)
-    /// Read the configuration again, then report `MessagingDaemon.Event.reloaded`; 0 when nobody here waits for it.
+    /// Reloads the configuration, and then reports `MessagingDaemon.Event.reloaded`. `requester` is 0 if no local
+    /// client is waiting.
     case reload(requester: UInt64)
-    /// Take over changes of settings, if they are possible, then report `MessagingDaemon.Event.tuned`.
+    /// Applies setting changes if they are valid, and then reports `MessagingDaemon.Event.tuned`.
     case tune(LiveChanges)
-    /// Go on to the next phase of changed keys.
+    /// Advances a key change to the given phase.
     case changeKeys(phase: UInt32)
     case reopenLogs
-    /// Read what a resource is now, then report `MessagingDaemon.Event.systemRead`.
+    /// Reads a system resource's current value, and then reports `MessagingDaemon.Event.systemRead`.
     case readSystem(SystemResource)
-    /// Answered, where an answer is due, by `MessagingDaemon.Event.watchdog`.
+    /// Controls the watchdog. Any result arrives as `MessagingDaemon.Event.watchdog`.
     case watchdog(WatchdogRequest)
-    /// Leave the cluster cleanly: resources move away first.
+    /// Leaves the cluster cleanly, after moving resources to other nodes.
     case leave
-    /// End at once.
+    /// Exits immediately.
     case end(reason: String)
 }

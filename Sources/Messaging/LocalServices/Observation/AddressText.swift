@@ -1,4 +1,4 @@
-/// IP addresses as people write them.
+/// Formats IP addresses as text.
 package enum AddressText {
     /// - Parameter address: 4 bytes of IPv4 or 16 of IPv6.
     /// - Returns: the shortest usual form (RFC 5952), empty for any other length.
@@ -13,7 +13,7 @@ package enum AddressText {
     private static func version6(_ address: [UInt8]) -> String {
         let groups = stride(from: 0, to: 16, by: 2).map { UInt16(address[$0]) << 8 | UInt16(address[$0 + 1]) }
         let words = groups.map { String($0, radix: 16) }
-        // The longest run of at least two zero groups is left out; of equal ones the first.
+        // Omit the longest run of two or more zero groups. If runs are equally long, omit the first.
         var longest = 0..<0
         var start = 0
         while start < groups.count {

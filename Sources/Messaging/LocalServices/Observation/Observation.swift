@@ -1,7 +1,7 @@
 package import ClusterConfiguration
 package import ClusterTypes
 
-/// What the links look like at a moment, as the transport says when it is asked.
+/// A snapshot of the link status, as reported by the transport.
 package struct TransportObservation: Sendable, Equatable {
     package struct Link: Sendable, Equatable {
         /// 0 to 7.
@@ -10,9 +10,9 @@ package struct TransportObservation: Sendable, Equatable {
         package var isConnected: Bool
         /// In bytes.
         package var mtu: UInt32
-        /// The average round trip.
+        /// The average round-trip time.
         package var latency: Duration
-        /// This node's address and the other's: 4 or 16 bytes.
+        /// The local address: 4 or 16 bytes. `destination` is the remote address.
         package var source: [UInt8]
         package var destination: [UInt8]
 
@@ -33,7 +33,7 @@ package struct TransportObservation: Sendable, Equatable {
     package struct Node: Sendable, Equatable {
         package var id: NodeID
         package var isReachable: Bool
-        /// Ascending.
+        /// Sorted by link number.
         package var links: [Link]
 
         package init(id: NodeID, isReachable: Bool, links: [Link]) {
@@ -43,9 +43,9 @@ package struct TransportObservation: Sendable, Equatable {
         }
     }
 
-    /// All nodes of the configuration, this one included, ascending.
+    /// All configured nodes, including this one, sorted by ID.
     package var nodes: [Node]
-    /// What the transport counts, under the names below `stats.knet.`.
+    /// The transport's counters, with key names relative to `stats.knet.`.
     package var counters: [ConfigurationMap.Entry]
 
     package init(nodes: [Node] = [], counters: [ConfigurationMap.Entry] = []) {
@@ -56,7 +56,7 @@ package struct TransportObservation: Sendable, Equatable {
     package func node(_ id: NodeID) -> Node? { nodes.first { $0.id == id } }
 }
 
-/// What went through the connections of local programs.
+/// IPC statistics for the connections of local clients.
 package struct ClientFigures: Sendable {
     package struct Connection: Sendable, Equatable {
         package var client: LocalClient
@@ -71,7 +71,7 @@ package struct ClientFigures: Sendable {
 
     package init() {}
 
-    /// In the order in which they came.
+    /// The open connections, oldest first.
     package var connections: [Connection] { byClient.values.sorted { $0.client.id < $1.client.id } }
     package var activeCount: Int { byClient.count }
 
@@ -94,12 +94,12 @@ package struct ClientFigures: Sendable {
         byClient.update(client) { $0.eventCount &+= UInt64(count) }
     }
 
-    /// Starts counting anew.
+    /// Resets all counters.
     mutating func reset() {
         closedCount = 0
         for connection in connections { byClient[connection.client.id] = Connection(client: connection.client) }
     }
 }
 
-/// Parts of the statistics that can be set back to zero: `stats.clear.…`.
+/// The groups of statistics that can be reset through `stats.clear.…`.
 package enum StatisticsPart: Sendable, Equatable { case transport, clients, ring, scheduling, all }

@@ -1,7 +1,7 @@
 internal import ClusterTypes
 internal import Messaging
 
-/// Walking through the groups of the cluster and their members, as cpg_iteration_initialize(3).
+/// Iteration over the cluster's groups and their members, as in cpg_iteration_initialize(3).
 enum GroupIteration {
     /// `cpg_iteration_type_t`.
     enum Kind: UInt32 {
@@ -10,7 +10,7 @@ enum GroupIteration {
         case everything = 3
     }
 
-    /// What one step tells; the member is absent where only names were asked for.
+    /// One result of an iteration. `member` is `nil` if only names were requested.
     struct Item {
         var group: GroupName
         var member: GroupMember?
@@ -18,7 +18,7 @@ enum GroupIteration {
 }
 
 extension ProcessGroupService {
-    /// At most this many iterations a handle: programs that forget to end theirs shall not fill the memory.
+    /// The maximum number of iterations per handle, so that clients that never finish theirs cannot exhaust memory.
     private static let iterationLimit = 64
 
     mutating func beginIteration(
@@ -38,7 +38,7 @@ extension ProcessGroupService {
             }
         }
         lastIteration += 1
-        // From the end, so that each step takes the last.
+        // Store the items in reverse, because they are popped from the end.
         handles[client]?.iterations[lastIteration] = items.reversed()
         return ProcessGroupResponse.iterationBegun(lastIteration)
     }

@@ -1,7 +1,7 @@
 internal import ClusterTypes
 internal import Messaging
 
-/// What a program linked with libcpg asks.
+/// A request from a libcpg client.
 ///
 /// - Source: `enum req_cpg_types` and the `req_lib_cpg_…` structures of ipc_cpg.h of corosync 3.1.7.
 enum ProcessGroupRequest: Equatable {
@@ -13,18 +13,18 @@ enum ProcessGroupRequest: Equatable {
     case nextOfIteration(UInt64)
     case endIteration(UInt64)
     case finalize
-    /// Zero-copy: the daemon shall map a file of the program.
+    /// Asks the daemon to map a client's file as a zero-copy buffer.
     case shareBuffer(path: [UInt8], size: UInt64)
     case unshareBuffer(UInt64)
-    /// The message is in a shared buffer.
+    /// Multicasts the message in a zero-copy buffer.
     case multicastBuffer(UInt64)
     case multicastPiece(GroupMessagePiece.Place, messageSize: UInt32, payload: ArraySlice<UInt8>)
 
-    /// cpg_mcast_joined(3), which is not answered.
+    /// The function ID of cpg_mcast_joined(3), which gets no response.
     static let multicastFunction: UInt32 = 2
     /// `CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF`.
     static let wantsRingFlag: UInt32 = 1
-    /// Both requests that carry a message begin with the header of an answer, which is 8 bytes longer.
+    /// Both requests that carry a message start with a response header, which is 8 bytes longer than a request header.
     private static let messageHeaderSize = 24
     private static let multicastSize = 40
     private static let multicastSizeField = 32
@@ -45,7 +45,7 @@ enum ProcessGroupRequest: Equatable {
         case 3: self = .membership(try Self.group(&body))
         case 4: self = .localNode
         case 5:
-            // The name counts only where one group is asked for; it may be anything otherwise.
+            // The name is meaningful only when iterating over one group. Otherwise it may contain anything.
             let name = try body.take(8 + GroupName.lengthLimit)
             guard let kind = GroupIteration.Kind(rawValue: try body.uint32()) else {
                 throw ServiceError.invalidParameter
@@ -94,7 +94,7 @@ enum ProcessGroupRequest: Equatable {
         return .multicastPiece(place, messageSize: messageSize, payload: try body.take(count))
     }
 
-    /// Where the message is in a request of cpg_mcast_joined(3); `nil` when the request is too short for it.
+    /// Returns the range of the payload in a cpg_mcast_joined(3) request, or `nil` if the request is truncated.
     static func payload(ofMulticast request: ArraySlice<UInt8>) -> Range<Int>? {
         guard request.count >= multicastSize else { return nil }
         let size = request.withUnsafeBytes {

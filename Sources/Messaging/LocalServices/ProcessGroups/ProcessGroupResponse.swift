@@ -1,7 +1,7 @@
 internal import ClusterTypes
 internal import Messaging
 
-/// Answers and events for programs linked with libcpg.
+/// Encodes responses and events for libcpg clients.
 ///
 /// - Source: `enum res_cpg_types` and the `res_lib_cpg_…` structures of ipc_cpg.h of corosync 3.1.7.
 enum ProcessGroupResponse {
@@ -12,14 +12,14 @@ enum ProcessGroupResponse {
     static let pieceSent: UInt32 = 18
     static let bufferSent: UInt32 = 2
 
-    /// `CPG_MEMBERS_MAX` of cpg.h: the room that the library has.
+    /// `CPG_MEMBERS_MAX` in cpg.h: the size of the library's member arrays.
     private static let memberLimit = 128
-    /// `PROCESSOR_COUNT_MAX` of corodefs.h: the room in the structure.
+    /// `PROCESSOR_COUNT_MAX` in corodefs.h: the size of the member array in the response.
     private static let membershipRoom = 384
     private static let memberSize = 24
     private static let nameSize = 8 + GroupName.lengthLimit
 
-    // MARK: Answers
+    // MARK: Responses
 
     static func membership(_ members: [GroupMember]) -> [UInt8] {
         var writer = ResponseHeader.begin(3, bodySize: 8 + membershipRoom * memberSize)
@@ -94,7 +94,7 @@ enum ProcessGroupResponse {
         return EventRun(header: writer.bytes, countField: countField, payloads: ByteStrings(piece.payload))
     }
 
-    /// The ring and its nodes.
+    /// Encodes the event for a new ring and its members.
     static func ring(_ membership: NodeMembership) -> [UInt8] {
         var writer = ResponseHeader.begin(13, bodySize: 24 + 4 * membership.members.count)
         writer.padded(membership.ring.representative.rawValue)

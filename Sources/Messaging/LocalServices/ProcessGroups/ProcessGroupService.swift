@@ -1,14 +1,14 @@
 package import ClusterTypes
 package import Messaging
 
-/// Closed process groups for programs linked with libcpg.
+/// The cpg service: closed process groups for libcpg clients.
 ///
-/// A connection is one handle of the library: it joins at most one group, under the process ID that the program states, and gets
-/// the group's changes and messages in the agreed order.
+/// Each connection is one library handle. It joins at most one group, under the PID that the client states, and
+/// receives the group's changes and messages in agreed order.
 ///
-/// - Source: cpg_overview(3) and its pages; corosync's cpg.c for answers and their order.
-/// - Deviations: 1. a handle that has left may join again; 2. lists of members name at most 128, what the library has room for;
-///   3. a program cannot state the process ID of the daemon itself.
+/// - Source: cpg_overview(3) and its pages; corosync's cpg.c for responses and their order.
+/// - Deviations: (1) a handle that has left may join again; (2) member lists are limited to the 128 entries that the
+///   library can hold; (3) a client cannot claim the daemon's own PID.
 package struct ProcessGroupService: LocalService {
     enum State: Equatable { case unjoined, joining, joined, leaving }
 
@@ -16,24 +16,23 @@ package struct ProcessGroupService: LocalService {
         var state = State.unjoined
         var group: GroupName?
         var processID: UInt32 = 0
-        /// The program wants to know the ring as soon as it has joined.
+        /// Whether the client wants the current ring as soon as it has joined.
         var wantsRing = false
-        /// Changes of the group that it was told.
+        /// The number of group changes delivered to this handle.
         var changeCount = 0
-        /// The same when the message began whose pieces it sends.
+        /// The value of `changeCount` when the client sent the first fragment of its current message.
         var changeCountAtFirstPiece = 0
-        /// What its iterations still have to say, by their numbers.
+        /// The remaining items of each open iteration, by iteration handle.
         var iterations: [UInt64: [GroupIteration.Item]] = [:]
         var buffers = SharedBuffers()
     }
 
     let localNode: NodeID
     let residentProcessID: UInt32
-    /// By connection.
     var handles = ClientTable<Handle>()
-    /// All connections in the order in which they came: the order in which they are told things.
+    /// All connections, oldest first. Events are sent in this order.
     private var order: [ClientID] = []
-    /// The handles that are in a group, or on their way in or out, by process.
+    /// The handles that are joining, in or leaving a group, by PID.
     private var handlesOfProcess: [UInt32: [ClientID]] = [:]
     var lastIteration: UInt64 = 0
 
@@ -79,7 +78,7 @@ package struct ProcessGroupService: LocalService {
         if !answer.isEmpty { effects.append(.respond(answer, to: client.id)) }
     }
 
-    /// The answer, empty when it comes later.
+    /// Returns the response, or an empty array if it will be sent later.
     private mutating func answer(
         _ request: ProcessGroupRequest, _ client: LocalClient, _ node: borrowing MessagingNode,
         _ effects: inout [ServiceEffect]
@@ -125,7 +124,7 @@ package struct ProcessGroupService: LocalService {
         case .leaving: return .busy
         case .unjoined: break
         }
-        // A process of that number was in the group and its departure is still on its way.
+        // An earlier process with this PID is still being removed from the group.
         if node.members(of: group).contains(GroupMember(node: localNode, processID: processID)) { return .tryAgain }
         handles[client]?.state = .joining
         handles[client]?.group = group
@@ -154,10 +153,10 @@ package struct ProcessGroupService: LocalService {
 
     // MARK: Sending
 
-    /// Takes the messages for the group that are next among the requests of a program: the one request that nobody waits for, so
-    /// that many come together.
+    /// Multicasts the consecutive cpg_mcast_joined requests that start at index `first`. Clients do not wait for a
+    /// response to these, so they often arrive in batches.
     ///
-    /// - Returns: how many requests these are; 0 when the next one is another.
+    /// - Returns: the number of requests consumed; 0 if the first one is of another kind.
     mutating func multicast(
         _ requests: ByteStrings, from first: Int, by client: ClientID, into effects: inout [ServiceEffect]
     ) -> Int {
@@ -198,7 +197,7 @@ package struct ProcessGroupService: LocalService {
             handle.state == .joined || handle.state == .joining
         else { return .notExist }
         if place == .first { handles[client]?.changeCountAtFirstPiece = handle.changeCount }
-        // Members that came in between would get half a message: the program must begin again.
+        // Members that joined in between would receive only part of the message, so the client must start over.
         guard place == .first || handle.changeCountAtFirstPiece == handle.changeCount else { return .interrupt }
         effects.append(
             .messaging(
@@ -208,7 +207,7 @@ package struct ProcessGroupService: LocalService {
         return .ok
     }
 
-    // MARK: What the ring delivers
+    // MARK: Deliveries
 
     package mutating func received(
         _ notice: ServiceNotice, node: borrowing MessagingNode, at now: Instant, into effects: inout [ServiceEffect]

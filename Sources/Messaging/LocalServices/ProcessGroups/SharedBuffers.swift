@@ -1,26 +1,26 @@
 internal import ClusterTypes
 internal import Messaging
 
-/// The zero-copy buffers of one handle: files that the program and the daemon map both, as cpg_zcb_alloc(3).
+/// The zero-copy buffers of one handle: files that both the client and the daemon map, as in cpg_zcb_alloc(3).
 ///
-/// The program finds the ticket of its buffer in the buffer itself and sends it back as the buffer's "address".
+/// The client reads a buffer's ticket from the buffer itself and sends it back as the buffer's "address".
 struct SharedBuffers {
     private(set) var tickets: [UInt64] = []
 
-    /// More buffers than this no handle gets.
+    /// The maximum number of buffers per handle.
     static let limit = 64
-    /// The largest, in bytes: a message of the largest size and its headers.
+    /// The maximum buffer size in bytes, which fits the largest message and its headers.
     static let sizeLimit: UInt64 = 4 << 20
 
     mutating func add(_ ticket: UInt64) { tickets.append(ticket) }
     mutating func remove(_ ticket: UInt64) { tickets.removeAll { $0 == ticket } }
 }
 
-/// What came of reading a shared buffer.
+/// The result of mapping or reading a shared buffer.
 package enum SharedBufferOutcome: Sendable, Equatable {
-    /// The buffer is there, and carries its ticket.
+    /// The buffer is mapped and contains its ticket.
     case shared(UInt64)
-    /// What the program wrote into the buffer, after the ticket: a request of cpg_mcast_joined(3).
+    /// The cpg_mcast_joined(3) request that the client wrote after the ticket.
     case content([UInt8])
     case failed
 }

@@ -1,16 +1,16 @@
 package import ClusterTypes
 package import Messaging
 
-/// Whether this partition is quorate, for programs linked with libquorum.
+/// The quorum service, which tells libquorum clients whether this partition is quorate.
 ///
-/// Programs of model 0 are told the decision and the members; those of model 1 also who joined and left, and the whole name of
-/// the ring.
+/// Model 0 clients receive the quorum state and the members. Model 1 clients also receive the nodes that joined and
+/// left, and the full ring ID.
 ///
 /// - Source: quorum_overview(3), quorum_model_initialize(3); corosync's vsf_quorum.c; ipc_quorum.h of corosync 3.1.7.
 package struct QuorumService: LocalService {
-    /// `CS_TRACK_CURRENT` and `CS_TRACK_CHANGES`: tell at once.
+    /// `CS_TRACK_CURRENT` and `CS_TRACK_CHANGES`, which request the current state immediately.
     private static let tellsNow: UInt32 = 1 | 2
-    /// `CS_TRACK_CHANGES` and `CS_TRACK_CHANGES_ONLY`: tell from now on.
+    /// `CS_TRACK_CHANGES` and `CS_TRACK_CHANGES_ONLY`, which request future changes.
     private static let tellsChanges: UInt32 = 2 | 4
 
     private enum Function {
@@ -38,9 +38,9 @@ package struct QuorumService: LocalService {
     }
 
     private var models: [ClientID: Model] = [:]
-    /// Those who are told changes, in the order in which they asked.
+    /// The clients that are tracking changes, in order of subscription.
     private var trackers: [ClientID] = []
-    /// What was decided last, which they know.
+    /// The state last reported to the trackers.
     private var decided: (ring: RingID, isQuorate: Bool)?
 
     package init() {}
@@ -121,7 +121,7 @@ package struct QuorumService: LocalService {
                 effects.append(.sendEvent(Self.nodeList(membership), to: client))
             }
         case .quorumChanged(let view):
-            // Votes may have changed, which is nothing that libquorum knows.
+            // libquorum does not report votes, so ignore changes that affect only the votes.
             let isNews = decided?.ring != view.ring || decided?.isQuorate != view.isQuorate
             decided = (view.ring, view.isQuorate)
             for client in trackers where isNews {
@@ -168,8 +168,8 @@ package struct QuorumService: LocalService {
 }
 
 extension WireWriter {
-    /// A count and a list of nodes at the end of a C structure: the list begins right after the count, in what is padding as far
-    /// as the structure's size is concerned, so as many bytes follow it.
+    /// Writes a count and a node list at the end of a C structure. The list starts directly after the count, in the
+    /// structure's trailing padding, so that padding is added after the list.
     mutating func list(_ nodes: [NodeID]) {
         uint32(UInt32(clamping: nodes.count))
         for node in nodes { uint32(node.rawValue) }

@@ -2,9 +2,9 @@ internal import ClusterConfiguration
 internal import ClusterTypes
 internal import Messaging
 
-/// What the monitors and the watchdog service want done, in order.
+/// An action requested by the system monitors or the watchdog service. Effects are performed in order.
 enum ResourceEffect: Sendable, Equatable {
-    /// Set a key of the configuration map.
+    /// Sets a cmap key.
     case put(String, MapValue)
     case service(ServiceEffect)
 
@@ -18,29 +18,29 @@ enum ResourceEffect: Sendable, Equatable {
     }
 }
 
-/// What the watchdog service asks of the device.
+/// A request to the watchdog device.
 package enum WatchdogRequest: Sendable, Equatable {
-    /// From now on the machine is reset when it is not pinged for this long. Answered by an outcome.
+    /// Arms the watchdog, which then resets the node unless it is pinged within `timeout`. A `WatchdogOutcome` follows.
     case open(path: String, timeout: Duration)
-    /// Answered by an outcome.
+    /// Changes the timeout. A `WatchdogOutcome` follows.
     case setTimeout(Duration)
     case ping
-    /// The machine is not reset any more. Answered by an outcome.
+    /// Disarms the watchdog. A `WatchdogOutcome` follows.
     case disarm
 }
 
-/// What came of a request.
+/// The result of a watchdog request.
 package enum WatchdogOutcome: Sendable, Equatable {
-    /// The device is open, and this timeout holds, whatever was asked for.
+    /// The device is armed with this timeout, which may differ from the requested one.
     case armed(timeout: Duration)
-    /// There is no device, or it does not answer any more.
+    /// The device does not exist or has stopped responding.
     case failed(String)
     case disarmed
 }
 
 /// The parts of `resources.TYPE.NAME.PROPERTY`, where TYPE is `process` or `system`.
 struct ResourceKey: Equatable {
-    /// With its last dot: `resources.process.123.`
+    /// The key without its property but with the trailing dot, such as `resources.process.123.`
     var prefix: String
     var property: String
 

@@ -1,13 +1,13 @@
 internal import ClusterConfiguration
 internal import ClusterTypes
 
-/// The services of a node that look at the node itself, corosync's `mon` and `wd`, joined with the configuration map in which they
-/// read their settings and say what they find.
+/// Connects the node's self-monitoring services (Corosync's `mon` and `wd`) to the configuration map, where they read
+/// their settings and publish their results.
 struct ResourceServices: Sendable {
     private var monitors = SystemMonitors()
     private var watchdog: WatchdogService
     private var hasStarted = false
-    /// Kept between events for their capacity.
+    /// Reused between events to avoid allocations.
     private var effects: [ResourceEffect] = []
 
     init(lease: WatchdogLease?) { watchdog = WatchdogService(lease: lease) }
@@ -19,13 +19,13 @@ struct ResourceServices: Sendable {
         hasStarted = true
         monitors.start(map.map, into: &effects)
         perform(&map, into: &asked)
-        // The watchdog begins with the map as it is now.
+        // Discard the earlier changes, because the watchdog starts from the map's current state.
         _ = map.takeResourceChanges()
         watchdog.start(map.map, at: now, into: &effects)
         perform(&map, into: &asked)
     }
 
-    /// What has changed in the map.
+    /// Passes pending cmap changes to the monitors and the watchdog service.
     mutating func follow(_ map: inout ConfigurationMapService, at now: Instant, into asked: inout [ServiceEffect]) {
         while case let changes = map.takeResourceChanges(), !changes.isEmpty {
             guard hasStarted else { continue }
@@ -37,7 +37,7 @@ struct ResourceServices: Sendable {
         }
     }
 
-    /// False for a timer of another service.
+    /// Handles a timer. Returns false if it belongs to another service.
     mutating func timerFired(
         _ timer: ServiceTimer, _ map: inout ConfigurationMapService, at now: Instant,
         into asked: inout [ServiceEffect]

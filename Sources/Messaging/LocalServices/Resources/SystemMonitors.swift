@@ -2,14 +2,15 @@ internal import ClusterConfiguration
 internal import ClusterTypes
 internal import Messaging
 
-/// Looks at this node's memory and load from time to time, and says in the configuration map whether they are within their limits.
+/// Polls this node's memory use and load, and publishes in the configuration map whether they are within their limits.
 ///
-/// A resource without `max` is `stopped` and costs nothing. With one it is `running`, and `failed` from the first reading above the
-/// limit on until somebody sets `max` or `poll_period` anew. What follows from a failure is the ``WatchdogService``'s affair.
+/// A resource without `max` is `stopped` and is not polled. With `max`, it is `running` until a reading exceeds the
+/// limit, and then `failed` until `max` or `poll_period` is set again. ``WatchdogService`` decides how to react to a
+/// failure.
 ///
 /// - Source: mon.c of corosync 3.1.7; keys `resources.system.*`.
-/// - Deviation: `poll_period` of the file holds, and `max` may be a number of any type (corosync takes texts only, which makes
-///   it ignore the first); a resource whose `max` is deleted stops; a load of 0 is a reading.
+/// - Deviation: a `poll_period` in the file takes effect, and `max` may be a number of any type. (Corosync accepts only
+///   strings, so it ignores the former.) Deleting `max` stops the monitor, and a load of 0 is a valid reading.
 struct SystemMonitors: Sendable {
     private enum State: String { case stopped, running, failed }
 
@@ -22,7 +23,7 @@ struct SystemMonitors: Sendable {
 
     private var monitors: [SystemResource: Monitor] = [:]
 
-    /// Begins with what the map says.
+    /// Starts the monitors that the map configures.
     mutating func start(_ map: ConfigurationMap, into effects: inout [ResourceEffect]) {
         for resource in SystemResource.allCases { configure(resource, map, into: &effects) }
     }
@@ -62,7 +63,7 @@ struct SystemMonitors: Sendable {
         effects.append(.ask(.readSystem(resource)))
     }
 
-    /// - Parameter reading: `nil` when the system does not say.
+    /// - Parameter reading: `nil` if the value could not be read.
     mutating func read(
         _ resource: SystemResource, _ reading: Double?, at now: Instant, into effects: inout [ResourceEffect]
     ) {

@@ -2,57 +2,63 @@ internal import ClusterConfiguration
 internal import ClusterTypes
 internal import Messaging
 
-/// Pings the machine's watchdog while everything that the map shows below `resources.process` and `resources.system` is in order.
+/// Pings the hardware watchdog while every resource under `resources.process` and `resources.system` in the cmap is
+/// healthy.
 ///
-/// What is watched has the keys `state`, `recovery`, `last_updated` (nanoseconds of CLOCK_MONOTONIC) and `poll_period`. It fails when
-/// its state is `failed` or `disabled`, or when it was not updated for one and a half periods; with recovery `watchdog` or `quit` the
-/// watchdog is then never pinged again, and the machine is reset. One that is `stopped` is left alone.
+/// A watched resource has the keys `state`, `recovery`, `last_updated` (nanoseconds of CLOCK_MONOTONIC) and
+/// `poll_period`. It fails if its state is `failed` or `disabled`, or if it has not been updated for one and a half
+/// periods. If its recovery is `watchdog` or `quit`, the watchdog is then never pinged again and resets the node. A
+/// `stopped` resource is not checked.
 ///
-/// With `resources.watchdog_fencing` the pings also need a ``WatchdogLease``, since the other nodes count on the reset.
+/// With `resources.watchdog_fencing`, pings also require a ``WatchdogLease``, because the other nodes rely on the
+/// reset.
 ///
-/// The pings are decided on here, on the messaging thread: where that stops, they stop. Without a device nothing is watched.
+/// Pings are triggered from the messaging thread, so they stop if that thread hangs. Without a device, nothing is
+/// watched.
 ///
 /// - Source: wd.c of corosync 3.1.7.
-/// - Deviation: changes of `poll_period` hold; recovery `reboot` and `shutdown`, which cmap_keys(7) does not know, are `watchdog`;
-///   a process that waits for quorum is not late, and nobody is when this daemon itself wakes late; pings follow the timeout that
-///   the device has, not the one that it refused.
+/// - Deviation: changes to `poll_period` take effect. The recovery values `reboot` and `shutdown`, which cmap_keys(7)
+///   does not list, are treated as `watchdog`. A process that is waiting for quorum is never overdue, and no resource
+///   is overdue if this daemon itself woke up late. The ping interval follows the device's actual timeout, not a
+///   rejected one.
 struct WatchdogService: Sendable {
     private enum State { case stopped, running, failed }
 
     private struct Watched {
         var state = State.stopped
         var period: Duration
-        /// When it is looked at next.
+        /// The time of the next check.
         var checkAt: Instant
     }
 
     private enum Device: Equatable {
         case absent
-        /// Still armed by an earlier daemon. Opening it would restart its countdown, so that waits for the lease.
+        /// An earlier daemon left the device armed. Opening it would restart its countdown, so opening waits for the
+        /// lease.
         case leftArmed(path: String)
         case opening
         case armed(timeout: Duration)
-        /// Something has failed, and nothing is pinged any more.
+        /// A resource has failed, and the watchdog is no longer pinged.
         case abandoned
     }
 
-    /// How long a resource has for its first update, at least.
+    /// The minimum time that a resource has for its first update.
     private static let firstCheck: Duration = .seconds(6)
     private static let defaultPeriod: Duration = .seconds(6)
 
     private var device = Device.absent
-    /// The last usable value of `resources.watchdog_timeout`.
+    /// The last valid value of `resources.watchdog_timeout`.
     private var timeout = ResourceSettings.watchdogTimeout
     /// `nil` without `resources.watchdog_fencing`.
     private(set) var lease: WatchdogLease?
-    /// The lease has run out: nothing is pinged until it is renewed, if the machine lives so long.
+    /// Whether the lease has expired. Pings resume only if it is renewed before the node is reset.
     private var isWithheld = false
-    /// By what their keys begin with.
+    /// The watched resources, by key prefix.
     private var watched: [String: Watched] = [:]
 
     init(lease: WatchdogLease?) { self.lease = lease }
 
-    /// Begins with what the map says.
+    /// Opens the watchdog and starts watching the resources in the map.
     mutating func start(_ map: ConfigurationMap, at now: Instant, into effects: inout [ResourceEffect]) {
         guard let path = ResourceSettings.device(map[ResourceSettings.deviceKey]?.text) else { return }
         timeout = map.watchdogTimeout ?? timeout
@@ -102,25 +108,25 @@ struct WatchdogService: Sendable {
         guard case .armed(let timeout) = device, !isWithheld else { return }
         guard lease?.allowsPing(at: now) ?? true else { return followLease(at: now, into: &effects) }
         effects.append(.ask(.watchdog(.ping)))
-        // More often with a lease, so that most of the timeout is left for a node whose lease is renewed late.
+        // Ping more often with a lease, so that most of the timeout remains if the lease is renewed late.
         effects.append(.arm(.watchdogPing, after: timeout / (lease == nil ? 2 : 4)))
     }
 
     // MARK: The lease
 
-    /// Whether this node is in a partition that may act for the cluster.
+    /// Records whether this node's partition is quorate.
     mutating func quorumChanged(_ isQuorate: Bool, at now: Instant, into effects: inout [ResourceEffect]) {
         lease?.quorumChanged(isQuorate)
         followLease(at: now, into: &effects)
     }
 
-    /// This node was in a quorate ring at `moment`.
+    /// Renews the lease, given that this node was in a quorate ring at `moment`.
     mutating func quorumConfirmed(at moment: Instant, now: Instant, into effects: inout [ResourceEffect]) {
         lease?.renew(confirmedAt: moment)
         if isWithheld { followLease(at: now, into: &effects) }
     }
 
-    /// The timeouts were read again; a lease that was already granted keeps its length.
+    /// Applies a reloaded grace period. A lease that was already granted keeps its length.
     mutating func changeGrace(_ grace: Duration) { lease?.grace = grace }
 
     private mutating func followLease(at now: Instant, into effects: inout [ResourceEffect]) {
@@ -187,7 +193,7 @@ struct WatchdogService: Sendable {
         }
     }
 
-    /// A resource is new.
+    /// Starts watching a new resource.
     private mutating func watch(
         _ prefix: String, _ map: ConfigurationMap, at now: Instant, into effects: inout [ResourceEffect]
     ) {
@@ -212,12 +218,12 @@ struct WatchdogService: Sendable {
         effects.append(.arm(.watchedResource(prefix), after: delay))
     }
 
-    /// A resource's keys have changed.
+    /// Reevaluates a resource after its keys have changed.
     private mutating func reconsider(
         _ prefix: String, _ map: ConfigurationMap, at now: Instant, into effects: inout [ResourceEffect]
     ) {
         guard var resource = watched[prefix] else { return }
-        // The next update comes after the longer of the two periods.
+        // Allow the longer of the old and new periods for the next update.
         let previous = resource.period
         resource.period = map.pollPeriod(prefix + "poll_period") ?? previous
         let isWatched = isToBeWatched(prefix, map)
@@ -234,7 +240,7 @@ struct WatchdogService: Sendable {
         _ prefix: String, _ map: ConfigurationMap, at now: Instant, into effects: inout [ResourceEffect]
     ) {
         guard let resource = watched[prefix], resource.state == .running else { return }
-        // Who wakes late has not read what came meanwhile.
+        // If this daemon woke up late, it has not yet read the updates that arrived in the meantime.
         let isLate = now - resource.checkAt > resource.period / 2
         guard !isLate, let fault = fault(of: prefix, resource, map, at: now) else {
             check(prefix, after: resource.period, at: now, into: &effects)
@@ -254,12 +260,12 @@ struct WatchdogService: Sendable {
         }
     }
 
-    /// What is wrong with a resource; `nil` when nothing is.
+    /// Returns the reason why a resource has failed, or `nil` if it is healthy.
     private func fault(of prefix: String, _ resource: Watched, _ map: ConfigurationMap, at now: Instant) -> String? {
         guard let updated = map[prefix + "last_updated"]?.integer else { return "last_updated is missing" }
         guard let state = map[prefix + "state"]?.text else { return "its state is missing" }
         if state == "disabled" || state == "failed" { return "its state is \(state)" }
-        // 0: it has not begun.
+        // A timestamp of 0 means that the resource has not started yet.
         if updated == 0 || state == "waiting for quorum" { return nil }
         let limit = Instant(nanoseconds: updated) + resource.period * 3 / 2
         return limit < now ? "it was last updated \((now - Instant(nanoseconds: updated)).milliseconds) ms ago" : nil

@@ -1,4 +1,4 @@
-/// What votequorum_getinfo(3) says of a node: `VOTEQUORUM_INFO_…`.
+/// The `VOTEQUORUM_INFO_…` flags that votequorum_getinfo(3) returns for a node.
 package struct VoteQuorumFlags: OptionSet, Sendable {
     package let rawValue: UInt32
     package init(rawValue: UInt32) { self.rawValue = rawValue }

@@ -1,20 +1,21 @@
 internal import ClusterTypes
 internal import Messaging
 
-/// What a program linked with libvotequorum asks.
+/// A request from a libvotequorum client.
 ///
-/// - Source: `enum req_votequorum_types` and the `req_lib_votequorum_…` structures of ipc_votequorum.h of corosync 3.1.7.
+/// - Source: `enum req_votequorum_types` and the `req_lib_votequorum_…` structures of ipc_votequorum.h of corosync
+///   3.1.7.
 enum VoteQuorumRequest: Equatable {
-    /// About this node when none is named.
+    /// Requests information about a node; `nil` means the local node.
     case information(NodeID?)
     case change(QuorumChange)
     case startTracking(context: UInt64, flags: UInt32)
     case stopTracking
     case device(QuorumDeviceRequest)
 
-    /// `CS_TRACK_CURRENT` and `CS_TRACK_CHANGES`: tell at once.
+    /// `CS_TRACK_CURRENT` and `CS_TRACK_CHANGES`, which request the current state immediately.
     static let tellsNow: UInt32 = 1 | 2
-    /// `CS_TRACK_CHANGES` and `CS_TRACK_CHANGES_ONLY`: tell from now on.
+    /// `CS_TRACK_CHANGES` and `CS_TRACK_CHANGES_ONLY`, which request future changes.
     static let tellsChanges: UInt32 = 2 | 4
 
     init(_ request: LocalRequest) throws {
@@ -55,7 +56,8 @@ enum VoteQuorumRequest: Equatable {
 
     private static let nameRoom = QuorumDevice.nameLimit + 1
 
-    /// A name that people can read, and type: what is refused for it would stay registered for ever.
+    /// Reads a device name. It must be printable, because a device whose name cannot be typed could never be
+    /// unregistered.
     private static func name(_ body: inout WireReader) throws -> String {
         let bytes = try body.take(nameRoom).prefix { $0 != 0 }
         guard !bytes.isEmpty, let name = String(validating: bytes, as: UTF8.self), bytes.allSatisfy({ $0 >= 32 }) else {

@@ -2,9 +2,10 @@ internal import ClusterConfiguration
 internal import ClusterTypes
 internal import Messaging
 
-/// Answers and events for programs linked with libvotequorum.
+/// Encodes responses and events for libvotequorum clients.
 ///
-/// - Source: `enum res_votequorum_types` and the `res_lib_votequorum_…` structures of ipc_votequorum.h of corosync 3.1.7.
+/// - Source: `enum res_votequorum_types` and the `res_lib_votequorum_…` structures of ipc_votequorum.h of corosync
+///   3.1.7.
 enum VoteQuorumResponse {
     private static let deviceNameRoom = QuorumDevice.nameLimit + 1
     private static let informationSize = 296
@@ -44,7 +45,8 @@ enum VoteQuorumResponse {
 
     // MARK: Events
 
-    /// All nodes ever seen with their states; the quorum device of this node is one, with the number 0 and no state.
+    /// Encodes the quorum event, which lists all known nodes and their states. A local quorum device appears as node 0
+    /// with no state.
     static func quorum(_ status: QuorumStatus, of localNode: NodeID, _ context: UInt64) -> [UInt8] {
         let hasDevice = status.nodes.contains { $0.id == localNode && $0.device.contains(.isRegistered) }
         let count = status.nodes.count + (hasDevice ? 1 : 0)

@@ -1,21 +1,23 @@
 package import ClusterTypes
 package import Messaging
 
-/// Votes and quorum in detail, for programs linked with libvotequorum.
+/// The votequorum service: detailed vote and quorum information for libvotequorum clients.
 ///
-/// - Source: votequorum_overview(3) and its pages; corosync's votequorum.c for answers; ipc_votequorum.h of corosync 3.1.7.
-/// - Deviation: a quorum device is registered as soon as it asks for it; corosync answers when its message has come back.
+/// - Source: votequorum_overview(3) and its pages; corosync's votequorum.c for responses; ipc_votequorum.h of corosync
+///   3.1.7.
+/// - Deviation: a quorum device is registered immediately, whereas Corosync responds only once its own multicast has
+///   been delivered.
 package struct VoteQuorumService: LocalService {
     private struct Tracker: Sendable {
         var client: ClientID
-        /// Given back with every event.
+        /// The client's context value, which is returned with every event.
         var context: UInt64
     }
 
     private let localNode: NodeID
-    /// Those who are told changes, in the order in which they asked.
+    /// The clients that are tracking changes, in order of subscription.
     private var trackers: [Tracker] = []
-    /// What was decided last, which they know.
+    /// The state last reported to the trackers.
     private var decided: (ring: RingID, isQuorate: Bool, expectedVotes: UInt32)?
 
     package init(localNode: NodeID) { self.localNode = localNode }
@@ -86,7 +88,7 @@ package struct VoteQuorumService: LocalService {
         }
     }
 
-    /// What only a person can mend.
+    /// Returns a log message for rejections that need an administrator's attention, or `nil` for the others.
     private static func text(_ refusal: QuorumDeviceRefusal) -> String? {
         switch refusal {
         case .notWithTheseRules:

@@ -1,21 +1,21 @@
 package import ClusterTypes
 
-/// The messages of corosync's configuration service, by which an administrator of one node reaches all.
+/// A message of Corosync's cfg service, which carries administrative commands to all nodes.
 ///
 /// - Source: `enum cfg_message_req_types` and the `req_exec_cfg_…` structures of cfg.c.
 package enum AdministrationMessage: Equatable, Sendable {
-    /// The daemon of one node must end at once.
+    /// The daemon on this node must exit immediately.
     case killNode(NodeID, reason: String)
-    /// The sender leaves because somebody asked it to.
+    /// The sender is shutting down at an administrator's request.
     case shutDown
-    /// Every node reads its configuration file again; `requester` is the sender's own number for who asked.
+    /// Every node reloads corosync.conf. `requester` identifies the requesting client on the sending node.
     case reload(requester: UInt64)
-    /// The sender goes on to the next phase of changed keys: 1 use the new ones, 2 forget the old ones.
+    /// The sender has reached a phase of a key change: 1 to use the new key, 2 to discard the old one.
     case changeKeys(phase: UInt32)
-    /// Of old ring protocols; has no effect.
+    /// A legacy message from the redundant ring protocol, which has no effect.
     case reenableLinks
 
-    /// The longest reason, in bytes: `CS_MAX_NAME_LENGTH` of corosync.
+    /// The maximum length of a reason, in bytes: Corosync's `CS_MAX_NAME_LENGTH`.
     package static let reasonLimit = 256
 
     private enum Function {
@@ -28,7 +28,7 @@ package enum AdministrationMessage: Equatable, Sendable {
 }
 
 extension AdministrationMessage {
-    /// Reads the message after its header, which is `reader`'s first 16 bytes.
+    /// Decodes the message body. `reader` must be positioned after the 16-byte header.
     init(function: UInt16, _ reader: inout WireReader) throws(MessageFailure) {
         switch function {
         case Function.reenableLinks: self = .reenableLinks
@@ -38,7 +38,7 @@ extension AdministrationMessage {
             self = .killNode(node, reason: String(decoding: try reader.mapName().prefix { $0 != 0 }, as: UTF8.self))
         case Function.shutDown: self = .shutDown
         case Function.reload:
-            _ = try reader.uint32()  // The sender, which the ring knows better.
+            _ = try reader.uint32()  // The sender's ID, which the ring already provides.
             try reader.align()
             self = .reload(requester: try reader.uint64())
         case Function.changeKeys: self = .changeKeys(phase: try reader.uint32())
@@ -46,7 +46,7 @@ extension AdministrationMessage {
         }
     }
 
-    /// The whole message with its envelope, as this node sends it.
+    /// Encodes the message, including its envelope.
     func encoded(source: NodeID) -> [UInt8] {
         switch self {
         case .reenableLinks:

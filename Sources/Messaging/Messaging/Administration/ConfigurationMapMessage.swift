@@ -1,10 +1,10 @@
-/// The message of corosync's configuration map service: some keys of the sender with their values.
+/// A message of Corosync's cmap service, which carries some of the sender's keys and values.
 ///
-/// Nodes exchange `totem.config_version` when a ring synchronises and when it changes.
+/// Nodes exchange `totem.config_version` when a ring synchronises and when the version changes.
 ///
 /// - Source: `struct req_exec_cmap_mcast` of cmap.c.
 struct ConfigurationMapMessage: Equatable, Sendable {
-    /// When a node tells its values.
+    /// The reason why the message was sent.
     enum Reason {
         static let synchronisation: UInt8 = 0
         static let newVersion: UInt8 = 1
@@ -12,7 +12,7 @@ struct ConfigurationMapMessage: Equatable, Sendable {
 
     struct Item: Equatable, Sendable {
         var key: String
-        /// A number of corosync's value types; 0 stands for a key that the sender does not have.
+        /// Corosync's value type code; 0 if the sender does not have the key.
         var kind: UInt8
         var value: [UInt8]
     }
@@ -27,7 +27,7 @@ struct ConfigurationMapMessage: Equatable, Sendable {
     private static let itemLength = 280
     private static let uint64Kind: UInt8 = 8
 
-    /// Tells the version of the sender's configuration; 0 when it has none.
+    /// Creates a message that announces the sender's `config_version`, which is 0 if it has none.
     init(version: UInt64, reason: UInt8) {
         self.reason = reason
         let bytes = (0..<8).map { UInt8(truncatingIfNeeded: version >> ($0 * 8)) }
@@ -37,7 +37,7 @@ struct ConfigurationMapMessage: Equatable, Sendable {
         ]
     }
 
-    /// The version of the sender's configuration.
+    /// Returns the sender's `config_version`, or 0 if it has none.
     func version(isSwapped: Bool) -> UInt64 {
         guard let item = items.first(where: { $0.key == Self.versionKey }), item.kind == Self.uint64Kind else {
             return 0
@@ -46,7 +46,7 @@ struct ConfigurationMapMessage: Equatable, Sendable {
         return (try? reader.uint64()) ?? 0
     }
 
-    /// Reads the message after its header, which is `reader`'s first 16 bytes.
+    /// Decodes the message body. `reader` must be positioned after the 16-byte header.
     init(_ reader: inout WireReader) throws(MessageFailure) {
         reason = try reader.take(8).first ?? 0
         let count = try reader.take(8).first ?? 0
@@ -65,7 +65,7 @@ struct ConfigurationMapMessage: Equatable, Sendable {
         }
     }
 
-    /// The whole message with its envelope.
+    /// Encodes the message, including its envelope.
     func encoded() -> [UInt8] {
         let size = items.reduce(Self.headerLength) { $0 + Self.itemLength + ($1.value.count + 7) / 8 * 8 }
         var writer = GroupEnvelope.begin(.services, payloadCount: size)
@@ -85,7 +85,7 @@ struct ConfigurationMapMessage: Equatable, Sendable {
     }
 }
 
-/// `mar_name_t`: a length of 16 bits, padding, and 256 bytes of which the length counts.
+/// `mar_name_t`: a 16-bit length, padding, and a 256-byte buffer.
 extension WireReader {
     package mutating func mapName() throws(MessageFailure) -> ArraySlice<UInt8> {
         let length = try uint16()

@@ -1,13 +1,13 @@
 internal import ClusterTypes
 
-/// Compares the version of this node's configuration with those of the others when it meets them.
+/// Compares this node's `config_version` with those of the other nodes when it first joins them.
 ///
-/// A node that comes with an old file must not take part: it would count votes or encrypt by yesterday's rules. Only the
-/// first meeting decides, since a file that is being distributed differs for a while on running nodes.
+/// A node with an outdated file must not join, because it would use old vote or encryption settings. Only the first
+/// join is checked, because running nodes briefly have different versions while a new file is being distributed.
 ///
 /// - Source: `config_version` of corosync.conf(5); cmap.c.
 struct ConfigurationVersions: Sendable {
-    /// Of this node; 0 when the file has none, which never conflicts.
+    /// This node's version; 0 if the file has none, which never conflicts.
     var own: UInt64
     private(set) var highest: UInt64 = 0
     private var hasMetOthers = false
@@ -24,9 +24,9 @@ struct ConfigurationVersions: Sendable {
         if !isOwn { highest = max(highest, version) }
     }
 
-    /// All members have told their versions.
+    /// Checks the versions once all members have announced theirs.
     ///
-    /// - Returns: false when this node must leave.
+    /// - Returns: false if this node must leave.
     mutating func activate() -> Bool {
         if isAlone || hasMetOthers { return true }
         hasMetOthers = true

@@ -1,8 +1,8 @@
 package import ClusterTypes
 
 extension GroupRequest {
-    /// The requests of a process in their order, with messages to one group that follow each other as one: the ring packs them together,
-    /// and the token need not come for each.
+    /// Converts a process's requests in order, combining consecutive messages to the same group. The ring can then pack
+    /// them together instead of waiting for the token for each one.
     package static func joining(_ requests: [MessagingRequest], of processID: UInt32) -> [GroupRequest] {
         var joined: [GroupRequest] = []
         var messages: (group: GroupName, bytes: [UInt8], ranges: [Range<Int>])?

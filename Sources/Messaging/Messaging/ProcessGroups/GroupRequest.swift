@@ -1,21 +1,21 @@
 package import ClusterTypes
 
-/// What a local program asks that is known by its process and group alone: a libcpg handle, of which a process may have many.
+/// A request from a libcpg handle, identified by its process and group. A process may have many handles.
 package enum GroupRequest: Sendable, Equatable {
     case join(GroupName, processID: UInt32)
     case leave(GroupName, processID: UInt32)
-    /// The handle is gone without leaving; the others see `processDown`.
+    /// The handle was closed without leaving the group. Other members see `processDown`.
     case ended(GroupName, processID: UInt32)
     case multicast(GroupName, processID: UInt32, ByteStrings)
-    /// `messageSize` is that of the whole message, in bytes.
+    /// `messageSize` is the size of the complete message, in bytes.
     case multicastPiece(
         GroupName, processID: UInt32, GroupMessagePiece.Place, messageSize: UInt32, payload: ArraySlice<UInt8>)
 }
 
-/// Messages of one process for local programs, whose bytes are still those of the packet that brought them.
+/// A batch of messages from one process to local clients. The payloads still refer to the received packet.
 ///
-/// What the resource manager gets is a ``ClusterTypes/GroupMessage`` with bytes of its own: it keeps messages, while a program's
-/// connection copies them into shared memory at once.
+/// The resource manager keeps messages, so it gets a ``ClusterTypes/GroupMessage`` with copied bytes instead. A client
+/// connection copies the payloads into shared memory immediately.
 package struct GroupDelivery: Sendable, Equatable {
     package var group: GroupName
     package var sender: GroupMember
@@ -28,9 +28,10 @@ package struct GroupDelivery: Sendable, Equatable {
     }
 }
 
-/// A piece of a message above the atomic limit of cpg_mcast_joined(3).
+/// A fragment of a message that exceeds the atomic size limit of cpg_mcast_joined(3).
 ///
-/// Pieces of one message are delivered in order, with nothing else of that sender between them; the receiver joins them.
+/// The fragments of a message are delivered in order, with no other message from that sender between them. The receiver
+/// reassembles them.
 package struct GroupMessagePiece: Sendable, Equatable {
     /// `lib_cpg_partial_types` of ipc_cpg.h.
     package enum Place: UInt32, Sendable { case first = 1, continued = 2, last = 3 }
@@ -38,7 +39,7 @@ package struct GroupMessagePiece: Sendable, Equatable {
     package var group: GroupName
     package var sender: GroupMember
     package var place: Place
-    /// Of the whole message, in bytes, as the sender says.
+    /// The size of the complete message in bytes, as claimed by the sender.
     package var messageSize: UInt32
     package var payload: ArraySlice<UInt8>
 

@@ -1,24 +1,25 @@
 internal import ClusterTypes
 internal import Totem
 
-// Messages of one process to its group, many together: their heads differ in two numbers only.
+// Fast paths for batches of messages from one process to its group, whose headers differ only in two size fields.
 extension ProcessGroupMessage {
     /// The layout of a multicast with its envelope, in bytes; see `head(source:)`.
     private enum Layout {
-        /// Of everything before the payload.
+        /// The size of everything before the payload.
         static let headSize = 189
-        /// The size of the whole message, without the envelope.
+        /// The offset of the message size, which excludes the envelope.
         static let sizeField = 13
-        /// The size of the payload.
+        /// The offset of the payload size.
         static let countField = 157
         static let envelopeSize = 5
-        /// What is the same in all messages of a process to a group: the envelope with service and function, the group, and the sender.
+        /// The byte ranges that are identical in all messages from one process to one group: the envelope, service,
+        /// function, group and sender.
         static let fixedFields = [0..<sizeField, 21..<countField, 165..<headSize]
     }
 
-    /// Messages of a process to a group as this node sends them.
+    /// Encodes a batch of messages from a process to a group.
     ///
-    /// - Parameter source: this node, which receivers of another kind compare.
+    /// - Parameter source: this node's ID, which Corosync receivers check.
     static func run(_ group: GroupName, processID: UInt32, _ payloads: ByteStrings, source: NodeID) -> MessageRun {
         var head = ProcessGroupMessage.multicast(group, processID: processID, payload: []).head(source: source)
         precondition(head.count == Layout.headSize)
@@ -32,12 +33,12 @@ extension ProcessGroupMessage {
         return MessageRun(heads: heads, payloads: payloads)
     }
 
-    /// Where the payload of a message is that follows another of the same process to the same group; `nil` when it is any other, or
-    /// when it must be read in full to tell.
+    /// Returns the payload range of a message that has the same sender and group as `first`. Returns `nil` if it does
+    /// not, or if it must be fully decoded to find out.
     ///
     /// - Parameters:
-    ///   - message: where it lies in the block.
-    ///   - first: where a whole multicast lies there.
+    ///   - message: the message's range in the block.
+    ///   - first: the range of a complete multicast in the same block.
     static func payload(of message: Range<Int>, like first: Range<Int>, in block: ArraySlice<UInt8>) -> Range<Int>? {
         guard message.count >= Layout.headSize, first.count >= Layout.headSize else { return nil }
         let start = block.startIndex
@@ -45,7 +46,7 @@ extension ProcessGroupMessage {
             let message = UnsafeRawBufferPointer(
                 rebasing: bytes[message.lowerBound - start..<message.upperBound - start])
             let first = UnsafeRawBufferPointer(rebasing: bytes[first.lowerBound - start..<first.upperBound - start])
-            // The first two bytes tell the byte order: of the other one, every number would have to be turned.
+            // The first two bytes show the byte order. Messages in the opposite order take the slow path.
             guard message[0] == 1, message[1] == 0,
                 Layout.fixedFields.allSatisfy({ Self.isSame($0, in: message, as: first) })
             else { return nil }
@@ -76,22 +77,23 @@ extension [UInt8] {
     }
 }
 
-/// Messages of one process to its group that a frame brought one after the other: what is decided for the first holds for all.
+/// Consecutive messages in one frame from one process to its group. The delivery decision for the first applies to all
+/// of them.
 struct DeliveryRun {
     /// The frame.
     let block: ArraySlice<UInt8>
-    /// Where in it the whole message is that the run began with.
+    /// The range of the run's first message in the frame.
     let first: Range<Int>
     private(set) var count = 1
-    /// `nil` when no process of this node is to get them.
+    /// `nil` if no local process receives the messages.
     private(set) var delivery: GroupDelivery?
     let processIDs: [UInt32]
 
     /// - Parameters:
-    ///   - first: where the message lies in its frame.
-    ///   - message: the same, read.
-    ///   - asked: what the groups want done about it.
-    /// - Returns: `nil` when each message must be decided on by itself.
+    ///   - first: the range of the first message in its frame.
+    ///   - message: the decoded first message.
+    ///   - asked: the effects that `ProcessGroups` returned for it.
+    /// - Returns: `nil` if each message must be handled individually.
     init?(
         beginningWith first: Range<Int>, in block: ArraySlice<UInt8>, _ message: ProcessGroupMessage,
         _ asked: [ProcessGroups.Effect]
@@ -111,7 +113,7 @@ struct DeliveryRun {
         self.block = block
     }
 
-    /// Takes the next message of the frame; false when it does not belong to the run.
+    /// Adds the frame's next message to the run. Returns false if it does not belong to the run.
     mutating func take(_ range: Range<Int>) -> Bool {
         guard let payload = ProcessGroupMessage.payload(of: range, like: first, in: block) else { return false }
         delivery?.payloads.append(payload)

@@ -1,24 +1,25 @@
 internal import ClusterTypes
 
-/// The messages of corosync's closed process group service.
+/// A message of Corosync's closed process group (CPG) service.
 ///
-/// - Source: `enum cpg_message_req_types` and the `req_exec_cpg_…` structures of cpg.c. Every field is aligned to 8 bytes.
+/// - Source: `enum cpg_message_req_types` and the `req_exec_cpg_…` structures of cpg.c. Every field is aligned to 8
+///   bytes.
 enum ProcessGroupMessage: Equatable, Sendable {
     case join(GroupName, processID: UInt32, reason: UInt32)
     case leave(GroupName, processID: UInt32, reason: UInt32)
-    /// The processes of the sending node, in all groups.
+    /// The sending node's processes in all groups.
     case joinList([Entry])
     case multicast(GroupName, processID: UInt32, payload: ArraySlice<UInt8>)
-    /// The nodes that the sender has lost; for the records only, every node decides from its own ring.
+    /// The nodes that the sender has lost. This is informational only, because each node decides from its own ring.
     case downList(oldMemberCount: UInt32, left: [NodeID])
-    /// A piece of a message of a libcpg client.
+    /// A fragment of a libcpg client's message.
     case partialMulticast(Piece)
 
     struct Piece: Equatable, Sendable {
         var group: GroupName
         var processID: UInt32
         var place: GroupMessagePiece.Place
-        /// Of the whole message, in bytes.
+        /// The size of the complete message, in bytes.
         var messageSize: UInt32
         var payload: ArraySlice<UInt8>
     }
@@ -46,7 +47,7 @@ enum ProcessGroupMessage: Equatable, Sendable {
 }
 
 extension ProcessGroupMessage {
-    /// Reads the message after its header, which is `reader`'s first 16 bytes.
+    /// Decodes the message body. `reader` must be positioned after the 16-byte header.
     init(function: UInt16, _ reader: inout WireReader) throws(MessageFailure) {
         switch function {
         case Function.join, Function.leave:
@@ -96,7 +97,7 @@ extension ProcessGroupMessage {
     }
 
     private static func entries(_ reader: inout WireReader) throws(MessageFailure) -> [Entry] {
-        _ = try reader.take(8)  // The header of this message has a third field, which is not used.
+        _ = try reader.take(8)  // This message's header has an unused third field.
         var entries: [Entry] = []
         while reader.count - reader.offset >= entryLength {
             let processID = try reader.uint32()
@@ -124,12 +125,12 @@ extension ProcessGroupMessage {
 }
 
 extension ProcessGroupMessage {
-    /// The whole message with its envelope, as this node sends it.
+    /// Encodes the message, including its envelope.
     ///
-    /// - Parameter source: this node, which receivers of another kind compare.
+    /// - Parameter source: this node's ID, which Corosync receivers check.
     func encoded(source: NodeID) -> [UInt8] { head(source: source) + tail }
 
-    /// What a process sent, which ends the message.
+    /// The client's payload, which comes at the end of the message.
     var tail: ArraySlice<UInt8> {
         switch self {
         case .multicast(_, _, let payload): payload
@@ -138,7 +139,7 @@ extension ProcessGroupMessage {
         }
     }
 
-    /// The message without its tail, so that nobody needs to copy that.
+    /// Encodes the message without its `tail`, so that the payload need not be copied.
     func head(source: NodeID) -> [UInt8] {
         switch self {
         case .join(let group, let processID, let reason):

@@ -1,18 +1,18 @@
 internal import ClusterTypes
 
-/// Closed process groups: which processes of which nodes are in which group, the same on every member at every message.
+/// Closed process groups (CPG): tracks which processes are in which group, identically on every node.
 ///
-/// Joins, leaves and messages are ordered by the ring, so all nodes apply them alike. When a ring changes, members of
-/// nodes that did not come along are removed (`nodeDown`), every node sends the list of its processes, and those not
-/// known yet are added (`nodeUp`), all at the place in the order where the synchronisation activates.
+/// The ring orders joins, leaves and messages, so all nodes apply them in the same way. When the ring changes, the
+/// processes of departed nodes are removed (`nodeDown`), every node sends its list of processes, and unknown ones are
+/// added (`nodeUp`). These changes take effect at the point in the order where the synchronisation activates.
 ///
 /// - Source: cpg_overview(3); corosync's cpg.c for messages, reasons and the order of changes.
-/// - Deviation: processes missing from their node's list are reported together with those of the lost nodes, before
-///   the added ones; messages are delivered only when the sending *process* is a member, not just its node.
+/// - Deviation: processes that are missing from their node's list are reported together with those of the departed
+///   nodes, before the added ones. Messages are delivered only if the sending *process* is a member, not just its node.
 struct ProcessGroups: Sendable {
     enum Effect: Equatable {
         case multicast(ProcessGroupMessage)
-        /// What a process sends to its group, many messages together.
+        /// Multicasts a batch of messages from a process to its group.
         case multicastRun(GroupName, processID: UInt32, ByteStrings)
         case deliver(processID: UInt32, MessagingEvent)
         case deliverMessages(processIDs: [UInt32], GroupDelivery)
@@ -32,9 +32,9 @@ struct ProcessGroups: Sendable {
 
     private let localNode: NodeID
     private var ring: RingID
-    /// Every group's members, ascending.
+    /// The sorted members of each group.
     private var groups: [GroupName: [GroupMember]] = [:]
-    /// What the local processes are in, in the order in which they asked.
+    /// The groups that local processes are in, in the order in which they joined.
     private var clients: [ClientGroup] = []
     private var lists: [(sender: NodeID, entries: [ProcessGroupMessage.Entry])] = []
     private var synchronisedMembers: [NodeID] = []
@@ -48,17 +48,17 @@ struct ProcessGroups: Sendable {
         self.ring = ring
     }
 
-    /// The members of a group now, ascending.
+    /// Returns the current members of a group, sorted.
     func members(of group: GroupName) -> [GroupMember] { groups[group] ?? [] }
 
-    /// The nodes with a process in one of Pacemaker's groups, ascending.
+    /// The sorted nodes that have a process in one of Pacemaker's groups.
     var pacemakerNodes: [NodeID] { Set(GroupName.pacemaker.flatMap(members(of:)).map(\.node)).sorted() }
 
-    /// The groups that have members, by the bytes of their names.
+    /// The names of all non-empty groups, sorted bytewise.
     var names: [GroupName] { groups.keys.sorted { $0.bytes.lexicographicallyPrecedes($1.bytes) } }
 }
 
-// What local processes ask for.
+// Requests from local processes.
 extension ProcessGroups {
     mutating func join(_ group: GroupName, processID: UInt32) -> [Effect] {
         guard index(of: group, processID) == nil else {
@@ -95,7 +95,7 @@ extension ProcessGroups {
         }
     }
 
-    /// A local process is gone without leaving.
+    /// Removes a local process that disconnected without leaving its groups.
     mutating func disconnect(processID: UInt32) -> [Effect] {
         let reason = GroupChangeReason.processDown.rawValue
         let effects = clients.filter { $0.processID == processID && $0.state != .leaving }
@@ -104,7 +104,7 @@ extension ProcessGroups {
         return effects
     }
 
-    /// What a program asks that is known by process and group alone.
+    /// Handles a request from a local process.
     mutating func answer(_ request: GroupRequest) -> [Effect] {
         switch request {
         case .join(let group, let processID): return join(group, processID: processID)
@@ -134,7 +134,7 @@ extension ProcessGroups {
     }
 }
 
-// What the ring delivers, in the agreed order.
+// Messages delivered by the ring, in agreed order.
 extension ProcessGroups {
     mutating func delivered(_ message: ProcessGroupMessage, sender: NodeID) -> [Effect] {
         switch message {
@@ -171,7 +171,7 @@ extension ProcessGroups {
         _ payload: ArraySlice<UInt8>, to group: GroupName, from sender: GroupMember
     ) -> [Effect] {
         guard groups[group]?.contains(sender) == true else {
-            // Sent in an older configuration, before the sender and this node saw each other in the group.
+            // The message was sent in an older configuration, before this node knew that the sender was in the group.
             return [.report(.init(.debug, "dropped a message from \(sender): not yet a member of \(group)"))]
         }
         var receivers: [UInt32] = []
@@ -251,7 +251,7 @@ extension ProcessGroups {
 }
 
 extension ProcessGroups {
-    /// Tells the local members of a group, and completes the joining of those in `joined`.
+    /// Notifies the local members of a group, and completes the joins of any local processes in `joined`.
     private mutating func notify(
         _ group: GroupName, joined: [GroupMembershipChange] = [], left: [GroupMembershipChange] = []
     ) -> [Effect] {
@@ -271,7 +271,7 @@ extension ProcessGroups {
         GroupMembershipChange(member, GroupChangeReason(rawValue: reason) ?? other)
     }
 
-    /// False when the member was there already.
+    /// Adds a member. Returns false if it was already in the group.
     private mutating func insert(_ member: GroupMember, into group: GroupName) -> Bool {
         var members = groups[group] ?? []
         let place = members.firstIndex { $0 >= member } ?? members.count
@@ -281,7 +281,7 @@ extension ProcessGroups {
         return true
     }
 
-    /// False when the member was not there.
+    /// Removes a member. Returns false if it was not in the group.
     private mutating func remove(_ member: GroupMember, from group: GroupName) -> Bool {
         guard let place = groups[group]?.firstIndex(of: member) else { return false }
         groups[group]?.remove(at: place)

@@ -1,20 +1,23 @@
 package import ClusterTypes
 
-/// When what the resource manager says may leave the node: at once as long as it says little. When hundreds of operations begin and end,
-/// their messages wait for each other for some milliseconds: each packet has the token go round a few times, on all nodes, which costs
-/// more than what the operations themselves need.
+/// Decides when the resource manager's messages are sent: immediately under light load, and in batches under heavy
+/// load.
+///
+/// When hundreds of operations start and finish, messages are held for a few milliseconds so that they share packets.
+/// Each packet causes several token rotations on all nodes, which would cost more than the operations themselves.
 package struct SendingPace {
-    /// Between two packets, once so many went out that nobody waits for any single one.
+    /// The minimum time between packets once the burst allowance is used up.
     package static let pause = Duration.milliseconds(4)
-    /// So long a silence is made up for, by packets that go at once: more of them than the recovery of a few services takes.
+    /// The maximum idle time that counts toward the burst allowance. It allows more immediate packets than recovering a
+    /// few resources needs.
     private static let arrears = Duration.milliseconds(128)
 
-    /// When the next packet would have been due, had there been no silence.
+    /// The time at which the next packet is due. It is in the past while some burst allowance remains.
     private var due = Instant.origin
 
     package init() {}
 
-    /// When the next packet may leave.
+    /// Returns the earliest time at which the next packet may be sent.
     package func next(at now: Instant) -> Instant { max(now, due) }
 
     package mutating func sent(at now: Instant) {

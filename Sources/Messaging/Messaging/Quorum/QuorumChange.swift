@@ -1,22 +1,22 @@
 package import ClusterTypes
 
-/// A change of votes that an operator or a program asks for while the cluster runs.
+/// A vote change that an administrator or a client requests at runtime.
 ///
 /// - Source: votequorum_setvotes(3), votequorum_setexpected(3), `quorum.cancel_wait_for_all` of cmap_keys(7).
 package enum QuorumChange: Sendable, Equatable {
-    /// All nodes of this partition expect this many votes.
+    /// Sets the expected votes on all nodes of this partition.
     case expectedVotes(UInt32)
     case votes(NodeID, UInt32)
-    /// This partition no longer waits for all nodes.
+    /// Cancels wait_for_all in this partition.
     case cancelWaitForAll
 }
 
-/// Why a change of votes is refused.
+/// The reason why a vote change is rejected.
 package enum QuorumRefusal: Error, Sendable, Equatable, CustomStringConvertible {
-    /// Quorum is not decided by votes here.
+    /// No quorum provider is configured.
     case noProvider
     case unknownNode(NodeID)
-    /// Fewer than the votes that are present, or so many that this partition would lose quorum.
+    /// The value is less than the votes present, or so high that this partition would lose quorum.
     case expectedVotesOutOfRange(UInt32, totalVotes: UInt32)
     /// The partition would have no quorum with these votes.
     case votesOutOfRange(UInt32, totalVotes: UInt32, quorum: UInt32)

@@ -1,16 +1,16 @@
 package import ClusterTypes
 
-/// What a node knows of the cluster's quorum device: a program beside each daemon, such as corosync-qdevice, that asks a third
-/// place which partition may have further votes.
+/// A node's view of the quorum device. A client on each node, such as corosync-qdevice, asks an external arbitrator
+/// which partition gets the device's votes.
 ///
 /// - Source: votequorum(5), corosync-qdevice(8); the rules of corosync's votequorum.c.
 package struct QuorumDevice: Sendable, Equatable {
-    /// What is configured.
+    /// The device's configuration.
     package struct Rules: Sendable, Equatable {
         package var votes: UInt32
-        /// The device counts as lost when its program has said nothing for this long.
+        /// The device is considered lost if its client has not polled for this long.
         package var timeout: Duration
-        /// A new ring waits this long for what the device says about it.
+        /// How long a new ring waits for the device's vote.
         package var synchronisationTimeout: Duration
 
         package init(
@@ -22,54 +22,54 @@ package struct QuorumDevice: Sendable, Equatable {
         }
     }
 
-    /// What the program on one node has said.
+    /// The device status that the client on one node has reported.
     package struct Word: OptionSet, Sendable, Equatable {
         package let rawValue: UInt8
         package init(rawValue: UInt8) { self.rawValue = rawValue }
 
         package static let isRegistered = Word(rawValue: 1)
-        /// It has spoken within the timeout.
+        /// The client has polled within the timeout.
         package static let isAlive = Word(rawValue: 2)
         /// This node's partition has the device's votes.
         package static let castsVote = Word(rawValue: 4)
-        /// The device alone is enough for quorum.
+        /// `master_wins`: the device's vote alone is enough for quorum.
         package static let wins = Word(rawValue: 8)
 
-        /// The device has spoken, and does not vote for this node's partition.
+        /// Whether the device is alive and withholds its votes from this node's partition.
         package var denies: Bool { contains(.isAlive) && !contains(.castsVote) }
     }
 
-    /// As the first program called it that registered, on any node; empty while none has.
+    /// The name given by the first client that registered on any node; empty if none has.
     package var name = ""
     package var votes: UInt32
-    /// What the program on this node has said.
+    /// The status reported by the client on this node.
     package var word: Word = []
-    /// The new ring waits for the device.
+    /// Whether the new ring is waiting for the device's vote.
     var isAwaited = false
 
-    /// The longest name, in bytes.
+    /// The maximum length of a name, in bytes.
     package static let nameLimit = 254
 }
 
-/// What the program of a quorum device asks the daemon beside it.
+/// A request from the quorum device's client to the local daemon.
 ///
 /// - Source: votequorum_qdevice_register(3), …_unregister(3), …_update(3), …_poll(3), …_master_wins(3).
 package enum QuorumDeviceRequest: Sendable, Equatable {
     case register(name: String)
     case unregister(name: String)
     case rename(String, to: String)
-    /// The device is alive; whether this partition has its votes, and for which ring that was decided.
+    /// Reports that the device is alive, whether it votes for this partition, and the ring to which that applies.
     case poll(name: String, castsVote: Bool, ring: RingID)
     case setWins(name: String, Bool)
 }
 
-/// Why a quorum device's program is refused.
+/// The reason why a quorum device request is rejected.
 package enum QuorumDeviceRefusal: Error, Sendable, Equatable {
-    /// What is configured cannot go together with a quorum device.
+    /// The quorum settings are incompatible with a quorum device.
     case notWithTheseRules
     case notRegistered
-    /// Another device is registered in this cluster.
+    /// A different device is registered in this cluster.
     case otherDevice(String)
-    /// What it says is about another ring than the present one.
+    /// The request refers to a ring other than the current one.
     case otherRing
 }

@@ -1,48 +1,48 @@
 package import ClusterConfiguration
 package import ClusterTypes
 
-/// How votes become a decision: the settings of votequorum(5) for this node.
+/// This node's votequorum(5) settings.
 package struct QuorumRules: Sendable, Equatable {
-    /// False: no provider is configured and every partition is quorate.
+    /// False if no provider is configured, in which case every partition is quorate.
     package var isEnabled = true
-    /// The votes of this node; 0 is a node that never counts.
+    /// This node's votes. A node with 0 votes never counts toward quorum.
     package var votes: UInt32 = 1
-    /// The votes of all nodes together.
+    /// The total votes of all nodes.
     package var expectedVotes: UInt32
-    /// Each of two nodes stays quorate when the other fails; fencing decides a split.
+    /// `two_node`: each node stays quorate when the other fails, and fencing resolves a network partition.
     package var isTwoNode = false
-    /// After a start, quorum comes only when all votes have been seen together once.
+    /// `wait_for_all`: after startup, the partition is not quorate until all votes have been present at the same time.
     package var waitsForAll = false
-    /// `waitsForAll` is not configured: it changes with `isTwoNode`.
+    /// Whether `wait_for_all` is unset, so that `waitsForAll` follows `isTwoNode`.
     package var waitForAllFollowsTwoNode = false
     package var tieBreaker = QuorumSettings.TieBreaker.none
-    /// `last_man_standing_window`: a quorate partition expects only its own votes when it has lost no node for this
-    /// long. `nil`: never.
+    /// `last_man_standing_window`: after this long without losing a node, a quorate partition lowers its expected votes
+    /// to the votes present. `nil` disables this.
     package var lastManStandingWindow: Duration?
-    /// A node that leaves cleanly takes its expected votes with it, down to `expectedVotes`.
+    /// `allow_downscale`: when a node leaves cleanly, the expected votes are reduced, but not below `expectedVotes`.
     package var allowsDownscale = false
-    /// The most votes ever expected are remembered on disk.
+    /// `expected_votes_tracking`: the highest expected votes so far are stored on disk.
     package var tracksExpectedVotes = false
-    /// What the disk remembers; 0 when nothing.
+    /// The expected votes stored on disk; 0 if there are none.
     package var trackedExpectedVotes: UInt32 = 0
-    /// `nil`: none is configured.
+    /// `nil` if no quorum device is configured.
     package var device: QuorumDevice.Rules?
 
-    /// Whether a quorum device may take part beside the other rules.
+    /// Whether the other settings are compatible with a quorum device.
     var allowsDevice: Bool {
         !(isTwoNode && device != nil) && tieBreaker == .none && lastManStandingWindow == nil && !allowsDownscale
     }
 
     package init(expectedVotes: UInt32) { self.expectedVotes = expectedVotes }
 
-    /// What the cluster starts with: a remembered number of votes counts more than a configured one that is lower.
+    /// The expected votes at startup. With tracking, the stored value is used if it is higher than the configured one.
     var initialExpectedVotes: UInt32 { tracksExpectedVotes ? max(expectedVotes, trackedExpectedVotes) : expectedVotes }
 }
 
 extension QuorumRules {
-    /// The rules for one node of a cluster with these settings.
+    /// Creates the quorum rules for one node.
     ///
-    /// - Parameter trackedExpectedVotes: what the disk remembers.
+    /// - Parameter trackedExpectedVotes: the expected votes stored on disk.
     package init(_ settings: ClusterSettings, localNode: NodeID, trackedExpectedVotes: UInt32 = 0) {
         let quorum = settings.quorum
         self.init(expectedVotes: UInt32(clamping: settings.expectedVotes))
@@ -63,7 +63,7 @@ extension QuorumRules {
         }
     }
 
-    /// The settings that only a restart changes, among those that differ from `other`.
+    /// Returns the names of the settings that differ from `other` and require a restart to change.
     ///
     /// - Source: votequorum(5): only votes, expected votes and two_node change while the cluster runs.
     func fixedSettings(thatDifferFrom other: QuorumRules) -> [String] {

@@ -1,7 +1,7 @@
 package import ClusterConfiguration
 package import ClusterTypes
 
-/// All that tools show about quorum: what votequorum_getinfo(3) and the keys `runtime.votequorum.*` tell.
+/// The full quorum status, as reported by votequorum_getinfo(3) and the `runtime.votequorum.*` keys.
 package struct QuorumStatus: Sendable, Equatable {
     package enum NodeState: UInt8, Sendable {
         case member = 1
@@ -14,36 +14,36 @@ package struct QuorumStatus: Sendable, Equatable {
         package var state: NodeState
         package var votes: UInt32
         package var expectedVotes: UInt32
-        /// What the program of its quorum device has said.
+        /// The quorum device status on this node.
         package var device: QuorumDevice.Word
     }
 
-    /// The decision.
+    /// The current quorum decision.
     package var view: QuorumView
-    /// Every node ever seen, ascending.
+    /// Every node ever seen, sorted by ID.
     package var nodes: [Node]
-    /// The most votes that any member expects.
+    /// The highest expected votes of any member.
     package var highestExpectedVotes: UInt32
-    /// Of the members, without those of a quorum device.
+    /// The total votes of the members, excluding the quorum device.
     package var memberVotes: UInt32
     package var quorum: UInt32
     package var isTwoNode: Bool
     package var waitsForAll: Bool
-    /// It waits now.
+    /// Whether the partition is currently waiting for all nodes.
     package var isWaitingForAll: Bool
     package var isLastManStanding: Bool
     package var tieBreaker: QuorumSettings.TieBreaker
     package var allowsDownscale: Bool
-    /// Downscaling stops here.
+    /// The lower limit on expected votes for `allow_downscale`.
     package var expectedVotesBarrier: UInt32
-    /// The most votes ever expected, as remembered on disk; 0 when that is off.
+    /// The highest expected votes stored on disk; 0 if tracking is off.
     package var trackedExpectedVotes: UInt32
-    /// The lowest and highest node of the last quorate partition; `nil` before there was one.
+    /// The lowest and highest node IDs of the last quorate partition; `nil` if there has not been one.
     package var lowestNode: NodeID?
     package var highestNode: NodeID?
-    /// Empty: no quorum device is registered anywhere.
+    /// Empty if no quorum device is registered on any node.
     package var deviceName: String
     package var deviceVotes: UInt32
-    /// False: other settings forbid a quorum device.
+    /// False if other settings are incompatible with a quorum device.
     package var allowsDevice: Bool
 }

@@ -1,24 +1,24 @@
 internal import ClusterConfiguration
 internal import ClusterTypes
 
-/// Decides which half of a partition that broke in two keeps quorum.
+/// Decides which half keeps quorum when a partition splits evenly.
 ///
-/// A half *keeps* quorum, it never gains it: the nodes that came together from a quorate partition must hold half of the
-/// votes by themselves, and one node of that partition, chosen by all its members alike, must be among them.
+/// A half can *keep* quorum but never gain it. The nodes that came from the quorate partition must have half of the
+/// votes on their own, and must include the tie-breaker node, which all members of that partition choose identically.
 ///
 /// - Source: votequorum(5), auto_tie_breaker.
-/// - Deviation: Corosync also lets nodes win that did not come from the quorate partition, so that after several changes
-///   each half could find a node of its own to win by.
+/// - Deviation: Corosync also counts nodes that did not come from the quorate partition, so after several membership
+///   changes each half could find its own tie-breaker node.
 struct TieBreaker: Sendable, Equatable {
     private let rule: QuorumSettings.TieBreaker
-    /// The members of the last quorate partition of this node, ascending; empty before there was one.
+    /// The sorted members of this node's last quorate partition; empty if there has not been one.
     private(set) var quorateMembers: [NodeID] = []
 
     init(_ rule: QuorumSettings.TieBreaker) { self.rule = rule }
 
     var isOn: Bool { rule != .none }
 
-    /// This partition is quorate with these members.
+    /// Records the members of the current quorate partition.
     mutating func becameQuorate(members: [NodeID]) { quorateMembers = members }
 
     /// The node whose half keeps quorum.
@@ -31,6 +31,6 @@ struct TieBreaker: Sendable, Equatable {
         }
     }
 
-    /// A half with these members that moved together from the quorate partition keeps quorum.
+    /// Returns whether the nodes that came together from the quorate partition include the tie-breaker node.
     func keepsQuorum(_ together: [NodeID]) -> Bool { node.map { together.contains($0) } ?? false }
 }

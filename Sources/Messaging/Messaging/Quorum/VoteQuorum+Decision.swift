@@ -1,8 +1,8 @@
 package import ClusterTypes
 
-// How votes become a decision.
+// The quorum calculation.
 extension VoteQuorum {
-    /// The votes of this partition: of all members, and of the quorum device when it has chosen them.
+    /// The votes of all members, plus those of the quorum device if it votes for this partition.
     var totalVotes: UInt32 { sum(voters) }
 
     private func sum(_ voters: [Voter]) -> UInt32 { memberVotes(voters).addingSaturated(deviceVotes(among: voters)) }
@@ -11,17 +11,18 @@ extension VoteQuorum {
         voters.reduce(0) { $1.state == .member ? $0.addingSaturated($1.votes) : $0 }
     }
 
-    /// All members expect this many votes.
+    /// Sets the expected votes of all members.
     mutating func expectAll(_ votes: UInt32) {
         expectedVotes = votes
         for index in voters.indices where voters[index].state == .member { voters[index].expectedVotes = votes }
     }
 
-    /// Decides anew.
+    /// Recalculates quorum.
     ///
     /// - Parameters:
-    ///   - allowsDecrease: the votes needed may become fewer.
-    ///   - shrinks: from now on only those present are expected (but never fewer than is configured, when downscaling).
+    ///   - allowsDecrease: whether the number of votes needed may decrease.
+    ///   - shrinks: whether to lower the expected votes to the votes present. With `allow_downscale`, they never fall
+    ///     below the configured value.
     mutating func decide(allowsDecrease: Bool = false, shrinks: Bool = false) {
         let total = totalVotes
         expectedVotes = max(expectedVotes, memberVotes(voters).addingSaturated(device.votes))
@@ -48,13 +49,14 @@ extension VoteQuorum {
 
     private var hasTwoNodes: Bool { rules.isTwoNode && voters.count { $0.state == .member } <= 2 }
 
-    /// More than half of what is expected, and of what is there.
+    /// Returns the votes needed for quorum: a majority of both the expected votes and the votes present.
     private func votesNeeded(of voters: [Voter], expected: UInt32?) -> UInt32 {
         let highest = expected ?? voters.reduce(0) { $1.state == .member ? max($0, $1.expectedVotes) : $0 }
         return max(highest.addingSaturated(2) / 2, sum(voters).addingSaturated(2) / 2)
     }
 
-    /// Half of the votes stay quorate when the tie breaker is among them and those lost cannot be quorate themselves.
+    /// Returns whether exactly half of the votes keep quorum. They do if they include the tie-breaker node and the lost
+    /// nodes cannot be quorate on their own.
     private func winsTie(_ total: UInt32) -> Bool {
         guard tieBreaker.isOn, total == expectedVotes / 2, tieBreaker.keepsQuorum(heirs) else { return false }
         let inherited = voters.filter { $0.state == .member && heirs.contains($0.node) }
@@ -63,9 +65,9 @@ extension VoteQuorum {
     }
 }
 
-// What tools ask and want.
+// Queries and administrative changes.
 extension VoteQuorum {
-    /// The decision now.
+    /// The current quorum decision.
     package var view: QuorumView {
         guard rules.isEnabled else {
             return QuorumView(
@@ -99,7 +101,7 @@ extension VoteQuorum {
             deviceName: device.name, deviceVotes: device.votes, allowsDevice: rules.allowsDevice)
     }
 
-    /// Why a change cannot be made; `nil` when it can.
+    /// Returns the reason why a change would be rejected, or `nil` if it is allowed.
     ///
     /// - Source: the checks of votequorum_setexpected(3) and votequorum_setvotes(3) in corosync.
     package func refusal(of change: QuorumChange) -> QuorumRefusal? {
@@ -123,7 +125,7 @@ extension VoteQuorum {
         }
     }
 
-    /// The messages that make a change everywhere; it must not be one that is refused.
+    /// Returns the multicasts that apply a change on all nodes. The change must have passed `refusal(of:)`.
     package func request(_ change: QuorumChange) -> [Effect] {
         switch change {
         case .expectedVotes(let votes):
@@ -145,7 +147,7 @@ extension VoteQuorum {
         }
     }
 
-    /// The configuration was read again: takes over what may change while the cluster runs, and tells the others.
+    /// Applies the reloaded settings that can change at runtime, and announces them to the other nodes.
     mutating func rulesChanged(_ new: QuorumRules) -> [Effect] {
         guard rules.isEnabled else { return [] }
         let fixed = rules.fixedSettings(thatDifferFrom: new)
@@ -161,7 +163,8 @@ extension VoteQuorum {
         let expected =
             rules.tracksExpectedVotes ? max(new.expectedVotes, rules.trackedExpectedVotes) : new.expectedVotes
         let (isChanged, before) = (expected != expectedVotes, view)
-        // With the last peer of a pair `two_node` goes. Who is alone must not lack quorum until its own message is back.
+        // Removing the peer of a two-node cluster also removes `two_node`. The remaining node must not lose quorum
+        // while it waits for its own message to be delivered.
         if voters.count(where: { $0.state == .member }) == 1 { expectAll(expected) }
         var info = localInfo
         info.votes = new.votes

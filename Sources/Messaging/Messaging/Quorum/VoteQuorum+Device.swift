@@ -1,18 +1,19 @@
 internal import ClusterTypes
 
-// A quorum device has votes that count for the partition which a third place has chosen.
+// The quorum device's votes, which count for the partition that an external arbitrator chooses.
 //
-// Its program on each node says so, and the nodes tell each other, so that all members of a partition decide alike: the device votes for
-// it when it does on one of them, and on none of them denies it. A denial counts, since the device may have turned to others after the one
-// who had its vote died, and before anybody here has noticed that. A new ring decides only when every program that was alive has spoken.
+// The device's client reports its vote on each node, and the nodes exchange these reports so that all members of a
+// partition reach the same decision. The votes count if the device grants them on at least one node and denies them on
+// none. A denial takes precedence because the device may have switched to another partition after the node that had its
+// vote died, and before this partition noticed. A new ring decides quorum only after every live client has reported.
 //
-// - Deviation: corosync counts the device's votes on those nodes only whose own program casts them; nodes of one ring can then
-//   differ about quorum.
+// - Deviation: Corosync counts the device's votes only on the nodes whose own client casts them, so nodes in the same
+//   ring can disagree about quorum.
 extension VoteQuorum {
-    /// A program may register a device that is not configured: it has no votes then.
+    /// The device's settings. A client may register a device that is not configured, which then has no votes.
     private var deviceRules: QuorumDevice.Rules { rules.device ?? QuorumDevice.Rules(votes: 0) }
 
-    /// The device's votes for this partition.
+    /// Returns the votes that the device contributes to this partition.
     func deviceVotes(among voters: [Voter]) -> UInt32 {
         var isCast = false
         for voter in voters where voter.state == .member {
@@ -22,12 +23,12 @@ extension VoteQuorum {
         return isCast ? device.votes : 0
     }
 
-    /// The device has chosen this partition, and needs nobody else.
+    /// Whether the device votes for this partition and `master_wins` makes that sufficient for quorum.
     var deviceWins: Bool {
         deviceVotes(among: voters) > 0 && voters.contains { $0.state == .member && $0.device.contains(.wins) }
     }
 
-    /// Why the device's program cannot have what it asks for; `nil` when it can.
+    /// Returns the reason why a device request would be rejected, or `nil` if it is allowed.
     ///
     /// - Source: the order of the checks in corosync's votequorum.c.
     package func refusal(of request: QuorumDeviceRequest) -> QuorumDeviceRefusal? {
@@ -48,7 +49,7 @@ extension VoteQuorum {
         }
     }
 
-    /// The device's program asks for something that is not refused.
+    /// Applies a device request that has passed `refusal(of:)`.
     package mutating func deviceRequested(_ request: QuorumDeviceRequest) -> [Effect] {
         let before = device.word
         switch request {
@@ -73,7 +74,7 @@ extension VoteQuorum {
         }
     }
 
-    /// The device's program has said nothing for the whole timeout.
+    /// Handles the device timeout: its client has not polled in time.
     package mutating func deviceTimerFired() -> [Effect] {
         guard device.word.contains(.isAlive) else { return endWaiting() }
         device.word.subtract([.isAlive, .castsVote])
@@ -83,15 +84,15 @@ extension VoteQuorum {
         return [.report(report), tellOwnWord()] + endWaiting()
     }
 
-    /// A new ring: what the device said of the last one holds no longer, once it has spoken again.
+    /// Starts waiting for the device's vote on a new ring, which will replace its vote on the previous ring.
     mutating func awaitDevice() -> [Effect] {
         device.isAwaited = device.word.isSuperset(of: [.isRegistered, .isAlive])
         guard device.isAwaited else { return [] }
         return [.armDeviceTimeout(after: deviceRules.synchronisationTimeout)]
     }
 
-    /// Where the device denies its votes they are gone at once: the message that tells the others comes back only while all of the ring
-    /// are alive, and the device may turn to others now.
+    /// Drops the device's votes immediately if it denies them. Waiting for our own multicast would be unsafe: it is
+    /// delivered only while all members are alive, and the device may already be voting for another partition.
     private mutating func heedDenial() -> [Effect] {
         guard !isSynchronising, device.word.denies,
             let own = voters.firstIndex(where: { $0.node == localNode })
@@ -103,7 +104,8 @@ extension VoteQuorum {
         return takeEffects()
     }
 
-    /// What this node has told comes back, perhaps in a later ring than it was told for: then the others must hear what holds now.
+    /// Handles the delivery of this node's own device status. It may be outdated if the ring has changed since it was
+    /// sent, in which case the current status is sent again.
     mutating func heard(own word: QuorumDevice.Word) -> QuorumDevice.Word {
         if word != device.word, !isSynchronising { effects.append(tellOwnWord()) }
         return device.word.denies ? device.word : word.intersection(device.word)
@@ -120,7 +122,7 @@ extension VoteQuorum {
         .nodeInfo(.init(node: 0, votes: device.votes, expectedVotes: 0, flags: []))
     }
 
-    /// Another node tells the votes of the device. Who is quorate knows better.
+    /// Handles another node's report of the device's votes. An inquorate node defers to a quorate one.
     mutating func deviceVotesTold(_ votes: UInt32, by sender: NodeID) {
         let isBetterInformed = !isQuorate && voters.contains { $0.node == sender && $0.isQuorate }
         device.votes = isBetterInformed ? votes : max(device.votes, votes)
@@ -145,7 +147,7 @@ extension VoteQuorum {
 }
 
 extension VoteQuorumMessage.Flags {
-    /// The flags that say what a node's device program has said.
+    /// The mapping between device status bits and message flags.
     private static let words: [(QuorumDevice.Word, Self)] = [
         (.isRegistered, .deviceIsRegistered), (.isAlive, .deviceIsAlive), (.castsVote, .deviceCastsVote),
         (.wins, .deviceWins),

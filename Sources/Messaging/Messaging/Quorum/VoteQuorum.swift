@@ -1,29 +1,30 @@
 internal import ClusterConfiguration
 package import ClusterTypes
 
-/// Decides from the votes of the ring's members whether this partition may act.
+/// Decides from the votes of the ring's members whether this partition is quorate.
 ///
-/// Every member tells its votes when a ring synchronises; the decision is taken when that is complete, so all members
-/// of the ring decide from the same numbers. Changes at run time are messages too, applied in the agreed order.
+/// Every member announces its votes when a ring synchronises. Quorum is decided once that is complete, so all members
+/// use the same numbers. Runtime changes are also messages, applied in agreed order.
 ///
 /// - Source: votequorum(5) for the rules, corosync's votequorum.c for messages and flags.
-/// - Deviation: 1. during a synchronisation nothing is decided from half of the numbers; 2. see `TieBreaker`;
-///   3. votes, not nodes, are counted when expected votes shrink, and never below the configured number when a node left.
+/// - Deviation: (1) quorum is never decided from incomplete votes during a synchronisation; (2) see `TieBreaker`; (3)
+///   when expected votes shrink, votes are counted rather than nodes, and a node that leaves never lowers them below
+///   the configured value.
 package struct VoteQuorum: Sendable {
     package enum Effect: Equatable {
         case multicast(VoteQuorumMessage)
         case changed(QuorumView)
-        /// Expect votes of those present only, after this time without a loss; again, when it is running.
+        /// Starts or restarts the last_man_standing timer, after which only the votes present are expected.
         case armLastManStanding(after: Duration)
         case cancelLastManStanding
-        /// Wait this long for the quorum device's program to speak; again, when it is running.
+        /// Starts or restarts the timer for the quorum device's next poll.
         case armDeviceTimeout(after: Duration)
         case cancelDeviceTimeout
-        /// The quorum device has spoken about the new ring, or has had its time.
+        /// The quorum device has voted on the new ring, or has timed out.
         case deviceAnswered
-        /// Remember the most votes ever expected.
+        /// Stores the highest expected votes so far on disk.
         case storeExpectedVotes(UInt32)
-        /// This node has told the others that it leaves.
+        /// This node's announcement that it is leaving has been delivered.
         case leavingAnnounced
         case report(MessagingReport)
     }
@@ -33,9 +34,9 @@ package struct VoteQuorum: Sendable {
         var votes: UInt32
         var expectedVotes: UInt32
         var state: QuorumStatus.NodeState
-        /// It said that its partition is quorate.
+        /// Whether the node reported that its partition is quorate.
         var isQuorate = false
-        /// What its quorum device said.
+        /// The quorum device status that the node reported.
         var device: QuorumDevice.Word = []
     }
 
@@ -43,9 +44,9 @@ package struct VoteQuorum: Sendable {
     var rules: QuorumRules
     package internal(set) var ring: RingID
     var members: [NodeID]
-    /// All nodes ever heard of, ascending; this node is one of them.
+    /// All nodes ever seen, including this one, sorted by ID.
     var voters: [Voter]
-    /// The votes of all nodes, as far as this node knows.
+    /// The total votes of all nodes, as far as this node knows.
     var expectedVotes: UInt32
     /// Expected votes do not shrink below this when nodes leave.
     var expectedVotesBarrier: UInt32
@@ -54,12 +55,13 @@ package struct VoteQuorum: Sendable {
     var isWaitingForAll: Bool
     var tieBreaker: TieBreaker
     package internal(set) var device: QuorumDevice
-    /// The members that came along from the last partition, if it was quorate; else nobody.
+    /// The members that came from the previous partition if it was quorate; otherwise empty.
     var heirs: [NodeID] = []
     private var isFirst = true
     private var isLeaving = false
     private(set) var isSynchronising = false
-    /// A member of a quorate partition told its numbers during this synchronisation, and they may be lower.
+    /// Whether a member of a quorate partition announced its numbers during this synchronisation, so quorum may
+    /// decrease.
     private var mayDecrease = false
     private var isShrinkDue = false
     var effects: [Effect] = []
@@ -81,7 +83,7 @@ package struct VoteQuorum: Sendable {
 
     package mutating func synchronisationBegan(ring: RingID, members: [NodeID], together: [NodeID]) -> [Effect] {
         self.ring = ring
-        // An interrupted synchronisation decided nothing: the nodes still come from the partition before it.
+        // An interrupted synchronisation decides nothing, so the nodes still come from the partition before it.
         heirs = isQuorate ? together : []
         isSynchronising = true
         mayDecrease = false
@@ -104,7 +106,8 @@ package struct VoteQuorum: Sendable {
         return device.name.isEmpty ? own : own + [.multicast(.deviceRegistration(isOn: true, name: device.name))]
     }
 
-    /// All members have told their votes; the driver announces the `view` when every service is done.
+    /// Decides quorum once all members have announced their votes. The driver announces `view` when every service is
+    /// done.
     package mutating func activate() -> [Effect] {
         decide(allowsDecrease: mayDecrease)
         isSynchronising = false
@@ -140,7 +143,7 @@ package struct VoteQuorum: Sendable {
         return takeEffects()
     }
 
-    /// No node was lost for the whole window.
+    /// Handles the end of a `last_man_standing_window` in which no node was lost.
     package mutating func lastManStandingTimerFired() -> [Effect] {
         let before = view
         if isSynchronising { isShrinkDue = true } else { shrink() }
@@ -148,10 +151,10 @@ package struct VoteQuorum: Sendable {
         return takeEffects()
     }
 
-    /// This node is about to leave; tells the others when that matters to them.
+    /// Announces that this node is leaving, if `allow_downscale` requires that.
     ///
-    /// - Returns: nothing when there is nothing to tell; else `leavingAnnounced` follows when the message has been
-    ///   delivered here.
+    /// - Returns: no effects if no announcement is needed. Otherwise, `leavingAnnounced` follows once the message has
+    ///   been delivered locally.
     package mutating func leave() -> [Effect] {
         guard rules.isEnabled, rules.allowsDownscale, !isLeaving else { return [] }
         isLeaving = true
@@ -179,7 +182,7 @@ extension VoteQuorum {
     private mutating func apply(_ info: VoteQuorumMessage.NodeInfo) {
         let node = NodeID(info.node)
         let isFromQuorateSide = !isQuorate && info.flags.contains(.quorate)
-        // Whoever is quorate knows the expected votes better, as they may have been changed while the cluster ran.
+        // Adopt a quorate node's expected votes, because they may have been changed at runtime.
         if isFromQuorateSide, info.expectedVotes > 0 { expectedVotes = info.expectedVotes }
         let isLeaving = info.flags.contains(.leaving)
         let isBetterInformed = info.flags.contains(.quorate) || rules.tracksExpectedVotes
@@ -198,7 +201,7 @@ extension VoteQuorum {
             allowsDecrease: isFromQuorateSide || isLeaving, shrinks: isLeaving && rules.allowsDownscale)
     }
 
-    /// Decides now, or when all members have told their votes.
+    /// Recalculates quorum now or, during a synchronisation, once all members have announced their votes.
     private mutating func decideWhenComplete(allowsDecrease: Bool = false, shrinks: Bool = false) {
         if isSynchronising {
             if allowsDecrease { mayDecrease = true }
@@ -221,7 +224,7 @@ extension VoteQuorum {
         if isQuorate, rules.lastManStandingWindow != nil { decide(allowsDecrease: true, shrinks: true) }
     }
 
-    /// Counting those present as all there are is right only when every node has one vote.
+    /// Disables last_man_standing, which is correct only if every node has one vote.
     private mutating func endLastManStanding(because node: NodeID, votes: UInt32) {
         guard rules.lastManStandingWindow != nil else { return }
         rules.lastManStandingWindow = nil

@@ -1,13 +1,13 @@
 package import ClusterTypes
 
-/// The messages of corosync's votequorum service that this node understands.
+/// A message of Corosync's votequorum service.
 ///
-/// - Source: `struct req_exec_quorum_nodeinfo`, `…_reconfigure`, `…_qdevice_reg` and `…_qdevice_reconfigure` of votequorum.c: the
-///   header, then packed numbers and names of 255 bytes that end with a zero.
+/// - Source: `struct req_exec_quorum_nodeinfo`, `…_reconfigure`, `…_qdevice_reg` and `…_qdevice_reconfigure` of
+///   votequorum.c: the header, followed by packed numbers and NUL-terminated names of 255 bytes.
 package enum VoteQuorumMessage: Equatable, Sendable {
     case nodeInfo(NodeInfo)
     case reconfigure(parameter: UInt8, node: NodeID, value: UInt32)
-    /// The program of a quorum device has begun or ended on the sender; also told to each new ring.
+    /// A quorum device was registered or unregistered on the sender. The registration is repeated in each new ring.
     case deviceRegistration(isOn: Bool, name: String)
     case deviceRenaming(String, to: String)
 
@@ -37,7 +37,7 @@ package enum VoteQuorumMessage: Equatable, Sendable {
         static let cancelWaitForAll: UInt8 = 3
     }
 
-    /// Votes above this are not believed: the limit of votequorum's own counters.
+    /// The highest vote count accepted in a message: the limit of votequorum's own counters.
     static let voteLimit: UInt32 = 1_000_000
 }
 

@@ -1,11 +1,11 @@
 package import ClusterTypes
 
-/// The nodes of a ring once all its services are synchronised, and what has changed since the last such ring.
+/// The members of a fully synchronised ring, and the changes since the previous one.
 ///
-/// A node that was away in between counts as left and joined.
+/// A node that left and returned in between appears in both `left` and `joined`.
 package struct NodeMembership: Sendable, Equatable {
     package var ring: RingID
-    /// Ascending, as the lists below.
+    /// Sorted by ID, as are `joined` and `left`.
     package var members: [NodeID]
     package var joined: [NodeID]
     package var left: [NodeID]

@@ -1,15 +1,15 @@
 internal import ClusterTypes
 
-/// Brings the services of all members of a new ring to the same state, service by service, before they go on.
+/// Synchronises the state of each service among the members of a new ring before normal operation resumes.
 ///
-/// Every member announces its services; the union is worked through in ascending order. For each service every member
-/// sends its state and then a barrier; when the barriers of all members have been delivered, the service activates the
-/// new state. Since barriers are ordered among all messages, every member activates at the same place in the order.
+/// Every member announces its services, and the union is processed in ascending order. For each service, every member
+/// sends its state and then a barrier. Once all barriers have been delivered, the service activates the new state.
+/// Barriers are ordered with all other messages, so every member activates at the same point in the order.
 ///
 /// - Source: corosync's sync.c; its messages.
-/// - Deviation: the nodes that moved together are intersected over all rings since the last *completed*
+/// - Deviation: the set of nodes that stayed together is intersected over all rings since the last *completed*
 ///   synchronisation. Corosync keeps only the last transitional configuration, so a node that completed a
-///   synchronisation elsewhere in between could count as never gone.
+///   synchronisation elsewhere in between could appear never to have left.
 struct Synchronisation: Sendable {
     enum Event: Equatable {
         /// These nodes move together from the old ring into the next one.
@@ -19,13 +19,13 @@ struct Synchronisation: Sendable {
     }
 
     enum Effect: Equatable {
-        /// A service of this node begins: `together` came along since the last completed synchronisation.
+        /// Synchronisation begins. `together` lists the nodes that have stayed together since the last completed one.
         case begin(ring: RingID, members: [NodeID], together: [NodeID])
-        /// The service must send its state now; the barrier follows by itself.
+        /// The service must send its state now. The barrier follows automatically.
         case sendState(service: UInt32)
         case multicast(SynchronisationMessage)
         case activate(service: UInt32)
-        /// A new ring came before this service's barrier.
+        /// A new ring formed before this service's barriers were complete.
         case abort(service: UInt32)
         case complete
     }
@@ -45,7 +45,7 @@ struct Synchronisation: Sendable {
     private var services: [UInt32] = []
     private let ownServices: [UInt32]
 
-    /// - Parameter services: the numbers of this node's services that synchronise, in ascending order.
+    /// - Parameter services: the IDs of this node's services that need synchronisation, in ascending order.
     init(services: [UInt32]) { ownServices = services }
 
     var isRunning: Bool { state != .idle }
@@ -87,7 +87,7 @@ struct Synchronisation: Sendable {
     }
 
     private mutating func serviceBuildDelivered(_ ring: RingID, _ more: [UInt32], from sender: NodeID) -> [Effect] {
-        guard ring == self.ring, state == .buildingServices else { return [] }  // Of a ring that is gone.
+        guard ring == self.ring, state == .buildingServices else { return [] }  // The message is for an old ring.
         for service in more where !services.contains(service) { services.append(service) }
         services.sort()
         return hasEverybodyArrived(adding: sender) ? enter(0) : []
@@ -107,7 +107,7 @@ struct Synchronisation: Sendable {
         }
         state = .waiting(index)
         forgetArrivals()
-        // A service that only others have takes part with its barrier alone.
+        // For a service that only other nodes run, send just the barrier.
         let own: [Effect] = ownServices.contains(services[index]) ? [.sendState(service: services[index])] : []
         return own + [.multicast(.barrier(ring))]
     }

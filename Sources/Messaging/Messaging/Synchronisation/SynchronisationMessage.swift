@@ -4,9 +4,9 @@ internal import ClusterTypes
 ///
 /// - Source: `struct req_exec_barrier_message` and `struct req_exec_service_build_message` of sync.c.
 enum SynchronisationMessage: Equatable, Sendable {
-    /// The sender has sent everything that the current service synchronises in this ring.
+    /// The sender has sent all of the current service's state for this ring.
     case barrier(RingID)
-    /// The sender takes part in this ring with these services.
+    /// The sender announces the services that it runs in this ring.
     case serviceBuild(RingID, services: [UInt32])
 
     static let serviceLimit = 128
@@ -31,7 +31,7 @@ enum SynchronisationMessage: Equatable, Sendable {
         }
     }
 
-    /// The whole message with its envelope.
+    /// Encodes the message, including its envelope.
     func encoded() -> [UInt8] {
         switch self {
         case .barrier(let ring):

@@ -1,12 +1,12 @@
-/// The prefix by which several message streams share one ring: a count, the lengths of names, and the names.
+/// The message prefix that lets several streams share one ring: a name count, the name lengths, and the names.
 ///
-/// Corosync sends messages of its services under the name `a`, those of the synchronisation under `sync`.
+/// Corosync uses the name `a` for service messages and `sync` for synchronisation messages.
 /// - Source: `totempg_groups_mcast_joined` of totempg.c.
 enum GroupEnvelope {
     enum Stream: Equatable {
         case services
         case synchronisation
-        /// A stream of a name this node does not use.
+        /// A stream that this node does not use.
         case other
 
         fileprivate var name: [UInt8] {
@@ -20,13 +20,13 @@ enum GroupEnvelope {
 
     private static let servicesName = Array("a".utf8)
     private static let synchronisationName = Array("sync".utf8)
-    /// How nearly every message begins: one name of one byte.
+    /// The prefix of almost every message: a single one-byte name.
     private static let servicesPrefix: [UInt8] = [1, 0, 1, 0, UInt8(ascii: "a")]
 
-    /// More names than this in one message are not sent by anybody.
+    /// The maximum number of names in a message. No known sender uses more.
     private static let nameLimit: UInt16 = 8
 
-    /// Starts a message of a stream; the payload follows. Its first byte is at the returned writer's count.
+    /// Returns a writer that contains the envelope for a stream, ready for the payload to be appended.
     static func begin(_ stream: Stream, payloadCount: Int) -> WireWriter {
         let name = stream.name
         var writer = WireWriter(capacity: 4 + name.count + payloadCount)
@@ -39,7 +39,8 @@ enum GroupEnvelope {
     /// A message without its envelope.
     struct Opened {
         var stream: Stream
-        /// The sender's byte order is the other one: told by the count, which is small in the right order only.
+        /// Whether the sender uses the opposite byte order. This is detected from the name count, which is small only
+        /// in the correct order.
         var isSwapped: Bool
         var payload: ArraySlice<UInt8>
     }

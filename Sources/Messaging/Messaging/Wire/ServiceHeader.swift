@@ -1,4 +1,4 @@
-/// The services of corosync whose messages share the ring, by their numbers in corodefs.h.
+/// The IDs of the Corosync services that share the ring, from corodefs.h.
 package enum ServiceID {
     package static let configurationMap: UInt16 = 0
     package static let administration: UInt16 = 1
@@ -7,9 +7,9 @@ package enum ServiceID {
     package static let voteQuorum: UInt16 = 5
 }
 
-/// The first 16 bytes of every message: which service and function it is for, and its length.
+/// The 16-byte header of every service message, which contains its service, function and length.
 ///
-/// Fields are 8 bytes apart: the number (service × 65536 + function), then the size of the whole message.
+/// It has two 8-byte fields: the ID (service × 65536 + function) and the size of the whole message.
 /// - Source: `struct qb_ipc_request_header` of libqb, `SERVICE_ID_MAKE` of corosync.
 struct ServiceHeader: Equatable {
     static let length = 16

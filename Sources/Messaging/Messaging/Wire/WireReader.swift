@@ -1,6 +1,6 @@
 package import ClusterTypes
 
-/// Why a message of another node could not be read.
+/// The reason why a message could not be decoded.
 package enum MessageFailure: Error, Sendable, Equatable {
     /// The message ends before a field at this offset, in bytes.
     case truncated(offset: Int)
@@ -8,7 +8,7 @@ package enum MessageFailure: Error, Sendable, Equatable {
     case limitExceeded(field: String, value: UInt64, limit: UInt64)
     /// A service or function that this node does not know.
     case unknownFunction(service: UInt16, function: UInt16)
-    /// A field has a value outside its meaning.
+    /// A field has an invalid value.
     case invalidValue(field: String, value: UInt64)
 }
 
@@ -30,7 +30,7 @@ package struct WireReader {
     /// Bytes read so far.
     package private(set) var offset = 0
 
-    /// - Parameter isSwapped: the sender's byte order is the other one.
+    /// - Parameter isSwapped: whether the sender uses the opposite byte order.
     package init(_ bytes: ArraySlice<UInt8>, isSwapped: Bool) {
         self.bytes = bytes
         self.isSwapped = isSwapped
@@ -43,7 +43,7 @@ package struct WireReader {
     package mutating func uint32() throws(MessageFailure) -> UInt32 { try integer() }
     package mutating func uint64() throws(MessageFailure) -> UInt64 { try integer() }
 
-    /// One load instead of a loop over bytes: every message has a dozen of these.
+    /// Reads an integer with a single load instead of a byte loop, because every message has about a dozen of them.
     private mutating func integer<Value: FixedWidthInteger & BitwiseCopyable>() throws(MessageFailure) -> Value {
         let size = MemoryLayout<Value>.size
         guard size <= bytes.count - offset else { throw .truncated(offset: offset + size) }
@@ -52,7 +52,7 @@ package struct WireReader {
         return isSwapped ? Value(bigEndian: value) : Value(littleEndian: value)
     }
 
-    /// The next `count` bytes; `count` may come from outside.
+    /// Returns the next `count` bytes. `count` may be untrusted.
     package mutating func take(_ count: Int) throws(MessageFailure) -> ArraySlice<UInt8> {
         guard count >= 0, count <= bytes.count - offset else { throw .truncated(offset: offset &+ max(0, count)) }
         defer { offset += count }
@@ -66,7 +66,7 @@ package struct WireReader {
         if remainder > 0 { _ = try take(alignment - remainder) }
     }
 
-    /// A text in a field of `room` bytes; it ends at the first zero.
+    /// Reads a NUL-terminated string from a field of `room` bytes.
     package mutating func text(_ room: Int) throws(MessageFailure) -> String {
         String(decoding: try take(room).prefix { $0 != 0 }, as: UTF8.self)
     }
@@ -77,7 +77,7 @@ package struct WireReader {
         return RingID(representative: representative, sequence: try uint64())
     }
 
-    /// `mar_cpg_name_t`: a length, padding, and 128 bytes of which the length counts.
+    /// `mar_cpg_name_t`: a length, padding, and a 128-byte buffer.
     package mutating func groupName() throws(MessageFailure) -> GroupName {
         let length = try uint32()
         try align()

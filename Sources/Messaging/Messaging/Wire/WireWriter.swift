@@ -1,24 +1,24 @@
 package import ClusterTypes
 
-/// Writes numbers, least significant byte first, as a little-endian corosync does.
+/// Encodes a message in little-endian byte order, as Corosync does on a little-endian host.
 ///
-/// Everything is zero until something else is written, so that padding costs nothing.
+/// The buffer is zero-filled in advance, so padding costs nothing.
 package struct WireWriter {
     private var room: [UInt8]
     /// Bytes written so far.
     package private(set) var count = 0
 
-    /// - Parameter capacity: the bytes that will be written; more may be, and fewer.
+    /// - Parameter capacity: the expected size in bytes. The actual size may be larger or smaller.
     package init(capacity: Int) {
         room = []
         room.reserveCapacity(max(0, capacity))
         extend(to: capacity)
     }
 
-    /// What has been written.
+    /// The bytes written so far.
     package var bytes: [UInt8] { count == room.count ? room : Array(room[..<count]) }
 
-    /// Where the next `size` bytes begin.
+    /// Reserves the next `size` bytes and returns their offset.
     private mutating func claim(_ size: Int) -> Int {
         let place = count
         count += size
@@ -26,7 +26,7 @@ package struct WireWriter {
         return place
     }
 
-    /// In blocks: byte by byte, or through the library's generic code for repeated values, it takes much longer.
+    /// Appends zeros in blocks, which is much faster than appending single bytes or using the generic repeat code.
     private mutating func extend(to size: Int) {
         while room.count < size {
             room.append(contentsOf: Self.zeroBlock.prefix(size - room.count))
@@ -44,7 +44,7 @@ package struct WireWriter {
         room.withUnsafeMutableBytes { $0.storeBytes(of: value.littleEndian, toByteOffset: place, as: type(of: value)) }
     }
 
-    // Not one generic function: called from other modules, that would go through the bytes one by one.
+    // These are separate overloads because a generic function, called from another module, would copy byte by byte.
     package mutating func append(_ more: [UInt8]) { more.withUnsafeBytes { put($0) } }
     package mutating func append(_ more: ArraySlice<UInt8>) { more.withUnsafeBytes { put($0) } }
 
@@ -65,12 +65,12 @@ package struct WireWriter {
         if remainder > 0 { zeros(8 - remainder) }
     }
 
-    /// A number and the padding to the next multiple of 8 bytes.
+    /// Writes a number, padded to 8 bytes.
     package mutating func padded(_ value: UInt32) {
         uint64(UInt64(value))
     }
 
-    /// A text in a field of `room` bytes, the last of which is zero.
+    /// Writes a NUL-terminated string in a field of `room` bytes.
     package mutating func text(_ text: String, room: Int) {
         let bytes = Array(text.utf8.prefix(max(0, room - 1)))
         append(bytes)

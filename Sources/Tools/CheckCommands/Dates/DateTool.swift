@@ -1,12 +1,13 @@
 internal import ClusterTypes
 internal import ToolReports
 
-/// `iso8601`: reads dates, durations and periods, and prints them.
+/// Runs `iso8601`, which parses and prints dates, durations and periods.
 ///
 /// - Parameters:
-///   - words: the arguments without the tool's name.
-///   - console: the outside world.
-/// - Returns: the exit code: 0, 1 when the result is not the expected one, 2 for what cannot be read, 64 for wrong arguments.
+///   - words: the arguments, without the tool's name.
+///   - console: the tool's input and output.
+/// - Returns: 0 on success, 1 if the result does not match `--expected`, 2 for invalid input, or 64 for invalid
+///   arguments.
 /// - Source: iso8601(8) of Pacemaker 2.1.5.
 package func runDateTool(_ words: [String], _ console: ToolConsole) -> Int32 {
     switch DateTool.description.start(words, console) {
@@ -104,7 +105,7 @@ struct DateTool {
 }
 
 extension CivilTimeFailure {
-    /// What the incumbents' log says it comes from.
+    /// The name of the function that Pacemaker's log attributes this error to.
     var origin: String {
         switch subject {
         case .date: "parse_date"

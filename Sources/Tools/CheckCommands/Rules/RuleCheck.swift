@@ -3,13 +3,13 @@ internal import Scheduler
 internal import ToolReports
 internal import XMLTree
 
-/// Whether one rule of the configuration is in effect, as far as dates decide it.
+/// Determines whether a date-based rule in the CIB is in effect.
 ///
 /// - Source: crm_rule(8) of Pacemaker 2.1.5: rules with exactly one date expression.
 struct RuleCheck {
     enum Outcome: Equatable {
         case inEffect
-        /// A `date_spec` that holds.
+        /// The rule has a `date_spec` that matches.
         case satisfied
         case expired
         case notYetInEffect

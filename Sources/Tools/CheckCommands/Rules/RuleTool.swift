@@ -2,13 +2,14 @@ internal import ClusterTypes
 internal import ToolReports
 internal import XMLTree
 
-/// `crm_rule`: says whether rules of the configuration are in effect.
+/// Runs `crm_rule`, which reports whether rules in the CIB are in effect.
 ///
 /// - Parameters:
-///   - words: the arguments without the tool's name.
-///   - console: the outside world.
-/// - Returns: the exit code: 0 in effect, 110 expired, 111 not yet in effect, 105 no such rule, 109 several of that id, 3 not of a kind that can be
-///   judged, 112 malformed, 65 bad data, 64 wrong arguments.
+///   - words: the arguments, without the tool's name.
+///   - console: the tool's input and output.
+/// - Returns: 0 if in effect, 110 if expired, 111 if not yet in effect, 105 if the rule does not exist, 109 if its ID
+///   is ambiguous, 3 if it cannot be evaluated, 112 if it is malformed, 65 for invalid data, or 64 for invalid
+///   arguments.
 /// - Source: crm_rule(8) of Pacemaker 2.1.5.
 package func runRuleTool(_ words: [String], _ console: ToolConsole) -> Int32 {
     switch RuleTool.description.start(words, console) {
@@ -36,7 +37,7 @@ private struct RuleTool {
 
     private struct Refusal: Error {
         var code: ExitCode
-        /// `nil` when it was said already.
+        /// `nil` if the error has already been reported.
         var message: String?
     }
 
@@ -51,7 +52,7 @@ private struct RuleTool {
         for rule in rules {
             let outcome = check.outcome(of: rule)
             report(rule, outcome)
-            // The last rule that says more than "satisfied" decides.
+            // The last rule whose outcome is not "satisfied" determines the exit code.
             if outcome != .satisfied { code = outcome.exit }
         }
         return code

@@ -1,14 +1,14 @@
 internal import ToolReports
 
-/// What every tool does first: help, version, wrong arguments.
+/// The result of a tool's common startup, which handles help, version and invalid arguments.
 enum ToolStart {
     case arguments(ToolArguments)
-    /// The tool is done; the exit code.
+    /// The tool has finished with this exit code.
     case done(Int32)
 }
 
 extension ToolDescription {
-    /// Reads the arguments, and answers those that ask about the tool itself.
+    /// Parses the arguments and handles `--help` and `--version`.
     func start(_ words: [String], _ console: ToolConsole) -> ToolStart {
         let arguments: ToolArguments
         do { arguments = try ToolArguments(words, self) } catch {
@@ -28,7 +28,7 @@ extension ToolDescription {
 }
 
 extension ToolConsole {
-    /// A line as the incumbents' libraries log it on a terminal.
+    /// Writes a log line in the format that Pacemaker's libraries use on a terminal.
     func log(_ origin: String, _ severity: String, _ message: String) {
         write(.error, "(\(origin)) \t\(severity): \(message)\n")
     }

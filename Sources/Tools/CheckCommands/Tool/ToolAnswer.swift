@@ -1,13 +1,13 @@
 internal import ToolReports
 internal import XMLTree
 
-/// What a tool answers, on its way to where the arguments say.
+/// A tool's output, with the format and destination chosen by `--output-as` and `--output-to`.
 struct ToolAnswer {
     var output: ToolOutput
     private let console: ToolConsole
     private let destination: String?
 
-    /// `nil` for a form that there is not, which has been said.
+    /// Reports an error and returns `nil` if the output format is unknown.
     init?(_ name: String, _ words: [String], _ arguments: ToolArguments, _ console: ToolConsole) {
         let form: ToolOutput.Form
         switch arguments.value("output-as") {
@@ -26,7 +26,7 @@ struct ToolAnswer {
         self.console = console
     }
 
-    /// Writes all that was said; the exit code, which is another when the destination cannot be written.
+    /// Writes the collected output. Returns `code`, or `cannotCreate` if the destination cannot be written.
     mutating func finish(_ code: ExitCode) -> Int32 {
         output.finish(code)
         var text = ""
@@ -40,7 +40,7 @@ struct ToolAnswer {
         return console.save(text, destination) ? code.rawValue : ExitCode.cannotCreate.rawValue
     }
 
-    /// A word of a command line as the incumbents repeat it.
+    /// Quotes an argument as Pacemaker's tools do when they echo the command line.
     private static func quoted(_ word: String) -> String {
         guard word.contains(" ") else { return word }
         return "'" + word.split(separator: "'", omittingEmptySubsequences: false).joined(separator: "\\'") + "'"

@@ -1,6 +1,6 @@
 internal import ToolReports
 
-/// The arguments of a tool, taken apart.
+/// A tool's parsed arguments.
 struct ToolArguments: Equatable {
     /// The options in the order they were given, by their long names.
     private(set) var given: [Given] = []

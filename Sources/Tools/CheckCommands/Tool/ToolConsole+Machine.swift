@@ -2,9 +2,9 @@ internal import Glibc
 internal import ToolReports
 
 extension ToolConsole {
-    /// The terminal, files and clock of this machine.
+    /// Returns a console that uses this host's terminal, files and clock.
     ///
-    /// - Parameter clusterCIB: how to get the CIB of the cluster.
+    /// - Parameter clusterCIB: fetches the cluster's CIB.
     package static func ofThisMachine(
         clusterCIB: @escaping @Sendable () -> Result<[UInt8], ToolCIBFailure>
     ) -> ToolConsole {
@@ -16,7 +16,7 @@ extension ToolConsole {
                 var now = time(nil)
                 var local = tm()
                 localtime_r(&now, &local)
-                // Whole minutes, as zones are written.
+                // Round to whole minutes, as UTC offsets are written.
                 return (Int64(now), Int64(local.tm_gmtoff) / 60 * 60)
             })
     }

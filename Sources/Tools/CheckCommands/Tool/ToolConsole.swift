@@ -1,20 +1,20 @@
 internal import ToolReports
 
-/// Where a tool writes, what it reads, and what time it is: its whole outside world.
+/// All of a tool's I/O: its output streams, files, the CIB and the clock.
 package struct ToolConsole: Sendable {
     package enum Stream: Sendable { case output, error }
 
-    /// What the program was called as.
+    /// The name that the program was invoked with.
     package var program = ""
-    /// Writes text as it is.
+    /// Writes text unchanged.
     package var write: @Sendable (Stream, String) -> Void
-    /// Writes a whole file; false when that fails.
+    /// Writes a whole file and returns whether that succeeded.
     package var save: @Sendable (_ text: String, _ path: String) -> Bool
-    /// Reads a whole file, standard input for `-`; `nil` when that fails.
+    /// Reads a whole file, or standard input for `-`. Returns `nil` on failure.
     package var read: @Sendable (_ path: String) -> [UInt8]?
-    /// The CIB of the cluster (or of the file that stands for it), or why there is none.
+    /// Fetches the cluster's CIB, or the file that replaces it.
     package var clusterCIB: @Sendable () -> Result<[UInt8], ToolCIBFailure>
-    /// Seconds since 1970, and seconds east of UTC.
+    /// Returns the seconds since the epoch, and the local UTC offset in seconds.
     package var clock: @Sendable () -> (seconds: Int64, offset: Int64)
 
     package init(
@@ -31,13 +31,13 @@ package struct ToolConsole: Sendable {
     }
 }
 
-/// Why the cluster's CIB cannot be had.
+/// The reason why the cluster's CIB is unavailable.
 package enum ToolCIBFailure: Error, Sendable, Equatable {
-    /// No cluster runs here.
+    /// The cluster is not running on this node.
     case notConnected
-    /// The file that stands for the cluster is not there.
+    /// The file that replaces the live CIB does not exist.
     case noInput
-    /// Access rules do not permit the user to read it.
+    /// ACLs do not permit the user to read the CIB.
     case forbidden
 }
 

@@ -5,14 +5,15 @@ internal import Scheduler
 internal import ToolReports
 internal import XMLTree
 
-/// `crm_verify`: checks a configuration for what keeps a cluster from working.
+/// Runs `crm_verify`, which checks a configuration for problems that would keep the cluster from working.
 ///
 /// - Parameters:
-///   - words: the arguments without the tool's name.
-///   - console: the outside world.
-/// - Returns: the exit code: 0, 78 for a faulty configuration, 76 for something that is no CIB, 1 for what cannot be read, 64
-///   for wrong arguments.
-/// - Source: crm_verify(8) of Pacemaker 2.1.5. Breaches of the schema are worded by us: file, line, element, what was expected.
+///   - words: the arguments, without the tool's name.
+///   - console: the tool's input and output.
+/// - Returns: 0 if valid, 78 if invalid, 76 if the input is not a CIB, 1 if it cannot be read, or 64 for invalid
+///   arguments.
+/// - Source: crm_verify(8) of Pacemaker 2.1.5. Schema violations use Lockstep's own wording, which gives the file,
+///   line, element and expected content.
 package func runVerifyTool(_ words: [String], _ console: ToolConsole) -> Int32 {
     switch VerifyTool.description.start(words, console) {
     case .done(let code): return code
@@ -55,7 +56,7 @@ private struct VerifyTool {
 
     // MARK: - Reading
 
-    /// The document; `nil` when it is not well-formed, which has been said.
+    /// Reads the CIB. If it is not well-formed, reports the error and returns a `nil` root.
     private func readConfiguration() throws(Refusal) -> (root: XMLElement?, place: String) {
         if arguments.has("live-check") {
             switch console.clusterCIB() {
@@ -84,7 +85,7 @@ private struct VerifyTool {
         return (try parse(bytes, ""), "")
     }
 
-    /// The content of a file that may be compressed, as `pe-input-*.bz2` are; `nil` when it is damaged.
+    /// Decompresses the file if it is bzip2-compressed, as `pe-input-*.bz2` files are. Returns `nil` if it is corrupt.
     private func decompressed(_ bytes: [UInt8]) -> [UInt8]? {
         isBZip2(bytes) ? try? decompressBZip2(bytes, limit: XMLLimits.documentSize) : bytes
     }
@@ -100,7 +101,7 @@ private struct VerifyTool {
         (place.isEmpty ? "" : place + ":") + (line > 0 ? "\(line): " : place.isEmpty ? "" : " ")
     }
 
-    // MARK: - Judging
+    // MARK: - Checking
 
     private func judge(_ root: XMLElement, _ place: String) -> Verdict {
         if let failure = schemaFailure(root) {
@@ -132,7 +133,8 @@ private struct VerifyTool {
             if problem.severity == .error { verdict = .faulty } else if verdict == .sound { verdict = .doubtful }
         }
         for problem in CIBProblem.withoutEffect(in: readable) {
-            // Front ends pipe the document, name such options themselves, and show every further line as an error.
+            // Front ends pipe in the CIB, warn about such options themselves, and treat any additional output as an
+            // error.
             if problem.severity == .warning, arguments.has("xml-pipe") { continue }
             console.write(.error, "crm_verify: \(problem.severity.rawValue): \(problem.message)\n")
             if problem.severity == .error, verdict == .sound { verdict = .faulty }
@@ -144,8 +146,8 @@ private struct VerifyTool {
         return verdict
     }
 
-    /// Nodes that the recorded state does not show to be safe and that cannot be fenced, for want of quorum or of a device: of all
-    /// that a schedule would do this alone counts against the configuration, with the incumbent as well.
+    /// Returns the nodes that are unclean but cannot be fenced, because quorum or a fence device is missing. As in
+    /// Pacemaker, this is the only scheduler result that counts against the configuration.
     private func unfenceableNodes(_ root: XMLElement) -> [String] {
         guard root.child("status") != nil else { return [] }
         let clock = console.clock()

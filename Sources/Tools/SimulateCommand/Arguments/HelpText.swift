@@ -1,7 +1,7 @@
 internal import ToolReports
 
 extension SimulateOption {
-    /// What the help of `crm_simulate` shows.
+    /// The help text of `crm_simulate`.
     static let description = ToolDescription(
         name: "crm_simulate", summary: "crm_simulate - simulate a Pacemaker cluster's response to events",
         groups: Group.allCases.filter { $0 != .application }.map { group in
@@ -42,7 +42,7 @@ extension SimulateOption {
 }
 
 extension SimulateOption.Group {
-    /// What `--help` says of `--help-NAME`.
+    /// The description of `--help-NAME` in the main help.
     fileprivate var help: String {
         switch self {
         case .output: "Show output help"

@@ -1,9 +1,9 @@
 package import ToolReports
 
 extension SimulateOptions {
-    /// Reads the arguments of `crm_simulate`.
+    /// Parses the arguments of `crm_simulate`.
     ///
-    /// - Throws: what is wrong, in the incumbent's words.
+    /// - Throws: a usage error, worded as in Pacemaker.
     package init(arguments: [String]) throws(UsageFailure) {
         var options = SimulateOptions()
         let topics = ["all"] + SimulateOption.description.groups.map(\.name)

@@ -1,6 +1,6 @@
 internal import ToolReports
 
-/// One option: how it is written, what it is good for, and what it does.
+/// One `crm_simulate` option: its names, help text and effect.
 struct SimulateOption: ToolOption, Sendable {
     enum Group: String, Sendable, CaseIterable {
         case output, operations, synthetic, artifact, source, application
@@ -19,7 +19,7 @@ struct SimulateOption: ToolOption, Sendable {
 
     enum Effect: Sendable {
         case flag(@Sendable (inout SimulateOptions) -> Void)
-        /// Takes a value, named so in the help.
+        /// Takes a value. The string is the value's name in the help.
         case value(String, @Sendable (inout SimulateOptions, String) -> Void)
         case number(String, @Sendable (inout SimulateOptions, Int) -> Void)
     }
@@ -27,7 +27,7 @@ struct SimulateOption: ToolOption, Sendable {
     var group: Group
     var letter: Character?
     var name: String
-    /// Its lines in the help; empty for an option that is understood but not shown.
+    /// The help text; empty for a hidden option.
     var help: String
     var effect: Effect
 
@@ -39,7 +39,7 @@ struct SimulateOption: ToolOption, Sendable {
         self.effect = effect
     }
 
-    /// What the help calls the value; `nil` when none follows.
+    /// The value's name in the help; `nil` if the option takes no value.
     var valueName: String? {
         switch effect {
         case .flag: nil
@@ -100,7 +100,7 @@ extension SimulateOption {
         SimulateOption(
             .operations, "N", "repeat", "With --profile, repeat each test N times and print timings",
             effect: .number("N") { $0.repetitions = $1 }),
-        // Operations in flight are always shown; scripts still ask for it.
+        // Pending operations are always shown, but scripts still pass this option.
         SimulateOption(.operations, "j", "pending", effect: .flag { _ in }),
     ]
 

@@ -1,6 +1,6 @@
 internal import ToolReports
 
-/// What `crm_simulate` was asked to do.
+/// The parsed options of `crm_simulate`.
 package struct SimulateOptions: Sendable, Equatable {
     package enum Source: Sendable, Equatable {
         /// A file's path; `-` is standard input.
@@ -10,11 +10,11 @@ package struct SimulateOptions: Sendable, Equatable {
     }
 
     package var source = Source.file("-")
-    /// Schedules, and says what would change.
+    /// Whether to run the scheduler and show the resulting actions.
     package var processes = false
-    /// Also carries it out, on paper.
+    /// Whether to simulate the transition as well.
     package var simulates = false
-    /// Writes the outcome back to the input file.
+    /// Whether to write the resulting CIB back to the input file.
     package var storesInPlace = false
     package var isQuiet = false
     package var verbosity = 0
@@ -31,24 +31,24 @@ package struct SimulateOptions: Sendable, Equatable {
     package var repetitions = 1
     package var date: String?
     package var injections = Injections()
-    /// Operations that are to fail when they are executed, `RESOURCE_TASK_INTERVAL@NODE=STATUS`.
+    /// The operations that should fail during the simulation, as `RESOURCE_TASK_INTERVAL@NODE=STATUS`.
     package var failingOperations: [String] = []
     package var outputFormat: String?
     package var outputFile: String?
     package var isFancy = false
     package var showsVersion = false
-    /// What help is asked for: empty for `--help`, a topic for `--help-TOPIC`.
+    /// The requested help topic: empty for `--help`, or TOPIC for `--help-TOPIC`.
     package var helpTopic: String?
 
     package init() {}
 }
 
-/// What is to be changed before anything is scheduled.
+/// The synthetic events to apply before the scheduler runs.
 package struct Injections: Sendable, Equatable {
     package var nodesUp: [String] = []
     package var nodesDown: [String] = []
     package var nodesFailed: [String] = []
-    /// Results that agents are to have reported, `RESOURCE_TASK_INTERVAL@NODE=STATUS`.
+    /// The operation results to inject, as `RESOURCE_TASK_INTERVAL@NODE=STATUS`.
     package var operations: [String] = []
     package var quorum: String?
     package var watchdog: String?
@@ -57,7 +57,7 @@ package struct Injections: Sendable, Equatable {
     package var ticketsStandby: [String] = []
     package var ticketsActivated: [String] = []
 
-    /// Whether there is anything to do. Quorum alone does not count, as with the incumbent.
+    /// Whether there is nothing to inject. As in Pacemaker, quorum alone does not count.
     package var isEmpty: Bool {
         var rest = self
         rest.quorum = nil

@@ -1,19 +1,19 @@
 internal import XMLTree
 
-/// Where the status section keeps the entries of nodes and the histories of resources.
+/// An index of the `node_state` entries and resource histories in the status section.
 ///
-/// A transition writes one result after the other; without this each would look at all histories of its node. Positions hold
-/// until entries are made or removed by other means.
+/// A transition records many results, and without the index each would search all histories of its node. The positions
+/// are valid until entries are added or removed by other code.
 struct HistoryPlaces: Sendable {
-    /// Histories of one name in a node's list.
+    /// The position of the history with a given ID, unless the node has several.
     private enum Place {
         case single(Int)
         case several
     }
 
-    /// Positions of the `node_state` entries in the section, by the node's name.
+    /// The positions of the `node_state` entries, by node name.
     private var states: [String: [Int]] = [:]
-    /// By position of the node's entry, then by the history's id.
+    /// Keyed by the position of the `node_state` entry, and then by history ID.
     private var histories: [Int: [String: Place]] = [:]
 
     init(_ status: XMLElement?) {
@@ -23,12 +23,12 @@ struct HistoryPlaces: Sendable {
         }
     }
 
-    /// The entries of a node.
+    /// Returns the positions of a node's `node_state` entries.
     func states(of node: String) -> [Int] { states[node] ?? [] }
 
-    /// The position of a history in the list of a node: under the name looked for first, else under the preferred one.
+    /// Returns the position of a resource's history in a node's list, trying `name.resource` and then `name.preferred`.
     ///
-    /// As with the incumbent, a history that is there twice is not continued but begun anew.
+    /// As in Pacemaker, a duplicated history is not reused; a new one is started instead.
     mutating func history(of name: ResourceHistoryName, state: Int, in list: XMLElement) -> Int? {
         if histories[state] == nil {
             histories[state] = [:]

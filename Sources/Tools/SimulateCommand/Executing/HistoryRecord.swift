@@ -2,18 +2,18 @@ internal import ClusterTypes
 internal import Scheduler
 internal import XMLTree
 
-/// The result of an operation, as the history of a resource keeps it.
+/// An operation result, as recorded in a resource's history.
 struct HistoryRecord: Sendable {
-    /// The name of the resource that keys are made of.
+    /// The resource name used in operation keys.
     var resource: String
     var task: String
     /// In milliseconds.
     var interval: UInt32
     var status: Int32
-    /// The exit status that was wanted.
+    /// The expected exit status.
     var targetStatus: Int32
     var reason: String
-    /// What the agent was given, with the meta-attributes of the action; `nil` when that is not known.
+    /// The agent's parameters and the action's meta-attributes; `nil` if they are unknown.
     var attributes: [String: String]?
     var node: String
     /// Seconds since the epoch.

@@ -1,6 +1,6 @@
 internal import Agents
 
-/// `RESOURCE_TASK_INTERVAL@NODE=STATUS`: the result of an operation, as a person names it.
+/// An operation result given on the command line, as `RESOURCE_TASK_INTERVAL@NODE=STATUS`.
 struct OperationSpecification: Sendable, Equatable {
     var resource: String
     var task: String
@@ -10,9 +10,9 @@ struct OperationSpecification: Sendable, Equatable {
     /// The exit status of the agent.
     var status: Int32
 
-    /// What is wrong with a specification.
+    /// The reason why a specification is invalid.
     enum Failure: Error, Equatable {
-        /// Only so many of key, node and status were found.
+        /// Only this many of the three fields (key, node and status) were found.
         case incomplete(fields: Int)
         case malformedKey
     }
@@ -31,7 +31,7 @@ struct OperationSpecification: Sendable, Equatable {
         resource = name.resource
     }
 
-    /// The number that a text begins with, blanks before it ignored.
+    /// Parses the integer at the start of the text, ignoring leading blanks.
     static func leadingInteger(_ text: Substring) -> Int32? {
         let body = text.drop { $0 == " " || $0 == "\t" }
         let sign = body.first == "-" || body.first == "+" ? 1 : 0

@@ -4,22 +4,23 @@ internal import ToolReports
 internal import TransitionGraph
 internal import XMLTree
 
-/// A cluster on paper: it schedules and carries out what it planned, again and again, until nothing is left to do.
+/// A dry run of a cluster: repeatedly runs the scheduler and simulates the transition until there is nothing left to
+/// do.
 ///
-/// All agents do what is expected of them. Nothing happens to a real cluster.
+/// Every agent returns its expected result. No real cluster is affected.
 package struct PaperCluster: Sendable {
-    /// The document as it has become, and what else a schedule depends on.
+    /// The simulated CIB so far, and the scheduler's other inputs.
     package private(set) var input: SchedulerInput
-    /// The nodes that were switched off, in this order.
+    /// The nodes that were fenced, in order.
     package private(set) var fenced: [String] = []
-    /// The nodes that should have been switched off, and that nothing can.
+    /// The nodes that needed fencing but could not be fenced.
     package private(set) var dreaded: Set<String> = []
     private let unfenceable: Set<String>
 
-    /// Schedules after which a cluster that never comes to rest is left as it is.
+    /// The maximum number of scheduler runs, in case the cluster never becomes stable.
     private static let limit = 12
 
-    /// - Parameter unfenceable: the nodes that no device can switch off, whatever the scheduler believes.
+    /// - Parameter unfenceable: the nodes that no device can fence, regardless of what the scheduler assumes.
     package init(_ input: SchedulerInput, unfenceable: Set<String> = []) {
         self.input = input
         self.unfenceable = unfenceable
@@ -37,7 +38,7 @@ package struct PaperCluster: Sendable {
                 time: input.now.seconds)
             run.unfenceable = unfenceable
             var silence = ToolOutput(.none, isQuiet: true)
-            // A node that the document does not know has no part in it.
+            // Ignore the error: a node that is not in the CIB plays no part.
             _ = try? run.execute(&silence)
             input.cib = run.cib.document
             fenced += run.fenced

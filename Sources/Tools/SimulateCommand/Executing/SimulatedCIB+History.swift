@@ -2,11 +2,11 @@ internal import ToolReports
 internal import TransitionGraph
 internal import XMLTree
 
-/// The names and the agent under which the results of a resource are recorded.
+/// The names and the agent under which a resource's results are recorded.
 struct ResourceHistoryName: Sendable {
-    /// The name that is looked for first.
+    /// The history ID to look for first.
     var resource: String
-    /// The name that a new history gets.
+    /// The ID to give a new history.
     var preferred: String
     var standard: String
     var provider: String?
@@ -29,7 +29,7 @@ struct ResourceHistoryName: Sendable {
     }
 }
 
-/// A failure to be counted in a node's attributes.
+/// A failure to record in a node's fail count attributes.
 struct FailureCounter: Sendable {
     var resource: String
     var task: String
@@ -38,10 +38,10 @@ struct FailureCounter: Sendable {
     var status: Int32
     /// Seconds since the epoch.
     var time: Int64
-    /// Whether one failure is enough for ever.
+    /// Whether this failure sets the fail count to INFINITY.
     var isFatal: Bool
 
-    /// The attributes to set in the state of the node, in order; none when the status is no failure.
+    /// Returns the node attributes to set, in order. The result is empty if the status is not a failure.
     func attributes(_ node: XMLElement?) -> [(name: String, value: String)] {
         if status == 0 || (status == 7 && interval == 0) { return [] }
         let key = "\(resource)#\(task)_\(interval)"
@@ -50,7 +50,7 @@ struct FailureCounter: Sendable {
         return [(name, count), ("last-failure-\(key)", String(time))]
     }
 
-    /// The count so far; 0 when it is no number, or recorded more than once.
+    /// Returns the current fail count, or 0 if it is not a number or is recorded more than once.
     private static func recorded(_ name: String, in node: XMLElement?) -> Int32 {
         func values(_ element: XMLElement) -> [String] {
             element.children.flatMap { child in
@@ -65,7 +65,7 @@ struct FailureCounter: Sendable {
 extension SimulatedCIB {
     enum Membership { case up, failed, down }
 
-    /// Says that a node is in the cluster, has just left it, or is down.
+    /// Records that a node is online, has failed, or is offline.
     mutating func setMembership(
         of node: String, _ membership: Membership, id: String? = nil, origin: String = "crm_simulate"
     ) throws(Failure) {
@@ -79,7 +79,7 @@ extension SimulatedCIB {
         }
     }
 
-    /// Forgets the history and the transient attributes of a node.
+    /// Clears a node's resource history and transient attributes.
     mutating func clearNode(_ node: String) {
         for section in ["lrm", "transient_attributes"] {
             updateStatus { status in
@@ -91,7 +91,7 @@ extension SimulatedCIB {
         }
     }
 
-    /// Adds a result to the history of a resource, and counts it where it is a failure; both are one update.
+    /// Adds a result to a resource's history and, for a failure, updates the fail count. Both count as one CIB update.
     mutating func add(
         _ record: HistoryRecord, to name: ResourceHistoryName, on node: String, counting counter: FailureCounter?
     ) throws(Failure) {
@@ -120,7 +120,7 @@ extension SimulatedCIB {
         }
     }
 
-    /// Says that a failure is counted in the attributes of a node.
+    /// Reports the fail count attributes that are being injected.
     mutating func announce(
         _ counter: FailureCounter, on node: String, to output: inout ToolOutput
     ) throws(Failure) {
@@ -148,7 +148,8 @@ extension SimulatedCIB {
         }
     }
 
-    /// Sets the attribute that was set so before; one that people or agents set stays beside it.
+    /// Sets an attribute under its generated ID. An attribute of the same name that a user or agent set is left
+    /// unchanged.
     private static func apply(_ name: String, _ value: String, to set: inout XMLElement) {
         let id = (set.id.map { "\($0)-" } ?? "") + name.map { allowedInID($0) ? String($0) : "." }.joined()
         set.withChild("nvpair", id: id) { pair in

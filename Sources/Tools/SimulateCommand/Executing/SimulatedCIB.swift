@@ -1,15 +1,15 @@
 internal import ClusterTypes
 internal import XMLTree
 
-/// A CIB that is edited as the cluster would edit it: every change counts in the document's version.
+/// A CIB that is edited as the cluster would edit it, so that every change increments its version.
 struct SimulatedCIB: Sendable {
     private(set) var document: XMLElement
-    /// Whether nodes that are changed get an entry in the configuration when they have none.
+    /// Whether to add a configuration entry for a modified node that has none.
     var makesNodeEntries = false
-    /// Absent until it is needed, and when the status section may have other entries.
+    /// Built on demand, and discarded whenever the status section's entries may have changed.
     private var places: HistoryPlaces?
 
-    /// Why an edit cannot be made.
+    /// The reason why an edit cannot be made.
     enum Failure: Error, Equatable {
         /// Neither the configuration nor the status section has a node of this name.
         case unknownNode(String)
@@ -21,7 +21,7 @@ struct SimulatedCIB: Sendable {
 
     // MARK: - Edits
 
-    /// Changes the status section; one that makes a difference is one update.
+    /// Modifies the status section, and increments `num_updates` if anything changed.
     mutating func updateStatus(_ body: (inout XMLElement) -> Void) {
         places = nil
         let before = document.child("status")
@@ -29,7 +29,7 @@ struct SimulatedCIB: Sendable {
         if document.child("status") != before { count("num_updates") }
     }
 
-    /// Changes the configuration section; one that makes a difference is a new epoch.
+    /// Modifies the configuration section, and increments `epoch` if anything changed.
     mutating func updateConfiguration(_ body: (inout XMLElement) -> Void) {
         let before = document.child("configuration")
         document.withChild("configuration", body)
@@ -55,9 +55,9 @@ struct SimulatedCIB: Sendable {
 
     // MARK: - Nodes
 
-    /// Changes the `node_state` of a node, which is made when there is none.
+    /// Modifies a node's `node_state`, creating it if necessary.
     ///
-    /// - Parameter id: the id of a new entry; the configuration's when `nil`.
+    /// - Parameter id: the ID for a new entry; defaults to the node's ID in the configuration.
     mutating func updateNode(
         _ name: String, id: String? = nil, _ body: (inout XMLElement) -> Void
     ) throws(Failure) {
@@ -68,7 +68,7 @@ struct SimulatedCIB: Sendable {
         }
     }
 
-    /// Makes the `node_state` of a node when there is none.
+    /// Creates a node's `node_state` if it does not exist.
     mutating func ensureNode(_ name: String, id: String? = nil) throws(Failure) {
         if makesNodeEntries { addNodeEntry(name) }
         switch indexed().states(of: name).count {
@@ -79,22 +79,23 @@ struct SimulatedCIB: Sendable {
         guard let id = id ?? configuredID(of: name) else { throw .unknownNode(name) }
         updateStatus { status in
             if let index = status.childIndex("node_state", id: id) {
-                status.children[index]["uname"] = name  // An entry that has not learned its name yet.
+                status.children[index]["uname"] = name  // The entry exists but has no name yet.
             } else {
                 status.children.append(XMLElement("node_state", ["id": id, "uname": name]))
             }
         }
     }
 
-    /// Changes the histories of a node that has an entry, as one update; entries and histories are added by no other means.
+    /// Modifies the resource histories of a node that has a `node_state`, as one update. This is the only way to add
+    /// histories.
     ///
-    /// Nothing is compared: a result is always a change, and there can be a hundred thousand.
+    /// It does not compare before and after, because a result is always a change and there can be 100,000 of them.
     mutating func editHistories(
         of node: String, _ body: (inout HistoryPlaces, _ position: Int, inout XMLElement) -> Void
     ) {
         var places = indexed()
         guard let position = places.states(of: node).first else { return }
-        self.places = nil  // Held once, so that it is changed in place.
+        self.places = nil  // Keep a single reference, so that it is mutated in place.
         document.withChild("status") { body(&places, position, &$0.children[position]) }
         self.places = places
         count("num_updates")
@@ -107,7 +108,7 @@ struct SimulatedCIB: Sendable {
         return found
     }
 
-    /// The entries of a node in the status section.
+    /// Returns a node's `node_state` entries.
     func nodeStates(_ name: String) -> [XMLElement] {
         document.child("status")?.children.filter { Self.isState($0, of: name) } ?? []
     }
@@ -124,7 +125,7 @@ struct SimulatedCIB: Sendable {
         }
     }
 
-    /// The id of a node by its name: cluster nodes have one of their own, remote and guest nodes are known by their names.
+    /// Returns the ID of the named node. Cluster nodes have a separate ID; remote and guest nodes use their name.
     private func configuredID(of name: String) -> String? {
         let configuration = document.child("configuration")
         for node in configuration?.child("nodes")?.children ?? []

@@ -1,17 +1,17 @@
 internal import TransitionGraph
 
-/// The synapses of a graph in the order in which they are carried out: again and again from the first to the last, each when
-/// all of its inputs are settled.
+/// Yields a graph's synapses in execution order: repeated passes from first to last, each running the synapses whose
+/// inputs have all completed.
 ///
-/// What these rounds would run is known without going through those that still wait: a synapse whose last input is settled
-/// runs in the same round when it comes later in the graph, else in the next one.
+/// The queue computes that order without rescanning waiting synapses. When a synapse's last input completes, it runs in
+/// the same pass if it comes later in the graph, and otherwise in the next pass.
 struct SynapseQueue {
     private let synapses: [TransitionGraph.Synapse]
-    /// Inputs that are not settled, by synapse.
+    /// The number of incomplete inputs of each synapse.
     private var missing: [Int]
-    /// The synapses that wait for an action.
+    /// The synapses that are waiting for each action.
     private var waiting: [TransitionGraph.ActionID: [Int]] = [:]
-    /// A heap of what can run: the round first, then the position, in one number.
+    /// A min-heap of runnable synapses. Each key encodes the pass and then the position.
     private var ready: [Int] = []
     private var round = 0
     private var position = -1
@@ -25,19 +25,19 @@ struct SynapseQueue {
         }
     }
 
-    /// The priority of what runs even after a failure.
+    /// The priority of synapses that run even after a failure.
     private static let infinity = 1_000_000
 
     static func isUnstoppable(_ synapse: TransitionGraph.Synapse) -> Bool { synapse.priority >= infinity }
 
-    /// The next synapse to be carried out; `nil` when what is left waits for ever.
+    /// Returns the next synapse to execute, or `nil` if none of the remaining ones can ever run.
     mutating func next() -> TransitionGraph.Synapse? {
         guard let key = pop() else { return nil }
         (round, position) = key.quotientAndRemainder(dividingBy: synapses.count)
         return synapses[position]
     }
 
-    /// Says that an action is over. What waits for one that failed waits on, unless nothing may stop it.
+    /// Marks an action as complete. If it failed, its dependents keep waiting unless they have infinite priority.
     mutating func settle(_ action: TransitionGraph.ActionID, hasFailed: Bool) {
         for index in waiting[action] ?? [] where !hasFailed || Self.isUnstoppable(synapses[index]) {
             missing[index] -= 1

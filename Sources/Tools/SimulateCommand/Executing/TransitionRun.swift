@@ -3,24 +3,24 @@ internal import ToolReports
 internal import TransitionGraph
 internal import XMLTree
 
-/// Carries a transition out on paper: every agent does what is expected of it, except where a failure was asked for.
+/// Simulates a transition. Every agent returns its expected result, except for the failures requested with `--op-fail`.
 struct TransitionRun {
     var cib: SimulatedCIB
     private let graph: TransitionGraph
-    /// The names resources are known by, to tell an instance from its clone.
+    /// The resource names that appear in the history, used to distinguish an instance from its clone.
     private let recordedNames: Set<String>
     private let failures: [String]
     /// Seconds since the epoch.
     private let time: Int64
-    /// Done for what can never be aborted only.
+    /// The failed actions. They count as complete only for synapses that cannot be aborted.
     private var failed: Set<TransitionGraph.ActionID> = []
-    /// Nothing but what can never be aborted, and pseudo-actions, is begun any more.
+    /// After an abort, only pseudo-actions and synapses that cannot be aborted are started.
     private var isAborted = false
-    /// The nodes that nothing can switch off: whatever waits for their fencing waits for ever.
+    /// The nodes that cannot be fenced. Actions that wait for their fencing never run.
     var unfenceable: Set<String> = []
-    /// The nodes that were switched off.
+    /// The nodes that were fenced.
     private(set) var fenced: [String] = []
-    /// How many agents and nodes did something.
+    /// The number of executed actions, excluding pseudo-actions.
     private(set) var deedCount = 0
 
     init(
@@ -33,7 +33,7 @@ struct TransitionRun {
         self.time = time
     }
 
-    /// Executes the actions in the order of their inputs; whether the transition came to its end.
+    /// Executes the actions in dependency order, and returns whether the transition completed.
     mutating func execute(_ output: inout ToolOutput) throws(SimulatedCIB.Failure) -> Bool {
         var actions: [TransitionGraph.ActionID: TransitionGraph.Action] = [:]
         for action in graph.actions { actions[action.id] = action }
@@ -91,7 +91,7 @@ struct TransitionRun {
         cib.clearNode(node)
     }
 
-    // MARK: - Operations of resources
+    // MARK: - Resource operations
 
     private mutating func run(
         _ action: TransitionGraph.Action, _ output: inout ToolOutput
@@ -136,7 +136,7 @@ struct TransitionRun {
         try cib.add(record, to: ResourceHistoryName(name, reference), on: node, counting: counter)
     }
 
-    /// Whether the graph counts one failure of the operation as enough.
+    /// Returns whether a single failure of this operation sets the fail count to INFINITY.
     private func isFatal(_ operation: String) -> Bool {
         let setting: String
         switch operation {
@@ -148,7 +148,7 @@ struct TransitionRun {
         return offset == "INFINITY" || offset == "+INFINITY"
     }
 
-    /// The exit status that was asked for instead of the expected one, and the name it was asked for by.
+    /// Returns the exit status that `--op-fail` requests for this operation, and the resource name that it matched.
     private func requestedFailure(
         of task: String, _ interval: UInt32, _ names: [String], on node: String, _ output: inout ToolOutput
     ) -> (name: String, status: Int32)? {
@@ -175,6 +175,6 @@ struct TransitionRun {
 }
 
 extension TransitionGraph {
-    /// The features of the software whose results are recorded.
+    /// The `crm_feature_set` recorded with simulated results.
     static let featureSet = "3.16.1"
 }

@@ -3,11 +3,12 @@ internal import ToolReports
 internal import XMLTree
 
 extension SimulatedCIB {
-    /// Makes the changes that were asked for, and says each.
+    /// Applies the requested injections and reports each one.
     ///
     /// - Parameters:
-    ///   - status: of the state before the changes: the agents of the resources, and what failures count for.
-    ///   - time: when injected operations are to have run, in seconds since the epoch.
+    ///   - status: the cluster status before the injections, which provides the resources' agents and the failure
+    ///     options.
+    ///   - time: the time to record for injected operations, in seconds since the epoch.
     mutating func inject(
         _ injections: Injections, status: ClusterStatus?, time: Int64,
         saying output: inout ToolOutput
@@ -126,7 +127,8 @@ extension SimulatedCIB {
 }
 
 extension XMLElement {
-    /// Sets a cluster option where it is set already, else in the first set of options, made when there is none.
+    /// Sets a cluster option where it is already defined, or else in `cib-bootstrap-options`, which is created if
+    /// necessary.
     fileprivate mutating func setOption(_ name: String, _ value: String) {
         for set in children.indices {
             for pair in children[set].children.indices where children[set].children[pair]["name"] == name {

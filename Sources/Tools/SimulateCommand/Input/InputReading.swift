@@ -6,13 +6,13 @@ internal import Glibc
 internal import ToolReports
 internal import XMLTree
 
-/// Why there is nothing to work on.
+/// The reason why the input CIB could not be read.
 struct InputFailure: Error, Equatable {
     var message: String
     var exit: ExitCode
 }
 
-/// Reads the CIB from where the options say, compressed or not.
+/// Reads the CIB from the given source, decompressing it if necessary.
 func readInput(_ source: SimulateOptions.Source) throws(InputFailure) -> XMLElement {
     let (place, bytes) = try readBytes(source)
     var document: XMLElement
@@ -35,7 +35,7 @@ func readInput(_ source: SimulateOptions.Source) throws(InputFailure) -> XMLElem
         do throws(CIBFailure) {
             warnings += try CIBDocument(root).validate().map(\.message)
         } catch {
-            // What a newer version has is accepted under an older name as well.
+            // Also accept syntax from a newer schema in a CIB that declares an older one.
             guard let restated = CIBDocument.restatedSchema(of: root) else { throw error }
             root = restated
         }
@@ -48,7 +48,8 @@ func readInput(_ source: SimulateOptions.Source) throws(InputFailure) -> XMLElem
 }
 
 extension SimulateOptions.Source {
-    /// The file that the document is in; `nil` when a running cluster has it. What stands for the cluster may be a file or a copy.
+    /// The file that contains the CIB, or `nil` for the running cluster. The environment can replace the live CIB with
+    /// a file or a shadow CIB.
     var path: String? {
         guard case .live = self else {
             if case .file(let file) = self { return file }

@@ -1,24 +1,24 @@
-/// What is wrong with the arguments of a tool, as the incumbents word it.
+/// A usage error, worded as in Pacemaker's tools.
 package struct UsageFailure: Error, Equatable {
     package var message: String
 
     package init(message: String) { self.message = message }
 }
 
-/// What the arguments of a tool hold besides options.
+/// The parts of a command line that are not ordinary options.
 package struct ToolWords: Equatable {
-    /// The topic of the help that is asked for, empty for `--help`; `nil` when none is.
+    /// The requested help topic: empty for `--help`, or `nil` if no help was requested.
     package var helpTopic: String?
-    /// What belongs to no option. Most tools ignore it.
+    /// The positional arguments. Most tools ignore them.
     package var words: [String] = []
 }
 
-/// Takes the arguments of a tool apart as Pacemaker's tools do: `-x VALUE`, `-xVALUE`, `--name VALUE`, `--name=VALUE`, letters in a
-/// row; `--` ends the options, and a request for help ends the reading.
+/// Parses arguments as Pacemaker's tools do: `-x VALUE`, `-xVALUE`, `--name VALUE`, `--name=VALUE` and grouped letters.
+/// `--` ends the options, and a help option stops parsing.
 ///
 /// - Parameters:
-///   - helpTopics: what may follow `--help-`.
-///   - take: gets each option with its value, empty where it takes none, and how it was typed.
+///   - helpTopics: the topics that may follow `--help-`.
+///   - take: called with each option, its value (empty if it takes none), and the form in which it was typed.
 package func readOptions<Option: ToolOption>(
     _ arguments: [String], _ options: [Option], helpTopics: [String],
     take: (_ option: Option, _ value: String, _ form: String) throws(UsageFailure) -> Void
@@ -40,7 +40,7 @@ package func readOptions<Option: ToolOption>(
     return found
 }
 
-/// Reads `--name` or `--name=VALUE`; returns the topic when it asks for help.
+/// Parses `--name` or `--name=VALUE`. Returns the topic if it is a help option.
 private func readName<Option: ToolOption>(
     _ word: String, _ options: [Option], _ helpTopics: [String], _ rest: inout ArraySlice<String>,
     _ take: (_ option: Option, _ value: String, _ form: String) throws(UsageFailure) -> Void
@@ -52,7 +52,7 @@ private func readName<Option: ToolOption>(
         if let topic = helpTopics.first(where: { name == "help-" + $0 }) { return topic }
         throw UsageFailure(message: "Unknown option \(word)")
     }
-    // What is behind the sign is a word of its own, and so ignored by options without value.
+    // If the option takes no value, the text after `=` becomes a positional argument.
     if parts.count > 1, !option.takesValue { rest = [String(parts[1])] + rest }
     guard let value = parts.count > 1 && option.takesValue ? String(parts[1]) : nextValue(of: option, &rest) else {
         throw UsageFailure(message: "Missing argument for --\(name)")
@@ -61,13 +61,13 @@ private func readName<Option: ToolOption>(
     return nil
 }
 
-/// Reads `-x`, `-xVALUE` or letters in a row; returns the topic when they ask for help.
+/// Parses `-x`, `-xVALUE` or grouped letters. Returns the topic if one of them is a help option.
 private func readLetters<Option: ToolOption>(
     _ word: String, _ options: [Option], _ rest: inout ArraySlice<String>,
     _ take: (_ option: Option, _ value: String, _ form: String) throws(UsageFailure) -> Void
 ) throws(UsageFailure) -> String? {
     var letters = word.dropFirst()
-    // A negative number, and no `-1` of `crm_mon`.
+    // Reject a negative number as a whole, unless it is an option such as `crm_mon -1`.
     if isNumber(letters), !options.contains(where: { $0.letter == letters.first }) {
         throw UsageFailure(message: "Unknown option \(word)")
     }
@@ -85,7 +85,8 @@ private func readLetters<Option: ToolOption>(
     return nil
 }
 
-/// The value that follows an option, empty where it takes none or may do without; `nil` when it is missing.
+/// Consumes an option's value. Returns an empty string if it takes none or an optional value is omitted, and `nil` if a
+/// required value is missing.
 private func nextValue(of option: some ToolOption, _ rest: inout ArraySlice<String>) -> String? {
     guard option.takesValue else { return "" }
     if option.valueIsOptional, rest.first.map({ $0.hasPrefix("-") }) ?? true { return "" }

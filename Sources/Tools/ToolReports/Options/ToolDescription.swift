@@ -1,23 +1,24 @@
-/// An option of one of the incumbents' tools, as it is typed.
+/// A command-line option of a Pacemaker-compatible tool.
 package protocol ToolOption {
-    /// The form with one dash.
+    /// The short form, used with one dash.
     var letter: Character? { get }
-    /// The form with two dashes.
+    /// The long form, used with two dashes.
     var name: String { get }
-    /// Whether a value follows.
+    /// Whether the option takes a value.
     var takesValue: Bool { get }
-    /// Whether the value may be left out: it is then empty. The next word is the value unless it begins with `-`.
+    /// Whether the value may be omitted, in which case it is empty. The next argument is the value unless it starts
+    /// with `-`.
     var valueIsOptional: Bool { get }
 }
 
-/// What a tool of the incumbents' kind is called with: its options in groups, and what its help says.
+/// The option groups and help text of a Pacemaker-compatible tool.
 package struct ToolDescription: Sendable {
     package struct Option: ToolOption, Sendable {
         package var letter: Character?
         package var name: String
-        /// What the help calls the value; empty when it has no name there.
+        /// The value's name in the help; empty if it is not shown.
         package var valueName: String
-        /// Its lines in the help; empty for an option that is understood but not shown.
+        /// The help text; empty for a hidden option.
         package var help: String
         package var takesValue: Bool
         package var valueIsOptional = false
@@ -32,10 +33,10 @@ package struct ToolDescription: Sendable {
     }
 
     package struct Group: Sendable {
-        /// After `--help-`.
+        /// The NAME in `--help-NAME`.
         package var name: String
         package var title: String
-        /// What `--help` says of `--help-NAME`.
+        /// The description of `--help-NAME` in the main help.
         package var help: String
         package var options: [Option]
 
@@ -48,12 +49,12 @@ package struct ToolDescription: Sendable {
     }
 
     package var name: String
-    /// What stands below the usage line.
+    /// The text below the usage line.
     package var summary: String
     package var groups: [Group]
     /// The options that belong to no group.
     package var ownOptions: [Option]
-    /// What stands at the end of the help.
+    /// The text at the end of the help.
     package var epilogue: String
 
     package init(
@@ -67,7 +68,7 @@ package struct ToolDescription: Sendable {
         self.epilogue = epilogue
     }
 
-    /// The group of options for output, of tools that can answer in XML.
+    /// The output options of tools that support XML output.
     package static let outputGroup = Group(
         name: "output", title: "Output Options:", help: "Show output help",
         options: [

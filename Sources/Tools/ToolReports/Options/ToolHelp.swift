@@ -1,11 +1,11 @@
 internal import Glibc
 
 extension ToolDescription {
-    /// The help as GLib's option parser lays it out.
+    /// Returns the help, in the layout of GLib's option parser.
     ///
     /// - Parameters:
     ///   - topic: empty for `--help`, `all`, or the name of a group.
-    ///   - width: of the terminal, where lines are broken between words; `nil` leaves them as they are.
+    ///   - width: the terminal width to wrap lines to; `nil` disables wrapping.
     package func help(topic: String, width: Int? = terminalWidth()) -> String {
         let text = wholeHelp(topic: topic)
         guard let width else { return text }
@@ -13,11 +13,11 @@ extension ToolDescription {
             .joined(separator: "\n")
     }
 
-    /// A line, and below its explanation what is left of it.
+    /// Wraps a line, indenting continuation lines to align with the option's description.
     private static func broken(_ line: Substring, to width: Int) -> String {
         guard line.count > width else { return String(line) }
         let start = line.prefix { $0 == " " }.count
-        // Behind the form of an option, two blanks or more begin what it means.
+        // The description starts after the first run of two or more spaces that follows the option.
         let gap = line.dropFirst(start).hasPrefix("-") ? line.dropFirst(start).firstRange(of: "  ") : nil
         let hanging = gap.map { line.distance(from: line.startIndex, to: $0.lowerBound) }.map { form in
             form + line.dropFirst(form).prefix { $0 == " " }.count
@@ -61,13 +61,13 @@ extension ToolDescription {
             + lines.joined(separator: "\n" + indent) + "\n"
     }
 
-    /// Where explanations begin: behind the longest form, with room.
+    /// The column in which descriptions start, just past the longest option.
     private var column: Int {
         let forms = options.map { $0.form.count - 2 } + groups.map { $0.name.count + 7 }
         return (forms.max() ?? 0) + 9
     }
 
-    /// One character where the terminal has it, as the parser's translations decide.
+    /// The ellipsis in the usage line. As in GLib, it becomes `?` unless the locale uses UTF-8.
     private static var ellipsis: String {
         for name in ["LC_ALL", "LC_CTYPE", "LANG"] {
             guard let value = getenv(name).map({ String(cString: $0).lowercased() }), !value.isEmpty else { continue }

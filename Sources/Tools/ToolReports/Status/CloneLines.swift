@@ -1,6 +1,6 @@
 import Scheduler
 
-/// What people are told of a clone: instances that need attention line by line, the others as lists of nodes.
+/// Formats a clone as text. Instances that need attention get their own lines; the others are summarized as node lists.
 struct CloneLines {
     let view: StatusView
     let clone: ResourceCondition
@@ -69,7 +69,7 @@ struct CloneLines {
         return isPromoted ? .promoted(place.node) : .started(place.node)
     }
 
-    /// Nodes where it may run but does not, by why; ascending.
+    /// Returns the nodes where the clone could run but is not running, grouped and sorted by label.
     private func idleNodes() -> [(String, [String])] {
         var result: [String: [String]] = [:]
         for node in traits.idle where view.shows(node: node.name) {

@@ -3,7 +3,7 @@ import Scheduler
 import XMLTree
 
 extension FailedAction {
-    /// The failure in a sentence, or with all its technical details.
+    /// Describes the failure as a sentence or, in detailed views, in technical form.
     func line(_ view: StatusView, _ clock: TimeText) -> String {
         view.showsDetails || view.wording == .newest ? technicalLine(view, clock) : sentence(view, clock)
     }
@@ -58,7 +58,8 @@ extension FailedAction {
     private func filled(_ text: String?) -> String? { text.flatMap { $0.isEmpty ? nil : $0 } }
 }
 
-/// `1h30m`, `10s`, `1.500s`, `20ms`. What is just one of a unit is written in the next smaller one.
+/// Formats an interval such as `1h30m`, `10s`, `1.500s` or `20ms`. Exactly one of a unit is written in the next smaller
+/// unit.
 ///
 /// - Parameter milliseconds: at least 1.
 func readableInterval(_ milliseconds: UInt32) -> String {

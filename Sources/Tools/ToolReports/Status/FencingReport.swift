@@ -1,6 +1,6 @@
 package import XMLTree
 
-/// A node that was fenced, could not be, or is being fenced.
+/// A completed, failed or pending fencing action.
 package struct FencingEvent: Sendable, Equatable {
     package enum State: Sendable, Equatable {
         case pending, succeeded
@@ -11,14 +11,14 @@ package struct FencingEvent: Sendable, Equatable {
     /// `reboot`, `off` or `on`.
     package var action: String
     package var state: State
-    /// The node that did it.
+    /// The node that executed the action.
     package var executor: String?
-    /// What asked for it, and on which node.
+    /// The client that requested the action. `origin` is the client's node.
     package var client: String
     package var origin: String
-    /// In seconds since the epoch; `nil` while it is under way.
+    /// The completion time in seconds since the epoch; `nil` while the action is pending.
     package var completed: Int64?
-    /// Whether the node was no member any more when the device had answered.
+    /// Whether the target had already left the membership when the device responded.
     package var wasGone = false
 
     package init(
@@ -36,11 +36,11 @@ package struct FencingEvent: Sendable, Equatable {
 
     var hasFailed: Bool { if case .failed = state { true } else { false } }
 
-    /// Who did it: without an agent only a person can have made the node safe.
+    /// The executor. If fencing succeeded without one, an administrator must have confirmed it manually.
     var delegate: String? { executor ?? (state == .succeeded ? "a human" : nil) }
 }
 
-/// What is told of fencing: the latest first, and what is under way before that.
+/// Formats the fencing history: pending actions first, and then the most recent.
 package struct FencingReport {
     let events: [FencingEvent]
     let view: StatusView
@@ -53,10 +53,10 @@ package struct FencingReport {
         self.clock = clock
     }
 
-    /// Whether each event is told rather than the last one of each kind.
+    /// Whether to show every event, rather than only the latest of each kind.
     private var isFull: Bool { view.sections.isSuperset(of: .fencing) }
 
-    /// Those of them that are shown, for people.
+    /// Returns the text lines for the chosen events.
     func lines(_ isChosen: (FencingEvent) -> Bool) -> [String] {
         var known: Set<[String]> = []
         return events.filter(isChosen).filter { event in
@@ -88,7 +88,7 @@ package struct FencingReport {
         return text + (laterSuccess(event).map { " (a later attempt from \($0) succeeded)" } ?? "")
     }
 
-    /// Where the same was asked for again, and done.
+    /// Returns the origin of a later, successful attempt at the same action, if there was one.
     private func laterSuccess(_ event: FencingEvent) -> String? {
         guard event.hasFailed, let completed = event.completed else { return nil }
         return events.first {
@@ -117,7 +117,7 @@ package struct FencingReport {
 }
 
 extension ToolOutput {
-    /// Says which nodes could not be fenced; programs get all that is known here.
+    /// Reports failed fencing actions. XML output gets the entire fencing history here.
     mutating func reportFailedFencing(_ report: FencingReport) {
         let sections = report.view.sections
         if form == .xml {
@@ -130,7 +130,7 @@ extension ToolOutput {
         }
     }
 
-    /// Says which nodes were fenced, or are being fenced.
+    /// Reports successful and pending fencing actions.
     mutating func reportOtherFencing(_ report: FencingReport) {
         guard form != .xml else { return }
         if report.view.sections.contains(.fencingSucceeded) {

@@ -4,7 +4,7 @@ import Scheduler
 import XMLTree
 
 extension ToolOutput {
-    /// Says how often resources failed on each node; with `.operations` also what ran there.
+    /// Reports the fail counts on each node and, with `.operations`, the operation history.
     mutating func reportHistories(
         _ histories: [NodeHistory], _ nodes: [NodeCondition], _ view: StatusView, _ clock: TimeText
     ) {

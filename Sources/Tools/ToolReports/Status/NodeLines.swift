@@ -1,10 +1,10 @@
 import Scheduler
 
-/// What people are told of nodes.
+/// Formats nodes as text.
 struct NodeLines {
     let view: StatusView
 
-    /// Nodes in a special state one by one, the others in lists.
+    /// Returns a separate line for each node in a special state, and lists for the rest.
     func lines(_ nodes: [NodeCondition]) -> [StatusLine] {
         var lines: [StatusLine] = []
         var groups: [(label: String, emphasis: StatusView.Emphasis, names: [String])] = [
@@ -65,7 +65,7 @@ struct NodeLines {
         nodes.first { $0.name == name }.map(displayName) ?? name
     }
 
-    /// With details also the id, and for a guest the host.
+    /// Returns the node's name. Detailed views add its ID and, for a guest node, its host.
     func displayName(_ node: NodeCondition) -> String {
         guard view.showsDetails else { return node.name }
         var name = node.name
@@ -75,7 +75,7 @@ struct NodeLines {
 }
 
 extension NodeCondition {
-    /// Its state in a few words: `online`, `standby`, `UNCLEAN (offline)`, …
+    /// The node's state as displayed: `online`, `standby`, `UNCLEAN (offline)`, …
     package var statusWords: String {
         if isUnclean { return isOnline ? "UNCLEAN (online)" : isPending ? "UNCLEAN (pending)" : "UNCLEAN (offline)" }
         if isPending { return "pending" }

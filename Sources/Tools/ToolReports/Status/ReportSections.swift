@@ -4,18 +4,18 @@ package import Scheduler
 import XMLTree
 
 extension ToolOutput {
-    /// Says what the state of a cluster is: the sections that the view has, one after another.
+    /// Reports the cluster status, with the sections that the view selects.
     ///
     /// - Parameters:
-    ///   - fencing: what is known of the fencing of nodes, oldest first.
+    ///   - fencing: the fencing history, oldest first.
     ///   - now: when the status was read, in seconds since the epoch.
-    ///   - clock: how instants are written; in the local time zone for people.
+    ///   - clock: formats timestamps; normally in the local time zone.
     package mutating func report(
         _ status: ClusterStatus, _ view: StatusView, fencing: [FencingEvent] = [], now: Int64 = 0, clock: TimeText
     ) {
         var view = view
         if form == .xml {
-            // Programs get everything, and can choose themselves.
+            // XML output includes everything, so that programs can filter it themselves.
             view.showsInactive = true
             view.showsTiming = true
         }
@@ -42,13 +42,13 @@ extension ToolOutput {
         reportOtherFencing(report)
     }
 
-    /// Says why nothing may happen: maintenance, and resources that are disabled or blocked; whether anything was said.
+    /// Reports maintenance mode and the number of disabled or blocked resources. Returns whether anything was printed.
     package mutating func reportRestrictions(_ status: ClusterStatus) -> Bool {
         let summary = status.summary
         let isAnySaid = summary.options.isInMaintenance && reportMaintenance(summary.options)
         guard summary.disabledCount > 0 || summary.blockedCount > 0 else { return isAnySaid }
         if isAnySaid { spacer() }
-        // Whether this remark was printed decides alone, whatever was said before.
+        // The result depends only on whether this remark is printed, not on the maintenance banner.
         return remark(
             "\(summary.disabledCount) of \(summary.instanceCount) resource instances DISABLED and "
                 + "\(summary.blockedCount) BLOCKED from further action due to failure")
@@ -73,7 +73,7 @@ extension ToolOutput {
         end()
     }
 
-    /// How one resource stands, without a title.
+    /// Reports the status of one resource, without a section title.
     package mutating func report(_ resource: ResourceCondition, _ view: StatusView) {
         if form == .xml {
             if let element = StatusElements(view: view).element(resource) { add(element) }
@@ -86,7 +86,7 @@ extension ToolOutput {
         if view.groupsByNode, !view.showsInactive { return }
         let isCounted = view.isBrief && !view.groupsByNode && form != .xml
         let shown = resources.filter { resource in
-            // Those on a node were told with it.
+            // Active resources were already listed under their nodes.
             if view.groupsByNode { return !resource.isActive }
             if isCounted, case .primitive = resource.kind { return false }
             return resource.isPartlyActive ? view.showsPlaces(of: resource) : view.showsInactive
@@ -187,7 +187,7 @@ extension ToolOutput {
 }
 
 extension String {
-    /// The text with spaces behind it, at least `width` bytes long.
+    /// Returns the text padded with trailing spaces to at least `width` bytes.
     package func padded(to width: Int) -> String {
         self + String(repeating: " ", count: Swift.max(0, width - utf8.count))
     }

@@ -1,11 +1,11 @@
 import Agents
 import Scheduler
 
-/// What people are told of resources.
+/// Formats resources as text.
 struct ResourceLines {
     let view: StatusView
 
-    /// The lines of one resource; none when it is not asked for.
+    /// Returns the lines for one resource, or none if the view excludes it.
     func lines(_ resource: ResourceCondition, depth: Int = 0) -> [StatusLine] {
         guard view.shows(resource) else { return [] }
         switch resource.kind {
@@ -19,7 +19,7 @@ struct ResourceLines {
         }
     }
 
-    /// The primitives on a node, under its line.
+    /// Returns the lines for the primitives running on a node, nested under the node's line.
     func running(on node: NodeCondition) -> [StatusLine] {
         let shown = node.running.filter { view.shows($0) }
         if view.isBrief { return briefLines(shown, depth: 2, showsInactive: false, showsNodes: false) }
@@ -28,9 +28,9 @@ struct ResourceLines {
         }
     }
 
-    // MARK: - What is in others
+    // MARK: - Collective resources
 
-    /// Why nothing may happen to it, as titles say it.
+    /// Returns the flags, such as `disabled` and `unmanaged`, that appear in a collective resource's title.
     func restrictions(_ resource: ResourceCondition) -> [String] {
         let disabled = resource.isDisabled ? ["disabled"] : []
         let held = management(resource).map { [$0] } ?? []
@@ -98,7 +98,7 @@ struct ResourceLines {
 
     // MARK: - Counts
 
-    /// How many resources of each kind are active where.
+    /// Returns the number of active resources per agent and node.
     func briefLines(
         _ resources: [ResourceCondition], depth: Int, showsInactive: Bool, showsNodes: Bool = true
     ) -> [StatusLine] {
@@ -123,7 +123,7 @@ struct ResourceLines {
 
     // MARK: - Primitives
 
-    /// One line about a primitive: name, agent, role, node, and what is special.
+    /// Returns the line for a primitive: its name, agent, role, node and flags.
     func text(_ resource: ResourceCondition, name: String? = nil, showsNode: Bool = true) -> String {
         guard case .primitive(let agent) = resource.kind else { return resource.name }
         let isSpread = resource.places.count > 1
@@ -164,7 +164,7 @@ struct ResourceLines {
         }
         if view.showsPending, resource.pending == "monitor" { remarks.append("Monitoring") }
         if resource.isDisabled, let target = resource.targetRole {
-            // Stopped in whatever case, or unpromoted, also by its former name.
+            // The target role is Stopped (in any letter case), or Unpromoted or its legacy name.
             remarks.append(target.lowercased() == "stopped" ? "disabled" : "target-role:\(target)")
         }
         if resource.isBlocked { remarks.append("blocked") } else { remarks += management(resource).map { [$0] } ?? [] }
@@ -173,11 +173,11 @@ struct ResourceLines {
     }
 }
 
-/// ` (a, b)`, or nothing.
+/// Formats remarks as ` (a, b)`, or returns an empty string if there are none.
 func bracketed(_ remarks: [String]) -> String { remarks.isEmpty ? "" : " (\(remarks.joined(separator: ", ")))" }
 
 extension ResourceCondition {
-    /// What it is about to become, when an operation is in flight.
+    /// The state to display while an operation is pending, such as `Starting`.
     var pendingWords: String? {
         switch pending {
         case "start": "Starting"
@@ -191,7 +191,8 @@ extension ResourceCondition {
 }
 
 extension AgentName {
-    /// `ocf:heartbeat:IPaddr2`, `systemd:httpd`: with a provider only for the standard that has them.
+    /// The agent name as displayed, such as `ocf:heartbeat:IPaddr2` or `systemd:httpd`. Only OCF agents have a
+    /// provider.
     package var shortName: String {
         let hasProvider = standard?.lowercased() == "ocf"
         return "\(standard ?? "unknown")\(hasProvider ? provider.map { ":" + $0 } ?? "" : ""):\(type ?? "unknown")"

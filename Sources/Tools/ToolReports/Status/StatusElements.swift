@@ -1,7 +1,7 @@
 import Scheduler
 import XMLTree
 
-/// Nodes and resources for programs.
+/// Formats nodes and resources as XML.
 ///
 /// - Source: nodes.rng and resources.rng of Pacemaker's API schemas, version 2.25.
 struct StatusElements {
@@ -23,7 +23,7 @@ struct StatusElements {
         return element
     }
 
-    /// `nil` when there is nothing to show of it.
+    /// Returns `nil` if the view excludes the resource or all its members.
     func element(_ resource: ResourceCondition) -> XMLElement? {
         guard view.shows(resource) else { return nil }
         switch resource.kind {

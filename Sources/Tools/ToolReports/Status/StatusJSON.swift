@@ -4,9 +4,9 @@ package import JSONText
 package import Scheduler
 
 extension ClusterStatus {
-    /// The status for scripts: the members of an object.
+    /// Returns the status as the members of a JSON object.
     ///
-    /// - Parameter now: when it was read, in seconds since the epoch.
+    /// - Parameter now: when the status was read, in seconds since the epoch.
     package func json(now: Int64) -> KeyValuePairs<String, JSON?> {
         [
             "time": .integer(now), "controller": controller.map { .string($0.name) } ?? .null,

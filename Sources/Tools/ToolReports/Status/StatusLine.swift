@@ -1,10 +1,10 @@
-/// A line of a status listing with how deep it is nested.
+/// A line of status output, with its nesting depth.
 struct StatusLine: Sendable, Equatable {
     var depth = 0
-    /// What the line is about, where a list says it in front: `Online`.
+    /// A prefix shown in fancy lists, such as `Online`.
     var label: String?
     var text: String
-    /// The title of the deeper lines that follow.
+    /// Whether this line is the title of the deeper lines that follow.
     var isTitle = false
 
     static func title(_ text: String, depth: Int) -> StatusLine { StatusLine(depth: depth, text: text, isTitle: true) }

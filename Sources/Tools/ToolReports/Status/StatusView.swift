@@ -2,7 +2,7 @@ import Agents
 import ClusterTypes
 import Scheduler
 
-/// The parts of a status that can be shown and left out one by one.
+/// The sections of the status output, which can be included or excluded individually.
 ///
 /// - Source: crm_mon(8), "Output Control".
 package struct StatusSections: OptionSet, Sendable {
@@ -31,10 +31,10 @@ package struct StatusSections: OptionSet, Sendable {
     package static let summary: StatusSections = [.stack, .controller, .times, .counts, .maintenanceMode]
     package static let fencing: StatusSections = [.fencingFailed, .fencingPending, .fencingSucceeded]
     package static let all = StatusSections(rawValue: 1 << 17 - 1)
-    /// What people see who ask for nothing special.
+    /// The default sections.
     package static let usual: StatusSections = summary.union([.nodes, .resources, .failures])
 
-    /// The names under which `--include` and `--exclude` know them.
+    /// The section names accepted by `--include` and `--exclude`.
     package static let names: KeyValuePairs<String, StatusSections> = [
         "attributes": .attributes, "bans": .bans, "counts": .counts, "dc": .controller, "failcounts": .failCounts,
         "failures": .failures, "fencing": .fencing, "fencing-failed": .fencingFailed,
@@ -43,46 +43,47 @@ package struct StatusSections: OptionSet, Sendable {
         "summary": .summary, "tickets": .tickets, "times": .times,
     ]
 
-    /// Whether a status has to be read with its details to show them.
+    /// Whether these sections require the status to be read with details.
     package var needsDetails: Bool {
         !isDisjoint(with: [.attributes, .failCounts, .operations, .tickets, .bans])
     }
 }
 
-/// What is shown of a status, and how.
+/// Selects which parts of the status are shown, and how.
 package struct StatusView: Sendable {
-    /// In whose words.
+    /// Which Pacemaker version's wording to use.
     package enum Wording: Sendable {
-        /// As the release that distributions have, and `ToolVersion` names: what scripts expect.
+        /// The wording of the release that distributions ship and `ToolVersion` reports. Scripts expect it.
         case packaged
-        /// The same, and more exact where people profit: a resource in maintenance is not only called unmanaged.
+        /// Like `packaged`, but more precise where that helps: for example, it shows maintenance instead of unmanaged.
         case exact
-        /// As the newest release.
+        /// The wording of the newest release.
         case newest
     }
 
     package var sections = StatusSections.usual
     package var wording = Wording.packaged
-    /// Resources that run nowhere, too.
+    /// Whether to show inactive resources.
     package var showsInactive = false
-    /// Resources under the node they run on.
+    /// Whether to list resources under the node that they run on.
     package var groupsByNode = false
-    /// Counts of resources instead of their names.
+    /// Whether to show resource counts instead of names.
     package var isBrief = false
-    /// When operations ran, and how long.
+    /// Whether to show the time and duration of operations.
     package var showsTiming = false
-    /// Operations in flight.
+    /// Whether to show pending operations.
     package var showsPending = true
-    /// Ids of nodes, instances one by one, what the cluster made itself, and failures in technical terms.
+    /// Whether to show node IDs, individual instances, implicit resources and the technical details of failures.
     package var showsDetails = false
-    /// Where a primitive runs.
+    /// Whether to show the node on which a primitive runs.
     package var namesPlaces = true
-    /// Only these nodes, by name, when given; and only these resources, and what has them in it.
+    /// If set, restricts the output to these nodes. Likewise, `resources` restricts it to those resources and their
+    /// parents.
     package var nodes: [String]?
     package var resources: [String]?
-    /// Only bans whose ids begin so.
+    /// Shows only the bans whose IDs start with this prefix.
     package var banPrefix = ""
-    /// Makes parts of the text stand out, where that can be seen.
+    /// Highlights text, if the output supports that.
     package var emphasis: @Sendable (String, Emphasis) -> String = { text, _ in text }
 
     package enum Emphasis: Sendable { case title, good, doubtful, bad, busy }
@@ -95,15 +96,15 @@ extension StatusView {
         nodes.map { $0.contains(where: NodeName(name).matches) } ?? true
     }
 
-    /// Whether it is active where somebody looks.
+    /// Returns whether the resource is active on any node that the view includes.
     func showsPlaces(of resource: ResourceCondition) -> Bool { resource.places.contains { shows(node: $0.node) } }
 
-    /// Whether a resource is asked for by its own name.
+    /// Returns whether the resource filter matches the resource's own name, or there is no filter.
     func names(_ resource: ResourceCondition) -> Bool {
         resources.map { [resource.name, resource.id, resource.configuredID].contains(where: $0.contains) } ?? true
     }
 
-    /// Whether it, what is cloned, or anything in it or around it is asked for.
+    /// Returns whether the resource filter matches the resource, its cloned child, or any ancestor or descendant.
     func shows(_ resource: ResourceCondition) -> Bool {
         if names(resource) || resource.owners.contains(where: { resources?.contains($0) == true }) { return true }
         if case .clone(let clone) = resource.kind, resources?.contains(clone.child) == true { return true }
@@ -112,7 +113,7 @@ extension StatusView {
 
     func shows(resourceNamed names: Set<String>) -> Bool { resources.map { !names.isDisjoint(with: $0) } ?? true }
 
-    /// The same without restriction to some resources: for what is in one that was chosen.
+    /// This view without its resource filter, for showing the members of a selected resource.
     var ofAllResources: StatusView {
         var view = self
         view.resources = nil

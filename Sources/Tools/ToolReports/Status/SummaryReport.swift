@@ -2,7 +2,7 @@ import Scheduler
 import XMLTree
 
 extension ToolOutput {
-    /// Says what the cluster is and who leads it.
+    /// Reports the "Cluster Summary" section.
     ///
     /// - Parameter now: in seconds since the epoch.
     mutating func reportSummary(_ status: ClusterStatus, _ view: StatusView, now: Int64, clock: TimeText) {
@@ -23,7 +23,7 @@ extension ToolOutput {
         if sections.contains(.maintenanceMode), reportMaintenance(status.summary.options) { separatesSections = true }
     }
 
-    /// Says on a whole line that nothing will be done; whether there was a reason.
+    /// Prints the "Resource management is DISABLED" banner if it applies, and returns whether it did.
     @discardableResult
     mutating func reportMaintenance(_ options: ClusterStatus.Options) -> Bool {
         guard form != .xml, form != .none, options.isInMaintenance || options.stopsAllResources else { return false }
