@@ -87,7 +87,7 @@ for daemon in corosync lockstep; do
     ip netns exec "$(namespace_of n1)" "$bin/lockstep" supervise --quorum --check true --interval 200ms -- \
         sh -c 'trap "exit 4" TERM; echo "instance $LOCKSTEP_INSTANCE"; while :; do sleep 0.05; done' >"$said" 2>&1 &
     supervisor=$!
-    wait_for 5 "the supervisor to miss the daemon" grep -q "cannot connect to lockstepd on this node" "$said"
+    wait_for 5 "the supervisor to miss the daemon" grep -q "cannot connect to the cluster daemon on this node" "$said"
     for node in n1 n2; do begin $node; done
     wait_for 20 "the first instance on $daemon" grep -q "instance 1" "$said"
     wait_for 5 "the state in the map of $daemon" key_is state running

@@ -158,10 +158,10 @@ final class ClusterLink {
         guard !hasComplained else { return }
         hasComplained = true
         switch error {
-        case .library: tell(.unreachable("cannot connect to lockstepd on this node"))
+        case .library: tell(.unreachable("cannot connect to the cluster daemon on this node"))
         case .access:
-            tell(.unreachable("lockstepd denied access to this user; see section 'uidgid' in corosync.conf"))
-        default: tell(.unreachable("a request to lockstepd failed: \(error.name)"))
+            tell(.unreachable("the cluster daemon denied access; see 'uidgid' in corosync.conf"))
+        default: tell(.unreachable("a request to the cluster daemon failed: \(error.name)"))
         }
     }
 }
