@@ -1,7 +1,7 @@
 internal import AgentRunner
 internal import Glibc
 
-/// `lockstep demo [--messaging=KIND]`.
+/// Runs `lockstep demo [--messaging=KIND]`.
 package func runDemoCommand(arguments: [String]) -> Int32 {
     let messaging: DemoMessaging
     do { messaging = try chosenMessaging(arguments) } catch {
@@ -26,46 +26,46 @@ private func chosenMessaging(_ arguments: [String]) throws(DemoFailure) -> DemoM
     while let word = rest.popFirst() {
         let name = word.prefix { $0 != "=" }
         guard name == "--messaging" else {
-            throw DemoFailure("unknown argument '\(word)'; lockstep help demo explains the command")
+            throw DemoFailure("unknown argument '\(word)'; see lockstep help demo")
         }
         let value = word == name ? rest.popFirst() ?? "" : String(word.dropFirst(name.count + 1))
         guard let kind = DemoMessaging(rawValue: value) else {
-            throw DemoFailure("--messaging is '\(value)', expected \(kinds)")
+            throw DemoFailure("--messaging must be \(kinds), not '\(value)'")
         }
         messaging = kind
     }
     return messaging
 }
 
-/// Makes sure that this process may give its nodes mounts of their own, and that corosync is there.
+/// Checks that Corosync is installed and that this process can create mount namespaces for its nodes.
 ///
-/// Root may. Others become root of a user namespace, in which nothing is theirs that was not before: this program starts itself
-/// anew in one.
+/// Root can do so directly. For any other user, the process re-executes itself as root in a user namespace, which
+/// grants no additional access to the host.
 private func becomeAbleToMount() throws(DemoFailure) {
     guard succeeds(["corosync", "-v"]) else {
-        throw DemoFailure("--messaging=corosync needs corosync itself (package corosync)")
+        throw DemoFailure("--messaging=corosync requires Corosync (package corosync)")
     }
     for library in ["libcpg.so.4", "libquorum.so.5"] where dlopen(library, RTLD_NOW) == nil {
-        throw DemoFailure("--messaging=corosync needs Corosync's client libraries (packages libcpg4 and libquorum5)")
+        throw DemoFailure("--messaging=corosync requires Corosync's client libraries (packages libcpg4 and libquorum5)")
     }
     if geteuid() == 0 {
         guard succeeds(["unshare", "--mount", "--uts", "true"]) else {
-            throw DemoFailure("--messaging=corosync needs namespaces, and unshare --mount --uts fails here")
+            throw DemoFailure("--messaging=corosync requires namespaces, but 'unshare --mount --uts' failed")
         }
         return
     }
     let namespace = ["unshare", "--user", "--map-root-user"]
     guard succeeds(namespace + ["--mount", "--uts", "true"]) else {
         throw DemoFailure(
-            "--messaging=corosync needs root, or user namespaces: unshare --user --map-root-user fails here")
+            "--messaging=corosync requires root or user namespaces, but 'unshare --user --map-root-user' failed")
     }
     let program = try DemoPrograms().command
     let words = namespace + [program, "demo", "--messaging=\(DemoMessaging.corosync.rawValue)"]
     withCStrings(words) { _ = execvp(words[0], $0) }
-    throw DemoFailure("unshare can't be started: \(String(cString: strerror(errno)))")
+    throw DemoFailure("cannot run unshare: \(String(cString: strerror(errno)))")
 }
 
-/// Whether a program, looked for in PATH and the folders of administrators, ends well; what it says goes nowhere.
+/// Runs a command from the standard bin and sbin directories, discards its output, and returns whether it succeeded.
 private func succeeds(_ command: [String]) -> Bool {
     let path = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
     let process = NodeProcesses.start("/usr/bin/env", arguments: command, environment: [path], log: "/dev/null")

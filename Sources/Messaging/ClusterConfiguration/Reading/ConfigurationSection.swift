@@ -1,4 +1,4 @@
-/// A section of corosync.conf(5) with its lines, uninterpreted.
+/// A section of corosync.conf(5), parsed but not yet interpreted.
 struct ConfigurationSection {
     struct Entry {
         var key: String
@@ -7,7 +7,7 @@ struct ConfigurationSection {
     }
 
     var name: String
-    /// The line of `name {`; 0 for the whole file.
+    /// The line of `name {`; 0 for the top level of the file.
     var line: Int
     var entries: [Entry] = []
     var sections: [ConfigurationSection] = []
@@ -16,12 +16,13 @@ struct ConfigurationSection {
 }
 
 extension ConfigurationSection {
-    /// Sections nested deeper than this are an error; the format itself uses three levels.
+    /// The maximum nesting depth of sections. The format itself uses three levels.
     static let depthLimit = 8
 
-    /// Reads the syntax of corosync.conf(5): `name {`, `}`, `key: value`, and `#` at the start of a comment line.
+    /// Parses the syntax of corosync.conf(5): `name {`, `}`, `key: value`, and comment lines that start with `#`.
     ///
-    /// Problems go to `problems` with their lines; reading continues after each so that one pass shows all of them.
+    /// Syntax errors are appended to `problems`. Parsing continues after an error, so that one pass reports all of
+    /// them.
     static func parse(_ text: String, file: String, problems: inout [ConfigurationProblem]) -> ConfigurationSection {
         var open = [ConfigurationSection(name: "", line: 0)]
         var number = 0
@@ -33,14 +34,15 @@ extension ConfigurationSection {
             case .sectionStart(let name):
                 if open.count > depthLimit {
                     problems.append(
-                        .init(.error, file: file, line: number, "sections may be nested \(depthLimit) deep at most"))
+                        .init(
+                            .error, file: file, line: number, "sections cannot be nested more than \(depthLimit) deep"))
                     return open[0]
                 }
                 open.append(ConfigurationSection(name: name, line: number))
             case .sectionEnd:
                 guard open.count > 1, let closed = open.popLast() else {
                     problems.append(
-                        .init(.error, file: file, line: number, "'}' closes nothing: no section is open here"))
+                        .init(.error, file: file, line: number, "unexpected '}': no section is open"))
                     continue
                 }
                 open[open.count - 1].sections.append(closed)
@@ -55,14 +57,14 @@ extension ConfigurationSection {
         }
         while open.count > 1, let unclosed = open.popLast() {
             problems.append(
-                .init(.error, file: file, line: unclosed.line, "section '\(unclosed.name)' is not closed by '}'"))
+                .init(.error, file: file, line: unclosed.line, "section '\(unclosed.name)' has no closing '}'"))
             open[open.count - 1].sections.append(unclosed)
         }
         return open[0]
     }
 }
 
-/// What one line of corosync.conf(5) is.
+/// The syntactic type of one line of corosync.conf(5).
 private enum ConfigurationLine {
     case sectionStart(String)
     case sectionEnd
@@ -78,7 +80,7 @@ private enum ConfigurationLine {
         } else if let colon = line.firstIndex(of: ":") {
             let key = line[..<colon].trimmed
             let value = line[line.index(after: colon)...].trimmed
-            // `uidgid { uid: 0 }` on one line would be a key that nobody knows.
+            // Reject `uidgid { uid: 0 }` on one line, which would otherwise parse as an unknown key.
             let isKey = !key.isEmpty && !key.contains { $0 == "{" || $0 == "}" }
             self = isKey ? .entry(key: String(key), value: String(value)) : .malformed
         } else {

@@ -1,8 +1,8 @@
 internal import ClusterTypes
 
-// The transports without kronosnet: what only they read, and what they cannot do.
+// Settings and restrictions of the udp and udpu transports.
 extension SettingsReader {
-    /// Where packets for all nodes go with `transport: udp`.
+    /// Reads the multicast or broadcast address for `transport: udp`.
     mutating func readSharedAddress(
         _ interfaces: [ConfigurationSection], clusterName: String?, line: Int
     ) -> SharedAddress? {
@@ -30,32 +30,32 @@ extension SettingsReader {
         if let clusterName { return SharedAddress(SharedAddress.derived(from: clusterName), hops: hops) }
         report(
             .error, line,
-            "transport udp needs 'mcastaddr: ADDRESS' in section 'interface', or 'cluster_name: NAME' in 'totem'")
+            "transport udp requires 'mcastaddr: ADDRESS' in section 'interface' or 'cluster_name: NAME' in 'totem'")
         return nil
     }
 
-    /// The number that corosync gives a node without `nodeid`: its IPv4 address.
+    /// Returns the ID that Corosync gives a node without a `nodeid`: its IPv4 address.
     func derivedID(_ address: String, hasHighBit: Bool) -> NodeID? {
         let numbers = ([address] + lookUp(address)).compactMap { NetworkAddress.number($0) }
         return numbers.first.map { NodeID(hasHighBit ? $0 : $0 & 0x7FFF_FFFF) }.flatMap { $0 == NodeID(0) ? nil : $0 }
     }
 
-    /// Corosync refuses a file that asks for `udpu` or `udp` and for what only kronosnet does. Here kronosnet does it, so that the
-    /// file gets the cluster that it describes.
+    /// Switches to knet if the file selects `udpu` or `udp` but also uses features that only knet has. Corosync rejects
+    /// such a file.
     mutating func settleTransport(_ settings: inout ClusterSettings, line: Int) {
         let transport = settings.totem.transport
         guard transport != .knet else { return }
         var reasons: [String] = []
-        if settings.links.count > 1 { reasons.append("several links") }
+        if settings.links.count > 1 { reasons.append("multiple links") }
         if settings.totem.crypto.isRequested { reasons.append("encryption") }
         if reasons.isEmpty { return }
         settings.totem.transport = .knet
         report(
             .warning, line,
-            "transport \(transport.rawValue) knows neither several links nor encryption, and this file has "
-                + reasons.joined(separator: " and ") + ": kronosnet is used, as with 'transport: knet'")
+            "transport \(transport.rawValue) does not support \(reasons.joined(separator: " or ")), "
+                + "which this file configures; using 'transport: knet' instead")
         for node in settings.nodes where node.id.rawValue > UInt32(UInt16.max) {
-            report(.error, node.line, "kronosnet needs 'nodeid: NUMBER' in this node, from 1 to \(UInt16.max)")
+            report(.error, node.line, "transport knet requires this node to have a nodeid from 1 to \(UInt16.max)")
         }
     }
 }

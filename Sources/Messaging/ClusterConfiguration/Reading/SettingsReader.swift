@@ -1,11 +1,11 @@
 internal import ClusterTypes
 
-/// Turns the sections of a corosync.conf(5) into settings, collecting every problem on the way.
+/// Converts the sections of a corosync.conf(5) into settings, collecting all errors and warnings.
 struct SettingsReader {
     let file: String
     var problems: [ConfigurationProblem]
     let lookUp: HostLookup
-    /// What holds where the file says nothing of logging.
+    /// The defaults for logging settings that the file omits.
     let logging: LoggingSettings
 
     init(
@@ -41,7 +41,8 @@ struct SettingsReader {
         }
         let problemsWithoutQuorum = problems
         if let quorum = single("quorum", in: document) { settings.quorum = readQuorum(quorum) }
-        // What a corosync daemon reads is its affair: it may know a transport or a quorum device that is unknown here.
+        // Leave validation to the corosync daemon, which may support transports or quorum devices that Lockstep does
+        // not.
         if isCorosyncs { problems = problemsWithoutQuorum }
         if let logging = single("logging", in: document) { settings.logging = readLogging(logging) }
         for section in document.sections(named: "uidgid") { readAllowed(section, into: &settings.lockstep) }
@@ -64,13 +65,13 @@ struct SettingsReader {
         problems.append(.init(severity, file: file, line: line, message))
     }
 
-    /// The one section of this name: repeated sections are merged, as in corosync, the later entries winning.
+    /// Returns the section with this name. As in Corosync, repeated sections are merged and later entries win.
     mutating func single(
         _ name: String, in document: ConfigurationSection, isRequired: Bool = false
     ) -> ConfigurationSection? {
         let all = document.sections(named: name)
         guard var merged = all.first else {
-            if isRequired { report(.error, 0, "expected a section '\(name) { … }', found none") }
+            if isRequired { report(.error, 0, "the required section '\(name) { … }' is missing") }
             return nil
         }
         for further in all.dropFirst() {
@@ -109,7 +110,7 @@ struct SettingsReader {
         return nil
     }
 
-    /// Adds the `uidgid` sections of a file of their own to the settings; such a file has nothing else.
+    /// Adds the `uidgid` sections of a `uidgid.d` file to the settings. Such a file may contain nothing else.
     mutating func readAllowed(_ document: ConfigurationSection, into settings: inout ClusterSettings) {
         var top = SectionReader(document, file: file)
         problems += top.finish(subsections: ["uidgid"])
@@ -139,24 +140,25 @@ struct SettingsReader {
         if let kind = reader.choice("qb_ipc_type", of: IPCKind.self), kind == .socket {
             reader.report(
                 .warning, at: reader.line(of: "qb_ipc_type"),
-                "qb_ipc_type has no effect: programs are served through shared memory")
+                "qb_ipc_type has no effect: client IPC always uses shared memory")
         }
-        reader.ignore(["move_to_root_cgroup"], because: "real-time priority is taken where the system permits it")
+        reader.ignore(["move_to_root_cgroup"], because: "real-time priority is used only if the system allows it")
         reader.ignore(
-            ["allow_knet_handle_fallback"], because: "a handle without privileges is always tried when needed")
+            ["allow_knet_handle_fallback"], because: "Lockstep always falls back to an unprivileged knet handle")
         reader.ignore(
-            ["state_dir", "run_dir"], because: "state is in var/lib/lockstep and sockets in run, see lockstepd --root")
+            ["state_dir", "run_dir"], because: "Lockstep uses /var/lib/lockstep and /run/lockstep; see lockstepd --root"
+        )
         problems += reader.finish()
         return settings
     }
 
     private enum IPCKind: String, CaseIterable { case native, shm, socket }
 
-    /// Sections of corosync.conf(5) that mean nothing here, with the reason.
+    /// Warns about the sections of corosync.conf(5) that Lockstep ignores.
     private mutating func readIgnored(_ document: ConfigurationSection) {
         let reasons = [
-            ("nozzle", "Lockstep makes no virtual network interface"),
-            ("qb", "the kind of IPC is fixed"),
+            ("nozzle", "Lockstep does not create virtual network interfaces"),
+            ("qb", "the IPC type is not configurable"),
         ]
         for (name, reason) in reasons {
             for section in document.sections(named: name) {

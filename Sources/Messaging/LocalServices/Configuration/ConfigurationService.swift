@@ -1,21 +1,21 @@
 package import ClusterTypes
 package import Messaging
 
-/// Administration of the node and the cluster, for programs linked with libcfg.
+/// The cfg service: node and cluster administration for libcfg clients.
 ///
-/// - Source: corosync_cfg_…(3), cfg.c for what each request answers.
+/// - Source: corosync_cfg_…(3), and cfg.c for the response to each request.
 package struct ConfigurationService: LocalService {
-    /// How long programs may think about a shutdown: `cfg.shutdown_timeout`. Default 5 s.
+    /// How long clients have to respond to a shutdown request: `cfg.shutdown_timeout`. Default 5 s.
     package var shutdownTimeout: Duration = .seconds(5)
 
     private let localNode: NodeID
     private var members: [NodeID] = []
-    /// Programs that want to be asked before a shutdown, in the order in which they came.
+    /// The clients to consult before a shutdown, in order of subscription.
     private var trackers: [ClientID] = []
     private var vote: ShutdownVote?
-    /// Requests that wait for the transport's answer.
+    /// The requests that are waiting for the transport's link status.
     private var waiting: [(client: ClientID, request: ConfigurationRequest)] = []
-    /// Reloads that were asked for here and are not done.
+    /// The local clients whose reload requests are still pending.
     private var reloads: [ClientID] = []
     private var isObserving = false
     private var keyChange = KeyChange()
@@ -112,7 +112,7 @@ package struct ConfigurationService: LocalService {
         }
     }
 
-    /// Tells who asked for a reload how it went on this node.
+    /// Sends the result of this node's reload to the client that requested it.
     package mutating func reloaded(
         requester: UInt64, isSuccessful: Bool, into effects: inout [ServiceEffect]
     ) {
@@ -124,7 +124,7 @@ package struct ConfigurationService: LocalService {
     }
 }
 
-// What reaches all nodes.
+// Administrative messages, which reach all nodes.
 extension ConfigurationService {
     private mutating func obey(
         _ message: AdministrationMessage, from sender: NodeID, into effects: inout [ServiceEffect]
@@ -132,15 +132,16 @@ extension ConfigurationService {
         switch message {
         case .killNode(let node, let reason):
             guard node == localNode else {
-                effects.append(.report(.init(.notice, "node \(sender) ends the daemon of node \(node): \(reason)")))
+                effects.append(
+                    .report(.init(.notice, "node \(sender) is killing the daemon on node \(node): \(reason)")))
                 break
             }
-            effects.append(.daemon(.end(reason: "ended by node \(sender): \(reason)")))
+            effects.append(.daemon(.end(reason: "killed by node \(sender): \(reason)")))
         case .shutDown:
-            effects.append(.report(.init(.notice, "node \(sender) was shut down by its administrator")))
+            effects.append(.report(.init(.notice, "node \(sender) was shut down by an administrator")))
             if sender == localNode { effects.append(.daemon(.leave)) }
         case .reload(let requester):
-            effects.append(.report(.init(.notice, "node \(sender) asks all nodes to read their configuration again")))
+            effects.append(.report(.init(.notice, "node \(sender) requested a reload of corosync.conf on all nodes")))
             keyChange.began()
             effects.append(.daemon(.reload(requester: sender == localNode ? requester : 0)))
         case .changeKeys(let phase):
@@ -149,7 +150,7 @@ extension ConfigurationService {
             if phase == 1, !missing.isEmpty {
                 let names = missing.joined(separator: ", ")
                 effects.append(
-                    .report(.init(.notice, "new keys are used when these nodes have them as well: \(names)")))
+                    .report(.init(.notice, "the new authkey will be used once these nodes have loaded it: \(names)")))
             }
             advanceKeys(into: &effects)
         case .reenableLinks: break
@@ -212,7 +213,7 @@ extension ConfigurationService {
     }
 }
 
-// What only the transport knows.
+// Requests that need the transport's link status.
 extension ConfigurationService {
     private mutating func answerWaiting(_ transport: TransportObservation, into effects: inout [ServiceEffect]) {
         isObserving = false
@@ -239,7 +240,7 @@ extension ConfigurationService {
             return ConfigurationAnswer.addresses(node.links.map { isLocal ? $0.source : $0.destination })
         case .reenableLinks, .killNode, .tryShutdown, .replyToShutdown, .localNode, .reload, .reopenLogs,
             .startTracking, .stopTracking:
-            preconditionFailure("answered at once")
+            preconditionFailure("this request is answered immediately and never waits for the transport")
         }
     }
 }

@@ -2,14 +2,15 @@ internal import ClusterConfiguration
 internal import ClusterTypes
 internal import Messaging
 
-/// Looks at this node's memory and load from time to time, and says in the configuration map whether they are within their limits.
+/// Polls this node's memory use and load, and publishes in the configuration map whether they are within their limits.
 ///
-/// A resource without `max` is `stopped` and costs nothing. With one it is `running`, and `failed` from the first reading above the
-/// limit on until somebody sets `max` or `poll_period` anew. What follows from a failure is the ``WatchdogService``'s affair.
+/// A resource without `max` is `stopped` and is not polled. With `max`, it is `running` until a reading exceeds the
+/// limit, and then `failed` until `max` or `poll_period` is set again. ``WatchdogService`` decides how to react to a
+/// failure.
 ///
 /// - Source: mon.c of corosync 3.1.7; keys `resources.system.*`.
-/// - Deviation: `poll_period` of the file holds, and `max` may be a number of any type (corosync takes texts only, which makes
-///   it ignore the first); a resource whose `max` is deleted stops; a load of 0 is a reading.
+/// - Deviation: a `poll_period` in the file takes effect, and `max` may be a number of any type. (Corosync accepts only
+///   strings, so it ignores the former.) Deleting `max` stops the monitor, and a load of 0 is a valid reading.
 struct SystemMonitors: Sendable {
     private enum State: String { case stopped, running, failed }
 
@@ -22,7 +23,7 @@ struct SystemMonitors: Sendable {
 
     private var monitors: [SystemResource: Monitor] = [:]
 
-    /// Begins with what the map says.
+    /// Starts the monitors that the map configures.
     mutating func start(_ map: ConfigurationMap, into effects: inout [ResourceEffect]) {
         for resource in SystemResource.allCases { configure(resource, map, into: &effects) }
     }
@@ -44,7 +45,8 @@ struct SystemMonitors: Sendable {
             effects.append(
                 .report(
                     .warning,
-                    "\(resource.key("poll_period")) cannot be \(value.rendered): \(monitor.period.milliseconds) holds"))
+                    "ignoring invalid \(resource.key("poll_period")) \(value.rendered); using \(monitor.period.milliseconds)"
+                ))
         }
         if let limit = SystemResource.limit(map[resource.key("max")]) {
             monitor.limit = limit
@@ -61,7 +63,7 @@ struct SystemMonitors: Sendable {
         effects.append(.ask(.readSystem(resource)))
     }
 
-    /// - Parameter reading: `nil` when the system does not say.
+    /// - Parameter reading: `nil` if the value could not be read.
     mutating func read(
         _ resource: SystemResource, _ reading: Double?, at now: Instant, into effects: inout [ResourceEffect]
     ) {
@@ -72,12 +74,13 @@ struct SystemMonitors: Sendable {
             if reading > monitor.limit, monitor.state != .failed {
                 effects.append(
                     .report(
-                        .warning, "resource \(resource.rawValue) failed: \(reading) is more than \(monitor.limit)"))
+                        .warning,
+                        "system resource \(resource.rawValue) failed: \(reading) exceeds max (\(monitor.limit))"))
                 enter(.failed, resource, &monitor, into: &effects)
             }
         } else if !monitor.hasComplained {
             monitor.hasComplained = true
-            effects.append(.report(.error, "the system does not say what resource \(resource.rawValue) is"))
+            effects.append(.report(.error, "cannot read the current value of system resource \(resource.rawValue)"))
         }
         monitors[resource] = monitor
         effects.append(.arm(.systemMonitor(resource), after: monitor.period))
