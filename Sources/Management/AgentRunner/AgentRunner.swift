@@ -32,7 +32,7 @@ package final class AgentRunner<Key: Hashable> {
 
     /// Starts a run. `key` must not name one that has not answered yet.
     package func run(_ key: Key, _ invocation: AgentInvocation, prepare: AgentPreparation? = nil) {
-        precondition(processes[key] == nil, "a run of this key is still under way")
+        precondition(processes[key] == nil, "a run with this key is still in progress")
         let process = AgentProcess(SpawnJob(invocation, prepare: prepare), loop: loop) { [weak self] outcome in
             self?.finish(key, outcome)
         }

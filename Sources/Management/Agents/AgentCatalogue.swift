@@ -1,8 +1,8 @@
-/// Which agents a machine has, from listings of its agent folders.
+/// The agents installed on a host, derived from listings of the agent directories.
 ///
-/// Whoever reads the folders leaves out entries that are neither executable files nor folders.
+/// The caller must omit entries that are neither executable files nor directories.
 package struct AgentCatalogue: Sendable, Equatable {
-    /// A folder with the names in it.
+    /// A directory and the names of its entries.
     package struct Listing: Sendable, Equatable {
         package var folder: String
         package var names: [String]
@@ -17,12 +17,12 @@ package struct AgentCatalogue: Sendable, Equatable {
     package let agents: [AgentReference]
 
     /// - Parameters:
-    ///   - providers: for each provider's folder (`…/resource.d/heartbeat`) its files; the folder's last component names
-    ///     the provider.
-    ///   - fenceFolders: the files of the folders with fence agents; those named `fence_…` count.
-    ///   - plugins: the fence plugins of cluster-glue, `external/ipmi` and the like.
-    ///   - initScripts: the files of the folder with init scripts.
-    ///   - units: names of unit files known to the service manager.
+    ///   - providers: The files in each provider's directory (`…/resource.d/heartbeat`). The last path component is the
+    ///     provider name.
+    ///   - fenceFolders: The files in the fence agent directories. Only those named `fence_*` are used.
+    ///   - plugins: The cluster-glue fence plugins, such as `external/ipmi`.
+    ///   - initScripts: The files in the init script directory.
+    ///   - units: The names of the systemd unit files.
     package init(
         providers: [Listing], fenceFolders: [Listing] = [], plugins: [String] = [], initScripts: [String] = [],
         units: [String] = []
@@ -48,7 +48,7 @@ package struct AgentCatalogue: Sendable, Equatable {
         }
     }
 
-    /// The providers of the standard `ocf`, sorted.
+    /// The OCF providers, sorted.
     package var providers: [String] {
         var result: [String] = []
         for agent in agents where agent.standard == .ocf {
@@ -57,17 +57,17 @@ package struct AgentCatalogue: Sendable, Equatable {
         return result
     }
 
-    /// The types of a standard, and of a provider when one is given, sorted.
+    /// Returns the sorted agent types of a standard, optionally for one provider only.
     package func types(of standard: AgentStandard, provider: String? = nil) -> [String] {
         agents.filter { $0.standard == standard && (provider == nil || $0.provider == provider) }.map(\.type)
     }
 
-    /// The agents of the standard `ocf` with that type: what `IPaddr2` alone may mean.
+    /// Returns the OCF agents of a type from all providers, to resolve a bare name such as `IPaddr2`.
     package func alternatives(ofType type: String) -> [AgentReference] {
         agents.filter { $0.standard == .ocf && $0.type == type }
     }
 
-    /// Files that live among init scripts without being services.
+    /// Whether a file in the init script directory is something other than a service.
     private static func isNoInitScript(_ name: String) -> Bool {
         name.hasPrefix(".")
             || ["README", "functions", "skeleton", "rc", "rcS", "single", "halt", "reboot"].contains(name)

@@ -1,18 +1,18 @@
 /// Where agents are found on a node.
 package struct AgentDirectories: Sendable, Equatable {
-    /// Folders that hold a folder a provider, searched in order.
+    /// The directories that contain one subdirectory per OCF provider, in search order.
     package var ocfFolders: [String]
-    /// Folders that hold fence agents.
+    /// The directories that contain fence agents.
     package var fenceFolders: [String]
     package var initScriptFolder: String
     package var systemctlPaths: [String]
-    /// What `service` means on this machine.
+    /// The standard that `service` resolves to on this host.
     package var serviceStandard: AgentStandard
-    /// `OCF_ROOT` of the agents.
+    /// The value of `OCF_ROOT` for agents.
     package var ocfRoot: String
 
-    /// - Parameter ownFolder: our `resource-agents` folder when it is not installed under `ocfRoot`; it holds
-    ///   `lockstep/` with OCF agents and `fence/` with fence agents, and comes first.
+    /// - Parameter ownFolder: Lockstep's `resource-agents` directory, if it is not installed under `ocfRoot`. It
+    ///   contains OCF agents in `lockstep/` and fence agents in `fence/`, and is searched first.
     package init(
         ownFolder: String? = nil, ocfRoot: String = "/usr/lib/ocf", fenceFolders: [String] = ["/usr/sbin", "/sbin"],
         serviceStandard: AgentStandard = .systemd

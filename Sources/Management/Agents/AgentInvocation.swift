@@ -1,4 +1,4 @@
-/// One run of an agent's program, complete: whoever runs it adds nothing.
+/// A complete description of one agent run. The runner adds nothing to it.
 package struct AgentInvocation: Sendable, Equatable {
     package struct Variable: Sendable, Equatable {
         package var name: String
@@ -10,7 +10,7 @@ package struct AgentInvocation: Sendable, Equatable {
         }
     }
 
-    /// A user of the machine, with its group, by number.
+    /// A numeric user ID and group ID.
     package struct Account: Sendable, Equatable {
         package var user: UInt32
         package var group: UInt32
@@ -21,28 +21,29 @@ package struct AgentInvocation: Sendable, Equatable {
         }
     }
 
-    /// The folders in which agents find the system's programs.
+    /// The `PATH` in which agents find system programs.
     package static let standardPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
     /// Absolute paths in order of preference; the first that exists is run.
     package var executables: [String]
-    /// Without the program's own name.
+    /// The arguments, excluding the program name.
     package var arguments: [String]
     /// The whole environment; nothing is inherited. Names are unique.
     package var environment: [Variable]
-    /// What the program reads on standard input; empty means end of file at once.
+    /// The data for standard input. If it is empty, the agent reads end of file immediately.
     package var standardInput: [UInt8]
-    /// From the start of the program until its process group is sent SIGTERM, and `killGrace` later SIGKILL.
+    /// The time from the start of the process until its process group receives SIGTERM.
     package var timeout: Duration
-    /// How much time SIGTERM gives before SIGKILL.
+    /// The time between SIGTERM and SIGKILL.
     package var killGrace: Duration
-    /// As whom the program runs, in no other group; `nil` for the daemon's own user. Only root can choose.
+    /// The account to run as, without supplementary groups, or `nil` for the daemon's own user. Changing it requires
+    /// root.
     package var account: Account?
-    /// Bytes kept of standard output and of standard error, each; the rest is read and dropped.
+    /// The maximum number of bytes kept of standard output and of standard error. The rest is read and discarded.
     package var outputLimit: Int
-    /// The resource whose secrets belong where a parameter is `lrm://`; `nil` when none is.
+    /// The resource whose secrets replace parameters with the value `lrm://`, or `nil` if there are no such parameters.
     package var secretsOwner: String?
-    /// Whether the program may run although a secret is missing, as for a stop.
+    /// Whether the agent may run even if a secret is missing, as it may for a stop.
     package var runsWithoutSecrets = false
 
     package init(
@@ -61,7 +62,7 @@ package struct AgentInvocation: Sendable, Equatable {
     }
 }
 
-/// Numbers the runs that one core asked for; unique within that core's life.
+/// Identifies an agent run. It is unique within the core that requested the run.
 package struct AgentRunID: Hashable, Sendable, Comparable, CustomStringConvertible {
     package let rawValue: UInt64
 

@@ -2,19 +2,19 @@ internal import ClusterTypes
 package import XMLTree
 
 extension AgentMetadata {
-    /// Reads the document that an agent prints for `meta-data` (OCF) or `metadata` (fence agents).
+    /// Parses the XML that an agent prints for `meta-data` (OCF) or `metadata` (fence agents).
     ///
-    /// Agents are generous with the format, so only what makes the document unusable is an error; a nameless parameter
-    /// or action is skipped.
+    /// Many agents do not follow the format strictly, so parsing is lenient. Parameters and actions without a name are
+    /// skipped.
     ///
-    /// - Throws: `XMLFailure` when it is no XML or its root is not `resource-agent`.
+    /// - Throws: `XMLFailure` if the text is not XML or its root element is not `resource-agent`.
     package init(parsing text: String) throws(XMLFailure) {
-        // Some agents print a line of their own before the document.
+        // Some agents print other text before the XML.
         let start = text.firstRange(of: "<")?.lowerBound ?? text.startIndex
         let root = try XMLElement(parsing: String(text[start...]))
         guard root.name == "resource-agent" else {
             throw XMLFailure(
-                .invalid, "the meta-data's root is \(root.name), expected resource-agent", line: Int(root.line))
+                .invalid, "the root element of the agent's metadata is \(root.name), expected resource-agent", line: Int(root.line))
         }
         self.init(
             name: root["name"] ?? "", version: root.child("version")?.text.trimmed ?? "1.0",
@@ -23,22 +23,22 @@ extension AgentMetadata {
             actions: (root.child("actions")?.children("action") ?? []).compactMap(Action.init))
     }
 
-    /// Whether the agent follows version 1.1 of the API or a later one.
+    /// Whether the agent implements OCF API version 1.1 or later.
     package var followsAPI11: Bool {
         let numbers = version.split(separator: ".").map { Int($0) ?? 0 }
         return (numbers.first ?? 1, numbers.count > 1 ? numbers[1] : 0) >= (1, 1)
     }
 
-    /// The operation by which the agent takes in changed parameters while its resource runs; `nil` when it has none.
+    /// The action that applies changed parameters to a running resource, or `nil` if the agent has none.
     ///
-    /// An agent of API 1.1 means by `reload` that the service reads its own configuration again, so there it does not count.
+    /// In API 1.1, `reload` only makes the service reread its own configuration, so it does not qualify.
     package var reloadOperation: String? {
         let name = followsAPI11 ? "reload-agent" : "reload"
         return supports(name) ? name : nil
     }
 
-    /// The parameters that must not be shown: those marked `private` or, when the agent marks none, those with the
-    /// usual names of secrets.
+    /// The parameters whose values must be hidden: those marked `private` or, if there are none, those with typical
+    /// credential names.
     package var privateParameters: [String] {
         let marked = parameters.filter(\.isPrivate).map(\.name)
         if !marked.isEmpty { return marked }
@@ -75,7 +75,7 @@ extension XMLElement {
         self[attribute].flatMap { Bool(flagText: $0) } ?? false
     }
 
-    /// The text of a child, preferring English, without white space around it.
+    /// Returns the trimmed text of a child element, preferring the English version.
     fileprivate func text(of name: String) -> String {
         let candidates = children(name)
         return (candidates.first { $0["lang"]?.hasPrefix("en") == true } ?? candidates.first)?.text.trimmed ?? ""

@@ -1,22 +1,22 @@
-/// What an agent says about itself: parameters and operations.
+/// An agent's metadata, which describes its parameters and actions.
 ///
-/// - Source: OCF Resource Agent API 1.1, "Metadata" (ra-api.rng); fence agents use the same form.
+/// - Source: OCF Resource Agent API 1.1, "Metadata" (ra-api.rng). Fence agents use the same format.
 package struct AgentMetadata: Sendable, Equatable {
     package struct Parameter: Sendable, Equatable {
         package var name: String
-        /// `string`, `integer`, `boolean`, `select`, …; `string` when not said.
+        /// The content type, such as `string` (the default), `integer`, `boolean` or `select`.
         package var type: String
         package var defaultValue: String?
         package var isRequired: Bool
-        /// API 1.0 `unique="1"` or a `unique-group`: no two resources may share the value.
+        /// Whether no two resources may have the same value (`unique="1"` in API 1.0, or a `unique-group`).
         package var isUnique: Bool
-        /// Whether a change is taken in by `reload-agent` instead of a restart (API 1.1 `reloadable`).
+        /// Whether a change can be applied with `reload-agent` instead of a restart (`reloadable` in API 1.1).
         package var isReloadable: Bool
         /// Whether the value must not be shown (API 1.1 `private`).
         package var isPrivate: Bool
         package var shortDescription: String
         package var longDescription: String
-        /// Whether another parameter has taken its place, and the name of the one whose place this one has taken.
+        /// Whether another parameter has replaced this one. `obsoletes` names the parameter that this one replaces.
         package var isDeprecated = false
         package var obsoletes: String?
     }
@@ -24,11 +24,11 @@ package struct AgentMetadata: Sendable, Equatable {
     package struct Action: Sendable, Equatable {
         package var name: String
         package var timeout: Duration?
-        /// Zero for one-off operations.
+        /// The suggested interval, or zero for a non-recurring action.
         package var interval: Duration
         package var role: String?
         package var depth: String?
-        /// Fence agents: whether `on` is unfencing to be run by the target itself.
+        /// For fence agents, whether the action must run on the target node itself, as unfencing does.
         package var isOnTarget: Bool
         package var isAutomatic: Bool
     }
@@ -40,9 +40,8 @@ package struct AgentMetadata: Sendable, Equatable {
     package var parameters: [Parameter]
     package var actions: [Action]
 
-    /// The parameter of that name.
     package func parameter(_ name: String) -> Parameter? { parameters.first { $0.name == name } }
 
-    /// Whether the agent knows an operation.
+    /// Whether the agent advertises an action.
     package func supports(_ action: String) -> Bool { actions.contains { $0.name == action } }
 }

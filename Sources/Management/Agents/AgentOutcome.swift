@@ -1,36 +1,36 @@
-/// How a run of an agent's program ended, and what it printed.
+/// How an agent process ended, and its output.
 package struct AgentOutcome: Sendable, Equatable {
     package enum Ending: Sendable, Equatable {
-        /// With an exit status, 0 to 255.
+        /// The process exited with a status from 0 to 255.
         case exited(Int32)
-        /// By a signal that we did not send.
+        /// The process was killed by a signal that the daemon did not send.
         case signalled(Int32)
-        /// Killed because its timeout passed.
+        /// The process was killed because it timed out.
         case timedOut
-        /// Killed because the core asked for it.
+        /// The process was killed at the request of the executor or fencer.
         case terminated
-        /// Never ran.
+        /// The process could not be started.
         case notStarted(StartFailure)
     }
 
     /// Why a program could not be started.
     package enum StartFailure: Sendable, Equatable {
-        /// None of the executables exists; the last one tried is named.
+        /// None of the executables exists. The value is the last path tried.
         case missing(String)
-        /// The program exists and may not be executed, or is no program.
+        /// The file exists but is not executable.
         case notExecutable(String)
-        /// The system refused, with the call and its error in words.
+        /// A system call failed. The value names the call and the error.
         case refused(String)
-        /// The node does not have the secret for that parameter.
+        /// This node does not have the secret for the named parameter.
         case secretMissing(String)
     }
 
     package var ending: Ending
-    /// What was printed on standard output, cut at the invocation's limit, bytes that are not UTF-8 replaced.
+    /// Standard output, truncated to the invocation's limit, with invalid UTF-8 replaced.
     package var output: String
-    /// The same of standard error.
+    /// Standard error, treated in the same way.
     package var errorOutput: String
-    /// Whether more was printed than was kept.
+    /// Whether any output was discarded.
     package var isTruncated: Bool
 
     package init(_ ending: Ending, output: String = "", errorOutput: String = "", isTruncated: Bool = false) {
@@ -40,9 +40,9 @@ package struct AgentOutcome: Sendable, Equatable {
         self.isTruncated = isTruncated
     }
 
-    /// The reason an OCF agent gives on standard error: the rest of its last line that begins with `ocf-exit-reason:`.
+    /// The exit reason of an OCF agent: the text after `ocf-exit-reason:` on the last such line of standard error.
     ///
-    /// - Source: Pacemaker's extension of the OCF resource agent API, `ocf_exit_reason` of resource-agents.
+    /// - Source: Pacemaker's extension of the OCF resource agent API; `ocf_exit_reason` in resource-agents.
     package var exitReason: String {
         let marker = "ocf-exit-reason:"
         for line in errorOutput.split(whereSeparator: \.isNewline).reversed() where line.hasPrefix(marker) {
@@ -51,16 +51,17 @@ package struct AgentOutcome: Sendable, Equatable {
         return ""
     }
 
-    /// The last thing the agent complained of; `nil` when it printed none.
+    /// The agent's last error message, or `nil` if it printed none.
     ///
-    /// Fence agents write time and severity before it, and how to get help after it: both say nothing of what is wrong.
+    /// The timestamp and severity that fence agents print before the message are removed, and their usage hint is
+    /// skipped.
     package var lastComplaint: String? {
         let lines = errorOutput.split(whereSeparator: \.isNewline).filter { !$0.allSatisfy(\.isWhitespace) }
         let complaint = lines.last { !$0.hasSuffix("Please use '-h' for usage") } ?? lines.last
         return complaint.map { String(Self.withoutTime($0)) }
     }
 
-    /// `2026-12-23 20:59:33,604 ERROR: …`, as Python's logging writes it, without what stands in front.
+    /// Removes a Python logging prefix such as `2026-12-23 20:59:33,604 ERROR: ` from a line.
     private static func withoutTime(_ line: Substring) -> Substring {
         let words = line.split(separator: " ", maxSplits: 3)
         guard words.count == 4, words[0].split(separator: "-").count == 3, words[1].split(separator: ":").count == 3,

@@ -1,7 +1,7 @@
-/// Names an agent: `ocf:heartbeat:IPaddr2`, `systemd:nginx`, `lsb:apache2`, `stonith:fence_ipmilan`.
+/// The full name of an agent, such as `ocf:heartbeat:IPaddr2`, `systemd:nginx` or `stonith:fence_ipmilan`.
 package struct AgentReference: Hashable, Sendable, CustomStringConvertible {
     package var standard: AgentStandard
-    /// Only for `ocf`.
+    /// The provider, which only OCF agents have.
     package var provider: String?
     package var type: String
 
@@ -15,9 +15,10 @@ package struct AgentReference: Hashable, Sendable, CustomStringConvertible {
         [standard.rawValue, provider, type].compactMap { $0 }.joined(separator: ":")
     }
 
-    /// Whether provider and type can be names of files in an agent folder: not empty, no `/`, not `.` or `..`, no NUL.
+    /// Whether the provider and type are safe file names: not empty, not `.` or `..`, and without `/` or control
+    /// characters.
     ///
-    /// Both come from the CIB and become part of a path, so an invocation is only made when this holds.
+    /// Both come from the CIB and become part of a path, so an agent is run only if this is true.
     package var isWellFormed: Bool {
         let nameIsSafe = { (name: String) in
             !name.isEmpty && name.utf8.count <= 255 && !name.utf8.contains { $0 == UInt8(ascii: "/") || $0 < 0x20 }
@@ -29,8 +30,8 @@ package struct AgentReference: Hashable, Sendable, CustomStringConvertible {
 }
 
 extension AgentReference {
-    /// The program of a fence device; where that only stands between us and a plugin of cluster-glue (`external/ipmi`), also the plugin.
-    /// `nil` for what cannot be a name.
+    /// The program to run for a fence device, or `nil` if the name is invalid. For a cluster-glue plugin such as
+    /// `external/ipmi`, this is the wrapper program together with the plugin name.
     package var fenceProgram: (name: String, plugin: String?)? {
         if type.hasPrefix("fence_") { return isWellFormed ? (type, nil) : nil }
         let parts = type.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
@@ -39,17 +40,17 @@ extension AgentReference {
     }
 }
 
-/// How an agent is called and what its exit codes mean: the `class` of a primitive.
+/// The `class` of a primitive, which determines how its agent is run and what the exit codes mean.
 ///
 /// - Source: Pacemaker Explained, "Resource Classes".
 package enum AgentStandard: String, Hashable, Sendable, CaseIterable {
     /// Open Cluster Framework, resource agent API 1.1.
     case ocf
-    /// A unit of the service manager.
+    /// A systemd unit.
     case systemd
     /// An init script.
     case lsb
-    /// Whatever of `systemd` and `lsb` this machine has.
+    /// Either `systemd` or `lsb`, whichever the host uses.
     case service
     /// A fence device.
     case stonith

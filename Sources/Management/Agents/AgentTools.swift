@@ -1,15 +1,15 @@
 internal import ClusterTypes
 
-/// The programs of the cluster that agents call: node attributes, promotion scores, names, members.
+/// The cluster tools that agents call, for example to set node attributes and promotion scores or to list members.
 ///
-/// Agents find them first in their `PATH` and under `HA_SBIN_DIR`, so that they reach the node that runs them, even
-/// where another cluster stack is installed or several nodes share a machine.
+/// They come first in an agent's `PATH` and are in `HA_SBIN_DIR`. Agents therefore reach the daemon that runs them,
+/// even if another cluster stack is installed or several nodes share a host.
 package enum AgentTools {
     package static let names = IncumbentTool.allCases.filter(\.servesAgents).map(\.rawValue)
 
-    /// The variables that make agents find the tools in a folder.
+    /// Returns the environment variables that make agents use the tools in a directory.
     ///
-    /// - Source: `ocf-directories` of resource-agents for `HA_SBIN_DIR`.
+    /// - Source: `ocf-directories` in resource-agents, for `HA_SBIN_DIR`.
     package static func environment(folder: String) -> [AgentInvocation.Variable] {
         [
             .init("PATH", folder + ":" + AgentInvocation.standardPath),

@@ -1,14 +1,14 @@
 package import XMLTree
 
-/// An operation's end held against what was wanted of it: the one answer to whether it failed.
+/// Compares an operation's result with the expected one. This is the only place that decides whether an operation
+/// failed.
 ///
 /// - Source: OCF Resource Agent API 1.1, "Exit status codes"; Pacemaker Administration, "OCF Return Codes".
 package struct OperationJudgement: Sendable, Equatable {
     package var status: ExecutionStatus
     package var code: ResultCode
-    /// The result that the transition counted on.
+    /// The result that the transition expected.
     package var expected: ResultCode
-    /// Whether the operation only looked what is there.
     package var isProbe: Bool
 
     package init(status: ExecutionStatus, code: ResultCode, expected: ResultCode, isProbe: Bool) {
@@ -18,8 +18,8 @@ package struct OperationJudgement: Sendable, Equatable {
         self.isProbe = isProbe
     }
 
-    /// Whether the agent gave no proper result, or another one than was expected: what follows in the transition must not
-    /// happen then. A degraded result is as good as the one it stands for.
+    /// Whether the agent returned no valid result or an unexpected one, so that dependent actions must not run. A
+    /// degraded result counts as its normal equivalent.
     package var isUnexpected: Bool {
         switch status {
         case .pending, .cancelled: false
@@ -30,15 +30,15 @@ package struct OperationJudgement: Sendable, Equatable {
         }
     }
 
-    /// Whether something is wrong with the resource. A probe that finds another state than was expected is a discovery.
+    /// Whether the resource has failed. A probe that finds a healthy but unexpected state is not a failure.
     package var isFailure: Bool { isUnexpected && !(isProbe && status == .done && code.tellsState) }
 
-    /// Whether the resource is as it should be and likely to fail soon.
+    /// Whether the resource is in the expected state but is likely to fail soon.
     package var isDegraded: Bool { status == .done && code != code.withoutDegradation && !isFailure }
 }
 
 extension OperationJudgement {
-    /// Reads an entry of the operation history, a `lrm_rsc_op` element. What is missing counts as a success.
+    /// Reads an `lrm_rsc_op` history entry. Missing attributes are treated as success.
     package init(recorded entry: XMLElement) {
         let status = entry["op-status"].map { Int32($0).flatMap(ExecutionStatus.init) ?? .error }
         self.init(
@@ -49,8 +49,8 @@ extension OperationJudgement {
 }
 
 extension ResultCode {
-    /// The result that a transition counts on, from the key `ACTION:TRANSITION:RESULT:CONTROLLER` that it gave an operation;
-    /// `nil` when the key has another form.
+    /// Extracts the expected result from a transition key (`ACTION:TRANSITION:RESULT:CONTROLLER`). Returns `nil` if the
+    /// key is malformed.
     package init?(wantedBy transitionKey: String) {
         let bytes = transitionKey.utf8
         func field(after start: String.Index) -> String.Index? {
@@ -63,6 +63,6 @@ extension ResultCode {
         self.init(rawValue: number)
     }
 
-    /// Whether it says where the resource stands, and nothing against it.
+    /// Whether the code reports a healthy state: running, promoted or cleanly stopped.
     package var tellsState: Bool { [.ok, .notRunning, .runningPromoted].contains(withoutDegradation) }
 }

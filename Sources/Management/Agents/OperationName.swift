@@ -1,11 +1,11 @@
-/// What names an operation of a resource: `web_monitor_10000`.
+/// The parts of an operation key such as `web_monitor_10000`.
 package struct OperationName: Sendable, Hashable {
     package var resource: String
     package var task: String
-    /// In milliseconds; 0 for one that does not recur.
+    /// The interval in milliseconds, or 0 for a non-recurring operation.
     package var interval: UInt32
 
-    /// Reads a key, whose resource may have underscores as well; `nil` when it is none.
+    /// Parses an operation key. The resource ID may contain underscores. Returns `nil` if the key is malformed.
     package init?(_ key: some StringProtocol) {
         guard let last = key.lastIndex(of: "_"), let interval = UInt32(key[key.index(after: last)...]),
             let start = Self.endOfResource(key[..<last])
@@ -15,7 +15,8 @@ package struct OperationName: Sendable, Hashable {
         resource = String(key[..<start])
     }
 
-    /// The last underscore, except that some tasks have one in their name.
+    /// Returns the underscore that ends the resource ID. It is the last one unless the task name contains an
+    /// underscore.
     private static func endOfResource<Text: StringProtocol>(_ text: Text) -> Text.Index? {
         for task in ["_migrate_to", "_migrate_from", "_pre_notify", "_post_notify"] where text.hasSuffix(task) {
             return text.index(text.endIndex, offsetBy: -task.count)

@@ -1,14 +1,15 @@
 internal import XMLTree
 
-/// The fingerprint of parameters: by it the scheduler sees that an operation ran with others than are configured now.
+/// Returns the digest of a set of parameters, which the scheduler uses to detect that they changed since an operation
+/// ran.
 ///
-/// The executor that records it and the scheduler that compares it must agree on every byte, or a resource is restarted for
-/// ever.
+/// The executor and the scheduler must compute exactly the same digest, or the resource is restarted endlessly.
 ///
-/// - Source: what Pacemaker 2.1's tools compute (`crm_resource --digests`): the MD5 of an XML element with white space around.
+/// - Source: The output of Pacemaker 2.1's `crm_resource --digests`, which is the MD5 of an XML element surrounded by
+///   whitespace.
 package func parameterDigest(_ parameters: [(name: String, value: String)]) -> String {
     var text = Array(" <parameters".utf8)
-    // Sorted as bytes, as strcmp(3) does.
+    // Sort by bytes, like strcmp(3).
     let sorted = parameters.sorted { $0.name.utf8.lexicographicallyPrecedes($1.name.utf8) }
     for parameter in sorted {
         text.append(UInt8(ascii: " "))
@@ -21,8 +22,8 @@ package func parameterDigest(_ parameters: [(name: String, value: String)]) -> S
     return md5Digest(of: text)
 }
 
-/// Appends a value as the incumbent's serialiser writes it where digests are made: control characters in octal, tabs as
-/// four spaces, and everything as it is from the first character on that is not ASCII.
+/// Appends a value, escaped as Pacemaker does for digests. Control characters become octal and tabs become four spaces.
+/// Escaping stops at the first non-ASCII character.
 private func appendAsDigested(_ value: String, to text: inout [UInt8]) {
     let bytes = Array(value.utf8)
     for (index, byte) in bytes.enumerated() {

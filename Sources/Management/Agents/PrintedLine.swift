@@ -1,4 +1,4 @@
-/// A line that an agent printed during an operation, as the log of its node has it: `web_monitor_10000 printed: no answer`.
+/// A line of agent output in the format of the node's log, such as `web_monitor_10000 printed: no answer`.
 package struct PrintedLine: Sendable, Equatable, CustomStringConvertible {
     private static let verb = " printed: "
 
@@ -11,7 +11,7 @@ package struct PrintedLine: Sendable, Equatable, CustomStringConvertible {
         self.text = text
     }
 
-    /// Finds it in a line of the log; `nil` when that says something else.
+    /// Parses a log line. Returns `nil` if the line is not agent output.
     package init?(logLine line: some StringProtocol) {
         guard let verb = line.firstRange(of: Self.verb) else { return nil }
         operation = String(line[..<verb.lowerBound].split(separator: " ").last ?? "")

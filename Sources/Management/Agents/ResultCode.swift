@@ -1,5 +1,4 @@
-/// What an agent's operation said about its resource: the exit codes of the OCF resource agent API, which the other
-/// standards are translated to.
+/// An OCF exit code. The exit codes of the other resource standards are translated to these.
 ///
 /// - Source: OCF Resource Agent API 1.1, "Exit status codes"; Pacemaker Administration, "OCF Return Codes".
 package struct ResultCode: Hashable, Sendable, RawRepresentable, CustomStringConvertible {
@@ -17,18 +16,18 @@ package struct ResultCode: Hashable, Sendable, RawRepresentable, CustomStringCon
     package static let notRunning = ResultCode(rawValue: 7)
     package static let runningPromoted = ResultCode(rawValue: 8)
     package static let failedPromoted = ResultCode(rawValue: 9)
-    /// Active, and more likely to fail soon: counts as `ok`.
+    /// The resource is active but likely to fail soon. This counts as `ok`.
     package static let degraded = ResultCode(rawValue: 190)
-    /// Promoted, and more likely to fail soon: counts as `runningPromoted`.
+    /// The resource is promoted but likely to fail soon. This counts as `runningPromoted`.
     package static let degradedPromoted = ResultCode(rawValue: 191)
-    /// The connection to whatever ran the operation was lost.
+    /// The connection to the executor was lost.
     package static let connectionLost = ResultCode(rawValue: 189)
-    /// No result yet: how the history writes a pending operation.
+    /// The code recorded for a pending operation.
     package static let unknown = ResultCode(rawValue: 193)
-    /// How older versions recorded an operation that took too long.
+    /// The code that older Pacemaker versions recorded for a timeout.
     package static let timedOut = ResultCode(rawValue: 198)
 
-    /// What a degraded result counts as; any other counts as itself.
+    /// The normal equivalent of a degraded code. Other codes are unchanged.
     package var withoutDegradation: ResultCode {
         switch self {
         case .degraded: .ok
@@ -37,7 +36,7 @@ package struct ResultCode: Hashable, Sendable, RawRepresentable, CustomStringCon
         }
     }
 
-    /// The word that `crm_mon` prints for the result of an operation; `unknown` for a number without one.
+    /// The text that `crm_mon` prints for the code, or `unknown`.
     package var description: String {
         switch self {
         case .ok: "ok"
@@ -58,7 +57,7 @@ package struct ResultCode: Hashable, Sendable, RawRepresentable, CustomStringCon
         }
     }
 
-    /// The sentence that Pacemaker 3 prints for the same number.
+    /// The text that Pacemaker 3 prints for the code.
     ///
     /// - Source: crm_error(8), `crm_error --exit --list`.
     package var sentence: String {
@@ -82,15 +81,15 @@ package struct ResultCode: Hashable, Sendable, RawRepresentable, CustomStringCon
     }
 }
 
-/// Whether an operation came to an end, and how: `op-status` of the operation history.
+/// Whether and how an operation finished. It is recorded as `op-status` in the operation history.
 package enum ExecutionStatus: Int32, Sendable, Hashable, CustomStringConvertible {
     case pending = -1
-    /// The agent gave a result, good or bad.
+    /// The agent returned a result, which may be a success or a failure.
     case done = 0
     case cancelled = 1
     case timedOut = 2
     case notSupported = 3
-    /// The agent gave a result that says failure.
+    /// The agent returned a result that indicates failure.
     case error = 4
     case hardError = 5
     case fatalError = 6
@@ -100,7 +99,7 @@ package enum ExecutionStatus: Int32, Sendable, Hashable, CustomStringConvertible
     case noFenceDevice = 10
     case noSecrets = 11
 
-    /// The words of Pacemaker's reports.
+    /// The text that Pacemaker's tools print for the status.
     ///
     /// - Source: `op-status` in Pacemaker's API schemas.
     package var description: String {

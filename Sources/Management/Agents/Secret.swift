@@ -1,15 +1,15 @@
 package import ClusterTypes
 
-/// The value of a resource's parameter that nodes keep in files of their own; the CIB has `lrm://` in its place.
+/// A resource parameter value that each node stores in a local file. The CIB contains `lrm://` in its place.
 package struct Secret: Sendable, Equatable, CustomStringConvertible {
-    /// What stands where a secret belongs.
+    /// The value that stands for a secret in the CIB.
     package static let placeholder = "lrm://"
 
     package var resource: String
     package var parameter: String
-    /// `nil` when it was deleted.
+    /// The secret value, or `nil` if it was deleted.
     package var value: String?
-    /// When, by the clock of the node where it was changed: of two the later one counts.
+    /// The time of the last change, by the clock of the node that made it. The later of two versions wins.
     package var changed: WallTime
 
     package init(resource: String, parameter: String, value: String?, changed: WallTime) {
@@ -19,16 +19,17 @@ package struct Secret: Sendable, Equatable, CustomStringConvertible {
         self.changed = changed
     }
 
-    /// Without the value: descriptions end in logs.
+    /// A description without the value, because it may be logged.
     package var description: String { "the secret \(parameter) of \(resource)" }
 
-    /// A text with stars in the place of these values. Those of one or two letters stay: the gaps in all words would tell them.
+    /// Replaces the values in a text with asterisks. Values of one or two characters are not replaced, because the gaps
+    /// in ordinary words would reveal them.
     package static func conceal(_ values: [String], in text: String) -> String {
-        // One may be a part of another.
+        // Replace longer values first, because one may contain another.
         values.filter { $0.count > 2 }.sorted { $0.count > $1.count }.reduce(text) { $0.replacing($1, with: "******") }
     }
 
-    /// Whether resource and parameter can be the names of a folder and a file.
+    /// Whether the resource and parameter are safe to use as directory and file names.
     package var isWellFormed: Bool {
         [resource, parameter].allSatisfy { name in
             !name.isEmpty && !name.hasPrefix(".") && !name.hasSuffix(".sign")
@@ -38,10 +39,10 @@ package struct Secret: Sendable, Equatable, CustomStringConvertible {
 }
 
 extension AgentInvocation {
-    /// Puts secrets in the places that the CIB has left for them.
+    /// Replaces the `lrm://` placeholders in the environment and standard input with the secret values.
     ///
-    /// - Parameter secret: the value of a parameter's secret, `nil` where there is none.
-    /// - Returns: a parameter whose secret is missing, when the program cannot run without it.
+    /// - Parameter secret: Returns a parameter's secret, or `nil` if there is none.
+    /// - Returns: The name of a parameter whose secret is missing, if the agent cannot run without it.
     package mutating func reveal(_ secret: (_ parameter: String) -> String?) -> String? {
         let prefix = "OCF_RESKEY_"
         var missing: String?
@@ -50,14 +51,14 @@ extension AgentInvocation {
             let parameter = String(environment[index].name.dropFirst(prefix.count))
             if let value = secret(parameter) { environment[index].value = value } else { missing = parameter }
         }
-        // Fence agents read their parameters, a line each.
+        // Fence agents read their parameters from standard input, one per line.
         let ending = Array("=\(Secret.placeholder)".utf8)
         var input: [UInt8] = []
         for line in standardInput.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: true) {
             input += line
             if line.count > ending.count, line.suffix(ending.count).elementsEqual(ending) {
                 let parameter = String(decoding: line.dropLast(ending.count), as: UTF8.self)
-                // A line break would begin another parameter.
+                // A line break in the value would inject another parameter.
                 if let value = secret(parameter), !value.utf8.contains(UInt8(ascii: "\n")) {
                     input.removeLast(Secret.placeholder.utf8.count)
                     input += value.utf8
@@ -73,9 +74,10 @@ extension AgentInvocation {
 }
 
 extension AgentOutcome {
-    /// Takes the values of secrets out of what the agent printed: it goes on into logs, the CIB and reports.
+    /// Removes secret values from the agent's output, which ends up in logs, the CIB and reports.
     ///
-    /// - Parameter keepsOutput: whether standard output is an answer that must stay as it is, such as a device's list of nodes.
+    /// - Parameter keepsOutput: Whether standard output is data that must stay intact, such as a fence device's host
+    ///   list.
     package mutating func conceal(_ values: [String], keepsOutput: Bool) {
         errorOutput = Secret.conceal(values, in: errorOutput)
         if !keepsOutput { output = Secret.conceal(values, in: output) }

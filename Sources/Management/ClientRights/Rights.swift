@@ -3,7 +3,7 @@ package import CIB
 internal import Glibc
 package import ResourceManager
 
-/// The user and group of the process at the other end of a Unix socket: `struct ucred` of unix(7).
+/// The credentials of the process at the other end of a Unix socket (`struct ucred` in unix(7)).
 package struct PeerCredentials: Sendable, Equatable {
     package var processID: Int32 = 0
     package var user: UInt32 = 0
@@ -18,25 +18,25 @@ package struct PeerCredentials: Sendable, Equatable {
 
 /// The user at the other end of a connection.
 package struct Visitor: Sendable, Equatable {
-    /// The user's number when it has no name.
+    /// The user name, or the numeric user ID if it has no name.
     package var name: String
-    /// Whether it may ask this node anything at all.
+    /// Whether the user may connect at all.
     package var isAllowed: Bool
-    /// Whom access rules see, its groups not looked up yet; `nil` for those who may do everything.
+    /// The ACL subject, without its groups, or `nil` for a user with full access.
     package var subject: AccessSubject?
 }
 
-/// Decides who may ask this node for something: root, the daemon's own user, and the members of one group.
+/// Decides who may connect to this node: root, the daemon's own user, and the members of one group.
 ///
-/// Remembers what it found for a while, so that a slow account database cannot hold up the connections one by one.
+/// Results are cached briefly, so that a slow account database does not delay every connection.
 package struct Rights {
     private let group: String
     private let ownUser = geteuid()
-    /// `hacluster`, for whom connections are kept free.
+    /// The `hacluster` user, for whom connections are reserved.
     package let clusterUser = Account.clusterUser
     private var findings: [UInt32: (visitor: Visitor, isValidUntil: Int)] = [:]
     private var memberships: [String: (groups: [String], isValidUntil: Int)] = [:]
-    /// Whether access rules are in force, as far as is known here: only they ask for the groups of users.
+    /// Whether ACLs are known to be enabled. Groups are looked up only in that case.
     private var needsGroups = false
 
     package init(group: String) { self.group = group }
@@ -45,7 +45,7 @@ package struct Rights {
         if peer.user == 0 { return Visitor(name: "root", isAllowed: true) }
         let now = time(nil)
         if let finding = findings[peer.user], finding.isValidUntil > now { return finding.visitor }
-        // Users who may not come in could otherwise fill the memory, one entry each.
+        // Bound the cache, or denied users could exhaust memory with one entry each.
         if findings.count >= 1024 { findings = [:] }
         let visitor = look(at: peer)
         findings[peer.user] = (visitor, now + 60)
@@ -63,7 +63,7 @@ package struct Rights {
         return Visitor(name: name, isAllowed: true, subject: AccessSubject(restricted: name, groups: []))
     }
 
-    /// Who asks, as the resource manager wants to know it: with groups where access rules may ask for them.
+    /// Returns the identity to send to the resource manager, adding the user's groups if ACLs need them.
     package mutating func present(_ identity: ClientIdentity) -> ClientIdentity {
         guard needsGroups, let subject = identity.subject, !identity.hasGroups else { return identity }
         var identity = identity
@@ -72,14 +72,15 @@ package struct Rights {
         return identity
     }
 
-    /// Whether an answer means that the request is to be made again, since `present` has more to say of the client now.
+    /// Returns whether the request must be sent again, because the response shows that `present` now has to add the
+    /// user's groups.
     package mutating func learn(from response: ClientResponse, to identity: ClientIdentity) -> Bool {
         guard case .groupsWanted = response, !identity.hasGroups else { return false }
         needsGroups = true
         return true
     }
 
-    /// Access rules may have gone.
+    /// Resets the cached ACL state, because ACLs may have been disabled.
     package mutating func configurationChanged() { needsGroups = false }
 
     private mutating func withGroups(_ subject: AccessSubject) -> AccessSubject {

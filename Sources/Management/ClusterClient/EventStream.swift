@@ -20,7 +20,7 @@ package struct TimelineEvent: Sendable, Equatable {
     /// - Throws: `.badAnswer` for anything else.
     package init(line: some Sequence<UInt8>) throws(RequestFailure) {
         do { fields = try JSON(parsing: Array(line)) } catch {
-            throw RequestFailure(.badAnswer, "a line of the event stream is not JSON: \(error)")
+            throw RequestFailure(.badAnswer, "a line in the event stream is not valid JSON: \(error)")
         }
         let seconds: Double? =
             switch fields["time"] {
@@ -29,7 +29,7 @@ package struct TimelineEvent: Sendable, Equatable {
             default: nil
             }
         guard let seconds, let name = fields["event"]?.string else {
-            throw RequestFailure(.badAnswer, "a line of the event stream has no \"time\" or no \"event\"")
+            throw RequestFailure(.badAnswer, "a line in the event stream is missing the \"time\" or \"event\" field")
         }
         self.seconds = seconds
         self.name = name

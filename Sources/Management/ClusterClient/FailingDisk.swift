@@ -20,6 +20,6 @@ package struct FailingDisk: Sendable, Equatable {
     /// What every tool says after a change.
     package var warning: String {
         "the change is in effect, but node \(node) could not write it to disk: \(reason). It may be lost if the nodes restart "
-            + "before that disk works again"
+            + "before that disk is working again"
     }
 }

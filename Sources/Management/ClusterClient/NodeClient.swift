@@ -68,7 +68,7 @@ extension NodeClient {
         ])
         let answer = try json("POST", "/v1/cib/changes", body)
         guard let version = answer["version"]?.string else {
-            throw RequestFailure(.badAnswer, "the answer to a change of the CIB has no version")
+            throw RequestFailure(.badAnswer, "the daemon's response to a CIB change contains no version")
         }
         return ChangeAnswer(
             version: version, isLasting: answer["quorate"]?.bool ?? true, failingDisks: FailingDisk.all(in: answer))
@@ -227,7 +227,7 @@ extension NodeClient {
     private func json(_ method: String, _ target: String, _ body: JSON? = nil) throws(RequestFailure) -> JSON {
         let answer = try request(method, target, body)
         do { return try JSON(parsing: answer) } catch {
-            throw RequestFailure(.badAnswer, "the answer to \(method) \(target) is not JSON: \(error)")
+            throw RequestFailure(.badAnswer, "the daemon's response to \(method) \(target) is not valid JSON: \(error)")
         }
     }
 
@@ -246,6 +246,6 @@ extension NodeClient {
                 default: .failed
                 }
             }()
-        return RequestFailure(code, error?["message"]?.string ?? "the daemon answers with HTTP status \(status)")
+        return RequestFailure(code, error?["message"]?.string ?? "the daemon responded with HTTP status \(status)")
     }
 }

@@ -73,7 +73,7 @@ package struct StatusReport: Sendable, Equatable {
 
     init(_ json: JSON) throws(RequestFailure) {
         func missing(_ name: String) -> RequestFailure {
-            RequestFailure(.badAnswer, "the status has no readable \"\(name)\"")
+            RequestFailure(.badAnswer, "the \"\(name)\" field of the daemon's status is missing or invalid")
         }
         func readNode(_ json: JSON?) throws(RequestFailure) -> Node {
             guard let number = json?["id"]?.integer, let id = UInt32(exactly: number), let name = json?["name"]?.string
@@ -120,7 +120,7 @@ package struct StatusReport: Sendable, Equatable {
         case "transition":
             func number(_ name: String) -> Int { json?[name]?.integer.flatMap { Int(exactly: $0) } ?? 0 }
             return .transition(id: number("transition"), completed: number("completed"), actions: number("actions"))
-        default: throw RequestFailure(.badAnswer, "the status has no readable \"activity\"")
+        default: throw RequestFailure(.badAnswer, "the \"activity\" field of the daemon's status is missing or invalid")
         }
     }
 }
@@ -138,9 +138,9 @@ extension StatusReport.Fencing {
     package var text: String {
         let what = action == "on" ? "unfenced" : "fenced"
         var text = "\(target) is being \(what)"
-        if let device, let executor { text += " with \(device) by \(executor), \(time) s" }
+        if let device, let executor { text += " with \(device) by \(executor), for \(time) s so far" }
         if let nextAttempt { text = "\(target) could not be \(what); next attempt in \(nextAttempt) s" }
         guard failures > 0 else { return text }
-        return text + " (\(failures) failed\(lastFailure.map { ": " + $0 } ?? ""))"
+        return text + " (\(failures) failed attempt\(failures == 1 ? "" : "s")\(lastFailure.map { ": " + $0 } ?? ""))"
     }
 }

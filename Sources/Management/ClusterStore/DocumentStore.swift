@@ -112,13 +112,13 @@ extension DocumentStore {
             return loaded
         case .absent: break
         case .damaged(let reason):
-            loaded.notes.append("\(path("cib.xml")) is damaged (\(reason)); kept as cib.xml.damaged")
+            loaded.notes.append("\(path("cib.xml")) is damaged (\(reason)) and was renamed to cib.xml.damaged")
             setAside(&loaded.notes)
         case .foreign(let reason):
             // Whoever copies a backup to its place means it, but other nodes may have a newer one: they have to be told.
             let kept = path("cib.xml.damaged")
             loaded.notes.append(
-                "\(path("cib.xml")) is not as the cluster wrote it (\(reason)); kept as cib.xml.damaged. To go back to it: "
+                "\(path("cib.xml")) was modified outside the cluster (\(reason)) and was renamed to cib.xml.damaged. To restore it, run: "
                     + "cibadmin --replace --scope configuration --xml-file \(kept)")
             setAside(&loaded.notes)
         }
@@ -127,7 +127,7 @@ extension DocumentStore {
             let name = "cib-\(number).raw"
             switch read(name, &loaded.notes) {
             case .intact(let document):
-                loaded.notes.append("\(path(name)), version \(document.version), is taken instead")
+                loaded.notes.append("using the backup \(path(name)) (version \(document.version)) instead")
                 loaded.document = document
                 let lineage = readLineage(&loaded.notes)
                 // An earlier copy than the last is less than what the lineage promises.
@@ -135,11 +135,11 @@ extension DocumentStore {
                 return loaded
             case .absent: break
             case .damaged(let reason), .foreign(let reason):
-                loaded.notes.append("\(path(name)) is damaged too (\(reason))")
+                loaded.notes.append("the backup \(path(name)) is also damaged (\(reason))")
             }
         }
         if !loaded.notes.isEmpty {
-            loaded.notes.append("no intact CIB is in \(directory): this node begins with an empty one")
+            loaded.notes.append("no intact CIB was found in \(directory), so this node is starting with an empty CIB")
         }
         return loaded
     }
@@ -166,7 +166,7 @@ extension DocumentStore {
         do {
             guard let bytes = try DurableFile.read(path("cib.lineage")) else { return .none }
             if let lineage = CIBLineage(String(decoding: bytes.prefix { $0 > 0x20 }, as: UTF8.self)) { return lineage }
-            notes.append("\(path("cib.lineage")) holds no lineage: the CIB of any other node counts more than this one")
+            notes.append("\(path("cib.lineage")) is invalid, so any other node's CIB will take precedence over this one")
         } catch {
             notes.append(error.message)
         }
@@ -184,10 +184,10 @@ extension DocumentStore {
                 let expected = String(decoding: recorded.prefix { $0 > 0x20 }, as: UTF8.self)
                 let digest = storageDigest(of: root)
                 guard digest == expected else {
-                    return .foreign("its digest is \(digest), the recorded one \"\(expected)\"")
+                    return .foreign("its digest is \(digest), but the recorded digest is \"\(expected)\"")
                 }
             } else {
-                notes.append("\(path(name)) has no digest beside it: taken as it is")
+                notes.append("\(path(name)) has no digest file, so it is used without verification")
             }
             return .intact(document)
         } catch {

@@ -1,17 +1,18 @@
 package import Agents
 internal import XMLTree
 
-/// The environment of an agent: what shell agents expect, for an operation also what the OCF API promises, and nothing else.
+/// The environment of an agent. It contains only the variables that shell agents expect and, for a resource operation,
+/// those that the OCF API specifies.
 ///
-/// - Source: OCF Resource Agent API 1.1, "Parameters"; ocf-shellfuncs and ocf-directories of resource-agents.
+/// - Source: OCF Resource Agent API 1.1, "Parameters"; ocf-shellfuncs and ocf-directories in resource-agents.
 package struct AgentEnvironment {
     private var variables: [AgentInvocation.Variable] = []
     private var positions: [String: Int] = [:]
 
-    /// What every agent of a node gets.
+    /// Creates the environment that all agents on a node share.
     package init(settings: ExecutorSettings) {
         set("PATH", AgentInvocation.standardPath)
-        // Messages and numbers must not change with the operator's language.
+        // Messages and number formats must not depend on the administrator's locale.
         set("LC_ALL", "C")
         set("HA_RSCTMP", settings.stateFolder)
         set("HA_LOGFACILITY", "daemon")
@@ -25,7 +26,7 @@ package struct AgentEnvironment {
         for variable in settings.extraEnvironment { set(variable.name, variable.value) }
     }
 
-    /// Adds what the OCF API gives an agent for one operation on a resource.
+    /// Adds the OCF variables for one operation on a resource.
     mutating func addOperation(_ request: OperationRequest, settings: ExecutorSettings) {
         set("OCF_RA_VERSION_MAJOR", "1")
         set("OCF_RA_VERSION_MINOR", "1")
@@ -35,20 +36,20 @@ package struct AgentEnvironment {
         set("OCF_RESOURCE_INSTANCE", request.resource)
         set("OCF_RESOURCE_TYPE", request.agent.type)
         if let provider = request.agent.provider { set("OCF_RESOURCE_PROVIDER", provider) }
-        // Agents ask the cluster's own name of the node by it, which need not be the machine's.
+        // Agents read the cluster node name from this variable. It may differ from the host name.
         set("OCF_RESKEY_CRM_meta_on_node", settings.nodeName)
-        // What a probe expects is the cluster's business.
+        // The expected result is internal to the cluster.
         for attribute in request.attributes where attribute.name != "CRM_meta_op_target_rc" {
             set(attribute.name == "OCF_CHECK_LEVEL" ? attribute.name : "OCF_RESKEY_" + attribute.name, attribute.value)
         }
     }
 
-    /// Every variable once, in the order in which the names first came.
+    /// The variables, without duplicates, in the order they were first set.
     package var all: [AgentInvocation.Variable] { variables }
 
-    /// Adds a variable, or replaces the one of that name.
+    /// Sets a variable, replacing any existing value.
     package mutating func set(_ name: String, _ value: String) {
-        // Neither can be part of an environment; both can come out of a CIB.
+        // A CIB can contain names and values that are not valid in an environment.
         if name.isEmpty || name.utf8.contains(where: { $0 == UInt8(ascii: "=") || $0 == 0 }) { return }
         if value.utf8.contains(0) { return }
         if let position = positions[name] {

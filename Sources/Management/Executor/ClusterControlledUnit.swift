@@ -1,16 +1,17 @@
-/// What systemd is told of a unit while the cluster runs it: shell scripts that start and stop one. `$0` is the unit, the arguments are
-/// where systemctl may be.
+/// The shell scripts that start and stop a systemd unit and manage its drop-in file. `$0` is the unit, and the
+/// arguments are the candidate paths of systemctl.
 ///
-/// When the machine shuts down, systemd would stop the unit at the same moment as the cluster, which takes that for a failure; so the unit
-/// is ordered before the daemon, and systemd leaves it alone until the daemon has ended. That order must be gone before the cluster
-/// itself has the unit stopped, or systemd waits for the daemon, and the daemon for systemd.
+/// At host shutdown, systemd would stop the unit at the same time as the daemon, and the cluster would treat that as a
+/// failure. The drop-in therefore orders the unit before the daemon, so that systemd does not stop it until the daemon
+/// has exited. The drop-in must be removed before the cluster stops the unit. Otherwise systemd and the daemon would
+/// wait for each other.
 ///
-/// - Source: systemd.unit(5), "Before=": units are stopped in the reverse order.
+/// - Source: systemd.unit(5), "Before=": units are stopped in reverse order.
 enum ClusterControlledUnit {
     static let start =
         find + """
             if [ ! -e "$folder/50-lockstep.conf" ]; then
-                mkdir -p "$folder" && printf '%s\\n' '# While the cluster runs it.' '[Unit]' 'Before=lockstepd.service' \\
+                mkdir -p "$folder" && printf '%s\\n' '# Present while the cluster manages this unit.' '[Unit]' 'Before=lockstepd.service' \\
                     '[Service]' 'Restart=no' >"$folder/50-lockstep.conf" && "$program" daemon-reload
             fi
             exec "$program" --no-pager start "$0"
@@ -24,11 +25,11 @@ enum ClusterControlledUnit {
             exec "$program" --no-pager stop "$0"
             """
 
-    /// Without systemctl it ends as systemctl does for a unit that is not installed.
+    /// Locates systemctl. If it is missing, exits with the status that systemctl uses for a unit that is not installed.
     private static let find = """
         folder=/run/systemd/system/$0.d
         for program; do [ ! -x "$program" ] || break; done
-        [ -x "$program" ] || { echo "there is no systemctl" >&2; exit 5; }
+        [ -x "$program" ] || { echo "systemctl not found" >&2; exit 5; }
 
         """
 }

@@ -1,12 +1,12 @@
 package import Agents
 
-/// What came of an operation that somebody else carried out, who also knows what its end means.
+/// The already interpreted result of an operation that was run by another component, such as a remote node.
 package struct DelegatedOutcome: Sendable, Equatable {
     package var status: ExecutionStatus
     package var code: ResultCode
-    /// Why it failed; empty when there is nothing to say.
+    /// The reason for a failure, or an empty string.
     package var exitReason: String
-    /// What the agent printed.
+    /// The agent's output.
     package var output: String
 
     package init(_ status: ExecutionStatus, _ code: ResultCode, exitReason: String = "", output: String = "") {
@@ -18,7 +18,8 @@ package struct DelegatedOutcome: Sendable, Equatable {
 }
 
 extension AgentReference {
-    /// Whether it stands for the connection to a remote node: the manager itself starts, watches and stops that.
+    /// Whether this is `ocf:pacemaker:remote`, the connection to a remote node. The resource manager implements it
+    /// internally.
     ///
     /// - Source: Pacemaker Remote, "Remote Nodes".
     package var isConnection: Bool {

@@ -1,20 +1,21 @@
 package import Agents
 
-/// What the executor of a node must know about it.
+/// The node-specific settings of an executor.
 package struct ExecutorSettings: Sendable, Equatable {
     /// The node's name in the CIB.
     package var nodeName: String
     package var directories: AgentDirectories
-    /// The folder for agents' state files, `HA_RSCTMP`.
+    /// The directory for agents' state files (`HA_RSCTMP`).
     package var stateFolder: String
-    /// Set as `LOCKSTEP_ROOT` when the node lives under a directory of its own.
+    /// The node's root directory if it is not `/`. It is passed to agents as `LOCKSTEP_ROOT`.
     package var root: String?
-    /// Further variables for every agent (`PATH` additions, `OCF_RESKEY_…` never).
+    /// Additional environment variables for every agent, such as `PATH`. They never include `OCF_RESKEY_*`.
     package var extraEnvironment: [AgentInvocation.Variable]
-    /// Whether the node is a remote one: its agents run there, and every operation is handed over (`delegate`).
+    /// Whether the node is a remote node. If so, every operation is passed on with a `delegate` effect.
     package var isRemote = false
-    /// Whether a program orders the operations, not the cluster's controller, so that nothing is done on a controller's behalf: actions
-    /// and parameters stay as given, no meta-data is read, only a stop ends recurring operations, and each of their runs is reported.
+    /// Whether operations are requested by an external client rather than by the controller. If so, actions and
+    /// parameters are used as given, metadata is not read, only a stop cancels recurring operations, and every
+    /// recurring run is reported.
     package var isLiteral = false
 
     package init(

@@ -1,11 +1,11 @@
 internal import Agents
 
-/// What the agents that ran here said about themselves, and the results that wait for it.
+/// A cache of agent metadata, with the operation results that are waiting for it.
 struct MetadataCache: Sendable {
     private enum Entry: Sendable {
         case fetching
         case known(AgentMetadata)
-        /// The agent gave none that can be read.
+        /// The agent did not return valid metadata.
         case unavailable
     }
 
@@ -17,7 +17,8 @@ struct MetadataCache: Sendable {
         return nil
     }
 
-    /// Whether the meta-data should be read now: at the agent's first operation, and at starts when it failed before.
+    /// Whether to read the metadata now. It is read at the agent's first operation and, if that failed, again at each
+    /// start.
     func isWanted(for request: OperationRequest) -> Bool {
         switch entries[request.agent] {
         case nil: true
@@ -28,14 +29,14 @@ struct MetadataCache: Sendable {
 
     mutating func fetchBegan(_ agent: AgentReference) { entries[agent] = .fetching }
 
-    /// Keeps a result until its agent's meta-data is there; false when it need not wait.
+    /// Holds a result until its agent's metadata arrives. Returns false if there is no need to wait.
     mutating func hold(_ result: OperationResult) -> Bool {
         guard case .fetching = entries[result.request.agent] else { return false }
         held[result.request.agent, default: []].append(result)
         return true
     }
 
-    /// Takes in the outcome of the run that printed meta-data, and gives back the results that waited for it.
+    /// Stores the result of a metadata run and returns the operation results that were waiting for it.
     mutating func store(_ outcome: AgentOutcome, of agent: AgentReference) -> [OperationResult] {
         entries[agent] = .unavailable
         if outcome.ending == .exited(0), let metadata = try? AgentMetadata(parsing: outcome.output) {

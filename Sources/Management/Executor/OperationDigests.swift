@@ -2,33 +2,34 @@ package import Agents
 internal import ClusterTypes
 internal import XMLTree
 
-/// Fingerprints of the parameters an operation ran with, by which the scheduler sees that the configuration changed.
+/// Digests of the parameters that an operation ran with. The scheduler uses them to detect configuration changes.
 ///
-/// - Source: what Pacemaker 2.1's tools compute (`crm_resource --digests`); a value here that differs from theirs makes
-///   their scheduler restart the resource.
+/// - Source: The output of Pacemaker 2.1's `crm_resource --digests`. Any difference makes Pacemaker's scheduler restart
+///   the resource.
 package struct OperationDigests: Sendable, Equatable {
-    /// Of all parameters: `op-digest`.
+    /// The digest of all parameters (`op-digest`).
     package var all = ""
-    /// Of those that need a restart when they change: `op-restart-digest`; nil when the agent cannot reload.
+    /// The digest of the parameters whose change requires a restart (`op-restart-digest`), or `nil` if the agent cannot
+    /// reload.
     package var restart: String?
-    /// The names of those, in the form of `op-force-restart`.
+    /// The names of those parameters, formatted for `op-force-restart`.
     package var restartParameters: String?
-    /// Of those that are not private: `op-secure-digest`; nil when none is private.
+    /// The digest of the non-private parameters (`op-secure-digest`), or `nil` if no parameter is private.
     package var secure: String?
-    /// The names of the private ones, in the form of `op-secure-params`.
+    /// The names of the private parameters, formatted for `op-secure-params`.
     package var secureParameters: String?
 
     package init() {}
 
-    /// Says that only a restart brings in other parameters: the record of earlier ones would outlive an absent digest, while an
-    /// empty one is never equal to that of the configuration.
+    /// Forces a restart for the next parameter change. An empty digest never matches the configuration, whereas an
+    /// absent one would leave the previously recorded digest in effect.
     mutating func forgetReload() { restart = "" }
 }
 
 extension OperationDigests {
-    /// The digests of a request.
+    /// Computes the digests of a request.
     ///
-    /// - Parameter metadata: the agent's description of itself; without it only the digest of all parameters is known.
+    /// - Parameter metadata: The agent's metadata. Without it, only the digest of all parameters is computed.
     package init(_ request: OperationRequest, metadata: AgentMetadata?) {
         let parameters = Self.relevant(request)
         all = Self.digest(parameters)
@@ -42,19 +43,20 @@ extension OperationDigests {
         let hidden = Set(metadata.privateParameters)
         if !hidden.isEmpty {
             secure = Self.digest(parameters.filter { !hidden.contains($0.name) })
-            // The incumbent's list is in the reverse of the meta-data's order.
+            // Pacemaker lists the names in reverse metadata order.
             secureParameters = Self.list(names.reversed().filter { hidden.contains($0) })
         }
     }
 
-    /// The operations whose history carries more than the digest of all parameters.
+    /// Whether an operation's history entry records the restart and secure digests too.
     static func recordsDetails(_ operation: String) -> Bool {
         [
             "start", "monitor", "promote", "demote", "reload", "reload-agent", "migrate_to", "migrate_from", "notify",
         ].contains(operation)
     }
 
-    /// The parameters whose change needs a restart, in reverse of the meta-data's order; nil when the agent cannot reload.
+    /// Returns the parameters whose change requires a restart, in reverse metadata order, or `nil` if the agent cannot
+    /// reload.
     private static func restartParameters(_ metadata: AgentMetadata) -> [String]? {
         guard metadata.reloadOperation != nil else { return nil }
         // Before API 1.1, `unique` also meant "cannot be reloaded".
@@ -63,7 +65,8 @@ extension OperationDigests {
         return metadata.parameters.reversed().filter(needsRestart).map(\.name)
     }
 
-    /// Parameters without meta-attributes; a recurring operation's timeout counts as a parameter.
+    /// Returns the parameters that go into a digest. Meta-attributes are excluded, except for a recurring operation's
+    /// timeout.
     private static func relevant(_ request: OperationRequest) -> [XMLElement.Attribute] {
         let ignored = ["id", "crm_feature_set", "op-digest", "on_node", "on_node_uuid", "pcmk_external_ip"]
         let isRecurring = request.interval != .zero

@@ -2,62 +2,64 @@ package import Agents
 package import ClusterTypes
 internal import XMLTree
 
-/// The life of agent operations on one node: one at a time for each resource, recurring monitors, results.
+/// Schedules resource operations on one node. It runs one operation at a time per resource, repeats recurring monitors,
+/// and reports results.
 ///
-/// Pure logic: no process, no clock. The driver runs agents and timers and reports back; a run's timeout is part of its
-/// invocation and kept by whoever runs it.
+/// This is a pure state machine without processes or clocks. The driver runs the agents and timers and reports back. A
+/// run's timeout is part of its invocation and is enforced by whatever runs it.
 ///
 /// - Source: OCF Resource Agent API 1.1; Pacemaker Explained, "Resource Operations".
 ///
-/// Different from Pacemaker: an agent's meta-data is read while its first operation runs, and only that first result waits
+/// Unlike in Pacemaker, an agent's metadata is read while its first operation runs, and only that first result waits
 /// for it.
 package struct OperationExecutor: Sendable {
     package enum Event: Sendable, Equatable {
         case executionRequested(OperationRequest)
-        /// Ends a recurring operation, or one that waits; a recurring run in flight is ended and not reported.
+        /// Cancels a recurring or queued operation. A recurring run in progress is killed and not reported.
         case cancellationRequested(OperationKey)
         case agentFinished(AgentRunID, AgentOutcome)
-        /// The fence device operation of an `operateDevice` effect ended.
+        /// The operation requested by an `operateDevice` effect has finished.
         case deviceOperationFinished(AgentRunID, AgentOutcome)
-        /// The operation of a `delegate` effect ended.
+        /// The operation requested by a `delegate` effect has finished.
         case delegatedOperationFinished(AgentRunID, DelegatedOutcome)
         case timerFired(Timer)
-        /// The history of a resource was cleaned up: its recurring operations end, until a schedule that has looked anew wants them.
+        /// A resource was cleaned up. Its recurring operations are cancelled until a later transition schedules them
+        /// again.
         case historyForgotten(resource: String)
-        /// The node leaves the cluster: recurring operations end, and waiting ones do not begin.
+        /// The node is leaving the cluster. Recurring and queued operations are cancelled.
         case stopped
     }
 
     package enum Effect: Sendable, Equatable {
         case run(AgentRunID, AgentInvocation)
-        /// Ends a run before its time; its outcome still comes.
+        /// Kills a run. Its outcome is still delivered.
         case terminate(AgentRunID)
-        /// For resources of the class `stonith`: the fencer does it.
+        /// Passes an operation on a `stonith` resource to the fencer.
         case operateDevice(AgentRunID, OperationRequest)
-        /// No program of this machine does it: it is about the connection to a remote node, or all operations go there
-        /// (`ExecutorSettings.isRemote`). Whoever carries it out keeps its timeout.
+        /// Passes on an operation that no local agent runs, because it is for a remote connection resource or the node
+        /// is remote (`ExecutorSettings.isRemote`). The receiver enforces the timeout.
         case delegate(AgentRunID, OperationRequest)
         case arm(Timer, after: Duration)
         case cancel(Timer)
-        /// The operation was accepted, with `status` `.pending`: the history may say so.
+        /// The operation was accepted and can be recorded in the history with status `.pending`.
         case began(OperationResult)
-        /// A result for the history.
+        /// A result to record in the history.
         case finished(OperationResult)
-        /// A recurring or waiting operation is gone: nothing of it will be reported any more, and the entry of a recurring
-        /// one leaves the history.
+        /// A recurring or queued operation was cancelled and will not be reported again. A recurring operation's
+        /// history entry must be removed.
         case cancelled(OperationKey)
-        /// The request was accepted and will have no result: whoever waits for one must hear that.
+        /// An accepted request will never have a result, so anything waiting for one must be notified.
         case abandoned(OperationRequest)
     }
 
-    /// One timer for each operation: its start delay, then its interval.
+    /// The timer of an operation, used first for its start delay and then for its interval.
     package struct Timer: Hashable, Sendable {
         package var operation: OperationKey
 
         package init(_ operation: OperationKey) { self.operation = operation }
     }
 
-    /// What a run of a program is for.
+    /// The reason for an agent run.
     private enum Purpose {
         case operation(resource: String)
         case metadata(AgentReference)
@@ -70,7 +72,7 @@ package struct OperationExecutor: Sendable {
     private var lastRun: UInt64 = 0
     private var lastCall: Int32
 
-    /// - Parameter lastCall: the highest number among the results that the history keeps of earlier operations.
+    /// - Parameter lastCall: The highest call ID in the existing operation history.
     package init(settings: ExecutorSettings, lastCall: Int32 = 0) {
         self.settings = settings
         self.lastCall = lastCall
@@ -79,8 +81,8 @@ package struct OperationExecutor: Sendable {
     /// Applies one event and returns what the driver must do, in order.
     ///
     /// - Parameters:
-    ///   - now: the monotonic clock, for durations.
-    ///   - wallTime: the civil clock, for the history.
+    ///   - now: The monotonic time, for durations.
+    ///   - wallTime: The wall-clock time, for the history.
     package mutating func receive(_ event: Event, at now: Instant, wallTime: WallTime) -> [Effect] {
         let moment = Moment(now: now, wallTime: wallTime)
         switch event {
@@ -104,7 +106,7 @@ package struct OperationExecutor: Sendable {
         var request = requested
         var queue = resources[request.resource] ?? ResourceOperations()
         var effects: [Effect] = []
-        // What a monitor finds during a change of state, or expects of the former one, is no failure.
+        // Cancel monitors before a state change. They expect the old state and would report false failures.
         let endsRecurring =
             settings.isLiteral ? request.operation == "stop" && request.interval == .zero : request.changesState
         if endsRecurring { effects += queue.cancelRecurring() }
@@ -114,7 +116,7 @@ package struct OperationExecutor: Sendable {
         effects += queue.insert(operation)
         resources[request.resource] = queue
         let fetch = fetchMetadata(request)
-        // The operation goes first: it is what somebody waits for.
+        // Start the operation before the metadata run, because the transition is waiting for it.
         return effects + dispatch(request.resource, moment) + fetch
     }
 
@@ -136,7 +138,7 @@ package struct OperationExecutor: Sendable {
 
     // MARK: - Runs
 
-    /// Starts what the resource has waiting, unless something of it runs.
+    /// Starts the resource's next queued operation, unless one is already running.
     private mutating func dispatch(_ resource: String, _ moment: Moment) -> [Effect] {
         guard var queue = resources[resource] else { return [] }
         var effects: [Effect] = []
@@ -167,12 +169,12 @@ package struct OperationExecutor: Sendable {
 
     private func isDelegated(_ request: OperationRequest) -> Bool { settings.isRemote || request.agent.isConnection }
 
-    /// - Parameter known: what the outcome means, where that is not ours to find out.
+    /// - Parameter known: The interpretation of the outcome, if the delegate has already provided it.
     private mutating func finish(
         _ run: AgentRunID, _ outcome: AgentOutcome, _ moment: Moment, known: OperationVerdict? = nil
     ) -> [Effect] {
         switch purposes.removeValue(forKey: run) {
-        case nil: return []  // A run of another core, or one that was answered before.
+        case nil: return []  // The run belongs to another core or has already finished.
         case .metadata(let agent): return metadata.store(outcome, of: agent).map { .finished(complete($0)) }
         case .operation(let resource):
             guard var queue = resources[resource], let index = queue.index(of: run) else { return [] }
@@ -192,7 +194,7 @@ package struct OperationExecutor: Sendable {
         }
     }
 
-    /// Turns the end of a run into a result, and lets a recurring operation rest.
+    /// Turns a finished run into a result, and arms the interval timer of a recurring operation.
     private mutating func conclude(
         _ queue: inout ResourceOperations, _ index: Int, _ verdict: OperationVerdict, _ outcome: AgentOutcome,
         waited: Duration, ran: Duration, lastRun: WallTime, _ moment: Moment
@@ -214,7 +216,7 @@ package struct OperationExecutor: Sendable {
         return effects
     }
 
-    // MARK: - Meta-data and digests
+    // MARK: - Metadata and digests
 
     private mutating func fetchMetadata(_ request: OperationRequest) -> [Effect] {
         guard !settings.isLiteral, metadata.isWanted(for: request),
@@ -223,7 +225,7 @@ package struct OperationExecutor: Sendable {
         metadata.fetchBegan(request.agent)
         let run = nextRun(.metadata(request.agent))
         guard settings.isRemote else { return [.run(run, invocation)] }
-        // A resource of its own, so that nothing waits for it.
+        // Use a separate resource name so that no operation queues behind this run.
         let name = "\(request.agent.provider ?? "")-\(request.agent.type)-meta-data"
         let timeout = XMLElement.Attribute("CRM_meta_timeout", String(invocation.timeout.milliseconds))
         return [
@@ -249,7 +251,7 @@ package struct OperationExecutor: Sendable {
                 lastChange: moment.wallTime))
     }
 
-    // MARK: - Numbers
+    // MARK: - IDs
 
     private mutating func nextRun(_ purpose: Purpose) -> AgentRunID {
         lastRun += 1
@@ -267,7 +269,7 @@ package struct OperationExecutor: Sendable {
 // MARK: - Queries
 
 extension OperationExecutor {
-    /// Whether an operation runs or waits; recurring ones at rest do not count.
+    /// Whether any operation is running or queued. Recurring operations between runs do not count.
     package var isBusy: Bool { resources.values.contains(where: \.isBusy) }
 
     /// The recurring operations of a resource, sorted by operation and interval.
@@ -275,22 +277,22 @@ extension OperationExecutor {
         (resources[resource]?.recurringKeys ?? []).sorted { ($0.operation, $0.interval) < ($1.operation, $1.interval) }
     }
 
-    /// What an agent said about itself, as far as one of its operations ran here.
+    /// Returns an agent's metadata, which is available only after one of its operations has run on this node.
     package func metadata(of agent: AgentReference) -> AgentMetadata? { metadata[agent] }
 
-    /// Fails when the bookkeeping contradicts itself.
+    /// Traps if the internal state is inconsistent.
     package func checkInvariants() {
         for (resource, queue) in resources {
             let running = queue.operations.filter { $0.running != nil }
-            precondition(running.count <= 1, "\(running.count) operations of \(resource) run at once")
+            precondition(running.count <= 1, "\(running.count) operations of \(resource) are running at once")
             for operation in queue.operations where operation.isCancelled {
-                precondition(operation.running != nil, "\(operation.request.key) is cancelled and still kept")
+                precondition(operation.running != nil, "\(operation.request.key) was cancelled but not removed")
             }
         }
     }
 }
 
-/// Both clocks at an event.
+/// The monotonic and wall-clock time of an event.
 struct Moment {
     let now: Instant
     let wallTime: WallTime

@@ -1,33 +1,33 @@
 internal import Agents
 internal import XMLTree
 
-/// How an operation becomes a call of its agent's program, for each standard.
+/// Builds the agent invocation for an operation, for each resource standard.
 struct OperationInvocation {
     let settings: ExecutorSettings
 
-    /// The call, or why there can be none.
+    /// Returns the invocation, or the reason why the operation cannot be run.
     ///
-    /// - Parameter metadata: what the agent says about itself, as far as that is known.
+    /// - Parameter metadata: The agent's metadata, if it is known.
     func invocation(of request: OperationRequest, metadata: AgentMetadata?) -> Result<AgentInvocation, Refusal> {
         guard request.agent.isWellFormed else {
-            return .failure(Refusal(.notInstalled, .notInstalled, "\(request.agent) cannot be the name of an agent"))
+            return .failure(Refusal(.notInstalled, .notInstalled, "\(request.agent) is not a valid agent name"))
         }
         switch resolved(request.agent.standard) {
         case .ocf: return .success(ocf(request, metadata))
         case .lsb: return lsb(request)
         case .systemd: return systemd(request)
         case .service, .stonith:
-            preconditionFailure("a service is resolved and a fence device is no program: \(request.agent)")
+            preconditionFailure("service and stonith resources must not reach this point: \(request.agent)")
         }
     }
 
-    /// What a standard means on this machine.
+    /// Resolves the `service` standard to `lsb` or `systemd` for this host.
     func resolved(_ standard: AgentStandard) -> AgentStandard {
         guard standard == .service else { return standard }
         return settings.directories.serviceStandard == .lsb ? .lsb : .systemd
     }
 
-    /// The call that makes an OCF agent describe itself.
+    /// Returns the invocation that prints an OCF agent's metadata.
     func metadata(of agent: AgentReference) -> AgentInvocation? {
         guard agent.standard == .ocf, agent.isWellFormed else { return nil }
         let request = OperationRequest(
@@ -38,7 +38,7 @@ struct OperationInvocation {
         return invocation
     }
 
-    /// An operation that the agent's standard does not know.
+    /// The result of an operation that cannot be run, such as one that the agent's standard does not support.
     struct Refusal: Error {
         let status: ExecutionStatus
         let code: ResultCode
@@ -57,14 +57,14 @@ struct OperationInvocation {
         var environment = AgentEnvironment(settings: settings)
         environment.addOperation(request, settings: settings)
         let provider = request.agent.provider ?? ""
-        // Schedules know one name for it, agents two.
+        // The scheduler uses one name for a reload, but agents implement either `reload` or `reload-agent`.
         let operation =
             request.isReload && !settings.isLiteral ? metadata?.reloadOperation ?? "reload-agent" : request.operation
         var invocation = AgentInvocation(
             executables: settings.directories.ocfFolders.map { "\($0)/\(provider)/\(request.agent.type)" },
             arguments: [operation], environment: environment.all, timeout: request.timeout)
         if request.attributes.contains(where: { $0.value == Secret.placeholder }) {
-            // All instances of a clone have the same.
+            // All instances of a clone share the same secrets.
             invocation.secretsOwner = String(request.resource.prefix { $0 != ":" })
             invocation.runsWithoutSecrets = operation == "stop"
         }
@@ -101,10 +101,10 @@ struct OperationInvocation {
     private func unknown(_ request: OperationRequest) -> Refusal {
         Refusal(
             .notSupported, .unimplemented,
-            "resources of the class \(request.agent.standard.rawValue) have no \(request.operation)")
+            "\(request.agent.standard.rawValue) resources do not support the \(request.operation) action")
     }
 
-    /// A unit's name has a kind at its end; services may leave theirs out.
+    /// Returns the full unit name, adding `.service` if the name has no unit type suffix.
     private func unitName(_ type: String) -> String {
         let kinds = [
             ".service", ".socket", ".mount", ".automount", ".timer", ".path", ".target", ".device", ".swap", ".slice",

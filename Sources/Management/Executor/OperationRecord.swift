@@ -7,9 +7,9 @@ package import XMLTree
 /// - Source: the status section as Pacemaker 2.1.5 writes it (feature set 3.16.1).
 package struct OperationRecord: Sendable, Equatable {
     package var result: OperationResult
-    /// The name of the node it ran on.
+    /// The node on which the operation ran.
     package var node: String
-    /// What wrote it, for people: `crm-debug-origin`.
+    /// The component that wrote the entry (`crm-debug-origin`). It is informational only.
     package var origin: String
     package var featureSet: String
 
@@ -20,11 +20,11 @@ package struct OperationRecord: Sendable, Equatable {
         self.featureSet = featureSet
     }
 
-    /// The history entries that this result writes, one or two, each replacing the entry of the same id.
+    /// The one or two history entries for this result. Each replaces the existing entry with the same ID.
     ///
-    /// A failure, or a degraded success, goes to `RSC_last_failure_0` and, when the operation ran once, also to `RSC_last_0`; other results of
-    /// recurring operations to `RSC_OPERATION_INTERVAL`, of others to `RSC_last_0`. Migrations and notifications have
-    /// entries of their own.
+    /// A failure or degraded success is written to `RSC_last_failure_0` and, for a non-recurring operation, also to
+    /// `RSC_last_0`. Other results are written to `RSC_OPERATION_INTERVAL` for recurring operations and to `RSC_last_0`
+    /// otherwise. Migrations and notifications have their own entries.
     package var elements: [XMLElement] { ids.map(element) }
 
     private var ids: [String] {
@@ -45,7 +45,8 @@ package struct OperationRecord: Sendable, Equatable {
         }
     }
 
-    /// A reload that came to an end leaves the resource as a start or promotion does; another says no more than a monitor.
+    /// The operation name to record. A completed reload is recorded as a start or promote, and any other reload as a
+    /// monitor.
     private var operation: String {
         guard result.request.isReload else { return result.request.operation }
         return result.status == .done ? result.renewedOperation : "monitor"
@@ -57,7 +58,7 @@ package struct OperationRecord: Sendable, Equatable {
         ).description
     }
 
-    /// A notification's failure is nobody's business.
+    /// The status and exit code to record. Failed notifications are recorded as successful.
     private var outcome: (status: ExecutionStatus, code: ResultCode) {
         if result.request.operation == "notify", result.status != .pending { return (.done, .ok) }
         return (result.status, result.code)

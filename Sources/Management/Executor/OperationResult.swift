@@ -1,31 +1,33 @@
 package import Agents
 package import ClusterTypes
 
-/// What came of an operation on this node.
+/// The result of an operation on this node.
 package struct OperationResult: Sendable, Equatable {
     package var request: OperationRequest
-    /// Numbers the operations of this node, from 1; all results of a recurring operation share one.
+    /// The operation's sequence number on this node, starting at 1. All results of a recurring operation share one call
+    /// ID.
     package var callID: Int32
     package var status: ExecutionStatus
     package var code: ResultCode
-    /// Why it failed, in the agent's words or ours; empty when there is nothing to say.
+    /// The reason for a failure, from the agent or the executor, or an empty string.
     package var exitReason: String
-    /// What the agent printed on standard output and standard error, cut at the limit.
+    /// The agent's standard output and standard error, truncated to the output limit.
     package var output: String
     package var errorOutput: String
     /// When this run began.
     package var lastRun: WallTime
-    /// When the result last differed from the one before it.
+    /// When the result last changed.
     package var lastChange: WallTime
     /// How long the agent ran.
     package var executionTime: Duration
-    /// How long it waited for another operation of its resource.
+    /// How long the operation was queued behind other operations of the same resource.
     package var queueTime: Duration
     package var digests: OperationDigests
-    /// For a reload: the operation that brought the resource into its role, `start` or `promote`, which it renews.
+    /// For a reload, the operation whose history entry it replaces: `start` or `promote`, depending on the resource's
+    /// role.
     package var renewedOperation = "start"
-    /// The agent does not implement the reload that it offers. The resource runs on as before, with the parameters of this
-    /// result's request, until a restart brings in the others.
+    /// Whether the agent advertises reload but does not implement it. The resource keeps running with the parameters in
+    /// this result's request until it is restarted.
     package var needsRestart = false
 
     package init(
@@ -47,7 +49,7 @@ package struct OperationResult: Sendable, Equatable {
         self.digests = digests
     }
 
-    /// Whether it is what the controller counted on.
+    /// The result compared with what the controller expected.
     package var judgement: OperationJudgement {
         OperationJudgement(
             status: status, code: code, expected: request.expectedCode,

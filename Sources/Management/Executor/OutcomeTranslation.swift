@@ -1,7 +1,7 @@
 internal import Agents
 internal import ClusterTypes
 
-/// What the end of an agent's program means for its operation.
+/// Translates how an agent process ended into an execution status, an OCF exit code and an exit reason.
 struct OperationVerdict {
     let status: ExecutionStatus
     let code: ResultCode
@@ -10,11 +10,11 @@ struct OperationVerdict {
     init(_ status: ExecutionStatus, _ code: ResultCode, _ exitReason: String = "") {
         self.status = status
         self.code = code
-        // It goes into the CIB of every node, and may come from a remote node.
+        // Limit the length, because the text is replicated in the CIB and may come from a remote node.
         self.exitReason = String(decoding: exitReason.utf8.prefix(1000), as: UTF8.self)
     }
 
-    /// - Parameter standard: what the agent follows, `service` resolved.
+    /// - Parameter standard: The agent's standard, with `service` already resolved.
     init(_ outcome: AgentOutcome, of request: OperationRequest, standard: AgentStandard) {
         switch outcome.ending {
         case .exited(let status):
@@ -22,7 +22,7 @@ struct OperationVerdict {
                 .done, Self.code(ofExit: status, output: outcome.output, request.operation, standard),
                 Self.words(in: outcome, of: request, standard))
         case .signalled(let signal):
-            self.init(.error, .genericError, "the agent was ended by signal \(signal)")
+            self.init(.error, .genericError, "the agent was killed by signal \(signal)")
         case .timedOut:
             self.init(.timedOut, .genericError, "did not complete within \(Self.words(for: request.timeout))")
         case .terminated:
@@ -30,17 +30,17 @@ struct OperationVerdict {
         case .notStarted(.missing(let path)):
             self.init(.notInstalled, .notInstalled, "\(path) does not exist")
         case .notStarted(.notExecutable(let path)):
-            self.init(.error, .insufficientPrivileges, "\(path) cannot be executed")
+            self.init(.error, .insufficientPrivileges, "\(path) is not executable")
         case .notStarted(.refused(let reason)):
             self.init(.error, .genericError, reason)
         case .notStarted(.secretMissing(let parameter)):
-            self.init(.done, .invalidParameter, "Unable to load CIB secrets (this node has none for \(parameter))")
+            self.init(.done, .invalidParameter, "Unable to load CIB secrets (this node has no secret for \(parameter))")
         }
     }
 
-    /// Exit statuses in the words of OCF.
+    /// Translates an exit status into an OCF exit code.
     ///
-    /// - Source: LSB 5.0, "Init Script Actions" (`status` has codes of its own); systemctl(1), "EXIT STATUS".
+    /// - Source: LSB 5.0, "Init Script Actions" (`status` has its own codes); systemctl(1), "EXIT STATUS".
     private static func code(
         ofExit status: Int32, output: String, _ operation: String, _ standard: AgentStandard
     ) -> ResultCode {
@@ -54,7 +54,7 @@ struct OperationVerdict {
             }
         case .lsb: (0...7).contains(status) ? ResultCode(rawValue: status) : .genericError
         case .systemd where operation == "monitor":
-            // Units on their way up or down are not yet, or no longer, at rest: they count as running.
+            // Units that are still starting or stopping count as running.
             ["active", "activating", "reloading", "deactivating"].contains(firstWord(output)) ? .ok : .notRunning
         case .systemd:
             switch status {
@@ -73,7 +73,7 @@ struct OperationVerdict {
         guard case .exited(let status) = outcome.ending, status != 0 else { return "" }
         switch standard {
         case .systemd: return outcome.errorOutput.split(whereSeparator: \.isNewline).first.map(String.init) ?? ""
-        // They print what they do, and why they fail at the end. What a monitor finds is its answer, and needs no reason.
+        // These agents print their error last. Monitor results 7 to 9 describe the resource's state and need no reason.
         case .ocf where request.operation == "monitor" && (7...9).contains(status): return ""
         case .ocf, .stonith: return outcome.lastComplaint ?? ""
         case .lsb, .service: return ""

@@ -1,25 +1,25 @@
 internal import Agents
 internal import ClusterTypes
 
-/// An operation on its way.
+/// An operation that has been accepted and has not finished yet.
 struct Operation: Sendable {
     enum Phase: Sendable {
-        /// Its start delay runs.
+        /// Waiting for the start delay to end.
         case delayed
         case waiting(since: Instant)
         case running(AgentRunID, Times)
-        /// Recurring, between two runs.
+        /// A recurring operation between two runs.
         case resting
     }
 
     struct Times: Sendable {
         let began: Instant
         let wallTime: WallTime
-        /// How long it waited before.
+        /// How long the operation was queued.
         let waited: Duration
     }
 
-    /// What was last told about a recurring operation.
+    /// The last reported result of a recurring operation.
     struct Report: Sendable, Equatable {
         let status: ExecutionStatus
         let code: ResultCode
@@ -29,12 +29,12 @@ struct Operation: Sendable {
     var callID: Int32
     var phase: Phase
     var reported: Report?
-    /// Whether its request has had a result.
+    /// Whether a result has been reported for the current request.
     var isAnswered = false
     var lastChange: WallTime?
-    /// Cancelled while it ran: its outcome is awaited and dropped.
+    /// Whether the operation was cancelled while running. Its outcome is awaited and then discarded.
     var isCancelled = false
-    /// Whether no program of this machine runs for it.
+    /// Whether the operation was passed to the fencer or a delegate instead of a local agent process.
     var isElsewhere = false
 
     init(request: OperationRequest, callID: Int32, phase: Phase) {
@@ -43,7 +43,8 @@ struct Operation: Sendable {
         self.phase = phase
     }
 
-    /// When a result of now counts as changed. The history tells whole seconds, and by them which of two results is the newer one.
+    /// Returns the `last-rc-change` time for a new result. It is always at least one second after the previous one,
+    /// because the history orders results by whole seconds.
     func nextChange(at now: WallTime) -> WallTime {
         guard let lastChange, lastChange.seconds >= now.seconds else { return now }
         return WallTime(seconds: lastChange.seconds + 1)
@@ -68,9 +69,9 @@ struct Operation: Sendable {
     }
 }
 
-/// The operations of one resource: which runs, which wait, which recur.
+/// The running, queued and recurring operations of one resource.
 ///
-/// A resource has few of them, so they are one short list in order of arrival.
+/// A resource has few operations, so they are kept in a single list in order of arrival.
 struct ResourceOperations: Sendable {
     typealias Effect = OperationExecutor.Effect
     typealias Timer = OperationExecutor.Timer
@@ -78,10 +79,10 @@ struct ResourceOperations: Sendable {
     private(set) var operations: [Operation] = []
     var running = RunningResource()
 
-    // MARK: - Taking in
+    // MARK: - Requests
 
-    /// Adds an operation. One of the same key that recurs, or whose start delay still runs, takes over the new request
-    /// instead; other operations run as often as they were asked for.
+    /// Adds an operation. If a recurring or delayed operation with the same key exists, it takes over the new request
+    /// instead. Other operations run once per request.
     mutating func insert(_ operation: Operation) -> [Effect] {
         var effects: [Effect] = []
         var operation = operation
@@ -89,7 +90,7 @@ struct ResourceOperations: Sendable {
         if let index = operations.firstIndex(where: { $0.key == operation.key && !$0.isCancelled }) {
             switch operations[index].phase {
             case .running where operation.isRecurring, .delayed where operation.isRecurring:
-                // The run in flight, or that after the delay, answers the new request; nothing has been reported for that yet.
+                // The current or delayed run will provide the result for the new request.
                 if !operations[index].isAnswered { effects.append(.abandoned(operations[index].request)) }
                 operations[index].request = operation.request
                 operations[index].callID = operation.callID
@@ -115,19 +116,19 @@ struct ResourceOperations: Sendable {
         return effects
     }
 
-    /// A start delay or an interval is over.
+    /// Handles the end of a start delay or an interval.
     mutating func elapse(_ key: OperationKey, at now: Instant) {
         for index in operations.indices where operations[index].key == key {
             switch operations[index].phase {
             case .delayed, .resting: operations[index].phase = .waiting(since: now)
-            case .waiting, .running: break  // The timer raced a request that began the operation anew.
+            case .waiting, .running: break  // The timer raced with a request that restarted the operation.
             }
         }
     }
 
     // MARK: - Running
 
-    /// The operation that has waited longest, when nothing runs.
+    /// Returns the operation that has waited longest, or `nil` if an operation is running.
     func nextToRun() -> Int? {
         var next: (index: Int, since: Instant)?
         for (index, operation) in operations.enumerated() {
@@ -151,7 +152,8 @@ struct ResourceOperations: Sendable {
 
     mutating func remove(_ index: Int) { operations.remove(at: index) }
 
-    /// Notes a result; true when it is to be reported: always for one-off operations, on change for recurring ones.
+    /// Records a result and returns whether to report it. Recurring operations are reported only when their result
+    /// changes.
     mutating func conclude(_ index: Int, _ result: OperationResult) -> Bool {
         guard operations[index].isRecurring else {
             operations.remove(at: index)
@@ -168,7 +170,7 @@ struct ResourceOperations: Sendable {
 
     // MARK: - Cancelling
 
-    /// Ends a recurring operation or one that has not begun; one that ran once and runs now goes on.
+    /// Cancels a recurring operation or one that has not started. A running non-recurring operation continues.
     mutating func cancel(_ key: OperationKey) -> [Effect] { removeAll { $0.key == key } ?? [.cancelled(key)] }
 
     mutating func cancelRecurring() -> [Effect] { removeAll(where: \.isRecurring) ?? [] }
@@ -185,7 +187,7 @@ struct ResourceOperations: Sendable {
             }
             switch operation.phase {
             case .running where operation.isRecurring && operation.isElsewhere:
-                break  // No process of ours: whoever runs it ends it, and its outcome then belongs to nothing here.
+                break  // There is no local process to kill. The outcome will be ignored when it arrives.
             case .running(let run, _):
                 if operation.isRecurring {
                     operation.isCancelled = true

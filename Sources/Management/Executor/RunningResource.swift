@@ -1,40 +1,42 @@
 internal import Agents
 internal import XMLTree
 
-/// How a resource runs on this node, as the operations that brought it there tell.
+/// The parameters and role that a resource is running with on this node, derived from its operation results.
 struct RunningResource: Sendable {
     private var parameters: [XMLElement.Attribute]?
-    /// The operation that brought it into its role, `start` or `promote`.
+    /// The operation that put the resource into its current role: `start` or `promote`.
     private var roleOperation = "start"
 
-    /// Whether no operation has said anything about it.
+    /// Whether no operation has established the resource's parameters yet.
     var isUnknown: Bool { parameters == nil }
 
-    /// Gives a stop the parameters that the resource runs with: the configuration may have changed since.
+    /// Replaces a request's parameters with those the resource is running with, because the configuration may have
+    /// changed since.
     func restoreParameters(_ request: inout OperationRequest) {
         guard let parameters else { return }
         request.attributes = parameters + request.attributes.filter { $0.name.hasPrefix("CRM_meta_") }
     }
 
-    /// Takes in what a result says, and gives that of a reload its meaning.
+    /// Updates the state from a result, and adjusts the result of a reload, promote or demote to match.
     mutating func learn(from result: inout OperationResult) {
         if result.request.isReload {
             result.renewedOperation = roleOperation
             if result.status == .done, result.code == .unimplemented {
-                // The resource is as healthy as before, and has the parameters that it had.
+                // The resource is still healthy and still has its old parameters.
                 result.needsRestart = true
                 result.code = .ok
                 restoreParameters(&result.request)
             }
         }
-        // It was told of changed parameters, and runs on with those of its start: its record must not hide that they differ.
+        // The request has the new parameters, but the resource still runs with the old ones. Its history must show the
+        // difference.
         if ["promote", "demote"].contains(result.request.operation) { restoreParameters(&result.request) }
         let request = result.request
         guard request.interval == .zero else { return }
         let hasSucceeded = result.status == .done && !result.judgement.isFailure
         switch request.operation {
         case "start":
-            // Also one that failed may have begun with them.
+            // Even a failed start may have used these parameters.
             remember(request)
             roleOperation = "start"
         case _ where !hasSucceeded: break
@@ -48,7 +50,7 @@ struct RunningResource: Sendable {
         }
     }
 
-    /// How thoroughly a probe looks is no parameter of the resource.
+    /// Stores the request's parameters. `OCF_CHECK_LEVEL` belongs to the operation, not to the resource.
     private mutating func remember(_ request: OperationRequest) {
         parameters = request.attributes.filter { !$0.name.hasPrefix("CRM_meta_") && $0.name != "OCF_CHECK_LEVEL" }
     }

@@ -1,16 +1,18 @@
 package import Scheduler
 
-/// What is asked about a resource.
+/// The resource to explain, and the options of `lockstep explain`.
 package struct ExplanationRequest: Sendable, Equatable {
-    /// The id of a resource of any kind, or of one instance (`web:0`).
+    /// The ID of a resource of any kind, or of one clone instance (`web:0`).
     package var resource: String
-    /// Only what is, or will be, on this node.
+    /// Restricts the answer to the instances that are or will be on this node.
     package var node: String?
-    /// Why the resource is not on this node, and what would bring it there.
+    /// The node given with `--why-not`. The answer explains why the resource is not there, and what would move it
+    /// there.
     package var absentFrom: String?
-    /// How many schedules the search for alterations may compute. Default 300; 0 leaves the search out.
+    /// The maximum number of scheduler runs for the what-if search. The default is 300; 0 disables the search.
     package var searchLimit: Int
-    /// Whether a lack of quorum is remarked on. Who knows why the nodes are not together has more to say of it.
+    /// Whether to add a note when the partition has no quorum. Callers that can give a more detailed reason turn this
+    /// off.
     package var mentionsQuorum = true
 
     package init(_ resource: String, on node: String? = nil, absentFrom: String? = nil, searchLimit: Int = 300) {
@@ -21,10 +23,10 @@ package struct ExplanationRequest: Sendable, Equatable {
     }
 }
 
-/// A question that cannot be answered, in words for the person who asked.
+/// An error for a request that cannot be answered, worded for the user.
 package struct ExplanationFailure: Error, Equatable, CustomStringConvertible {
     package var description: String
-    /// The names that would have been known.
+    /// The valid names, for suggesting an alternative.
     package var known: [String]
 
     package init(_ description: String, known: [String] = []) {
@@ -33,21 +35,21 @@ package struct ExplanationFailure: Error, Equatable, CustomStringConvertible {
     }
 }
 
-/// Says why a resource is where the schedule puts it, why not elsewhere, and what would change that.
+/// Explains why the scheduler places a resource on its node and not on the others, and what would change that.
 ///
-/// A pure function of the document and time in `input`.
+/// The result depends only on the CIB and the time in `input`.
 package func explain(_ request: ExplanationRequest, _ input: SchedulerInput) throws(ExplanationFailure) -> Explanation {
     let cluster = ExplainedCluster(input)
     let resources = cluster.ledger.resources(named: request.resource)
     guard !resources.isEmpty else {
         throw ExplanationFailure(
-            "there is no resource \"\(request.resource)\"", known: cluster.ledger.resources.map(\.id))
+            "resource \"\(request.resource)\" does not exist", known: cluster.ledger.resources.map(\.id))
     }
     var leaves = resources.flatMap { cluster.leaves(of: $0) }
     var wanted: Int?
     for name in [request.node, request.absentFrom].compactMap({ $0 }) {
         guard let node = cluster.node(named: name) else {
-            throw ExplanationFailure("there is no node \"\(name)\"", known: cluster.ledger.nodes.map(\.name))
+            throw ExplanationFailure("node \"\(name)\" does not exist", known: cluster.ledger.nodes.map(\.name))
         }
         wanted = node
     }
@@ -55,8 +57,8 @@ package func explain(_ request: ExplanationRequest, _ input: SchedulerInput) thr
         leaves = leaves.filter { cluster.isOn($0, node) }
         guard !leaves.isEmpty else {
             throw ExplanationFailure(
-                "\(request.resource) is not on \(cluster.ledger.nodes[node].name), and will not be: "
-                    + "ask with --why-not \(cluster.ledger.nodes[node].name)")
+                "\(request.resource) is not running on \(cluster.ledger.nodes[node].name) and will not start there. "
+                    + "To find out why, use --why-not \(cluster.ledger.nodes[node].name)")
         }
     }
     let subjects = leaves.map { Reasoning(cluster, $0).explained() }
@@ -70,13 +72,13 @@ package func explain(_ request: ExplanationRequest, _ input: SchedulerInput) thr
         triedCount: search.triedCount, remarks: cluster.remarks(mentionsQuorum: request.mentionsQuorum))
 }
 
-/// What happens to a node as a whole, and why: a sentence with full stop.
+/// What the transition does to a node and why. `sentence` follows the node name and ends with a period.
 package struct NodeExplanation: Sendable, Equatable {
     package var node: String
     package var sentence: String
 }
 
-/// The nodes that are fenced or shut down, and those that cannot be fenced although they should.
+/// Explains each node that will be fenced or shut down, or that needs fencing but cannot be fenced.
 package func explainNodes(_ input: SchedulerInput) -> [NodeExplanation] {
     let cluster = ExplainedCluster(input)
     return cluster.ledger.actions.compactMap { action in
@@ -86,24 +88,24 @@ package func explainNodes(_ input: SchedulerInput) -> [NodeExplanation] {
         switch action.task {
         case "stonith" where action.detail == "on":
             return NodeExplanation(
-                node: name, sentence: "is unfenced (the fence device lets it in again)\(because).")
-        case "stonith" where action.isRunnable: return NodeExplanation(node: name, sentence: "is fenced\(because).")
+                node: name, sentence: "will be unfenced (its fence device restores its access)\(because).")
+        case "stonith" where action.isRunnable: return NodeExplanation(node: name, sentence: "will be fenced\(because).")
         case "stonith":
-            let obstacle = action.blockedBy.map { "\(cluster.ledger.actions[$0].task) cannot be done" }
+            let obstacle = action.blockedBy.map { "\(cluster.ledger.actions[$0].task) cannot run" }
             return NodeExplanation(
-                node: name, sentence: "should be fenced\(because), but cannot\(obstacle.map { ": \($0)" } ?? "").")
-        case "do_shutdown": return NodeExplanation(node: name, sentence: "shuts down, as it asked to.")
+                node: name, sentence: "needs fencing\(because). It cannot be fenced\(obstacle.map { " because \($0)" } ?? "").")
+        case "do_shutdown": return NodeExplanation(node: name, sentence: "will shut down, as it requested.")
         default: return nil
         }
     }
 }
 
-/// Each resource that something happens to: what, and why.
+/// Explains each resource that has an action in the transition.
 package func explainChanges(_ input: SchedulerInput) -> [SubjectExplanation] {
     explainAll(input).filter { $0.outcome.isChange || !$0.besides.isEmpty }
 }
 
-/// Each primitive and instance: where it is to be, and why.
+/// Explains the placement of every primitive and clone instance.
 package func explainAll(_ input: SchedulerInput) -> [SubjectExplanation] {
     let cluster = ExplainedCluster(input)
     return cluster.ledger.topLevel.flatMap { cluster.leaves(of: $0) }.map { Reasoning(cluster, $0).explained() }

@@ -1,62 +1,63 @@
 package import ClusterTypes
 
-/// Why a resource is where it is: the answer, free of any form.
+/// The explanation of a resource's placement, independent of the output format.
 package struct Explanation: Sendable {
-    /// The resource that was asked about.
+    /// The resource named in the request.
     package var resource: String
-    /// The node of `--why-not`.
+    /// The node given with `--why-not`.
     package var absentFrom: String?
-    /// The resource itself, or each member or instance of a collection.
+    /// The resource itself, or each member or instance of a collective resource.
     package var subjects: [SubjectExplanation]
-    /// Single changes that would alter the decision, the smallest first.
+    /// Single changes that would alter the decision, least invasive first.
     package var alterations: [FoundAlteration]
-    /// When no single change does: several that do together, none of them superfluous.
+    /// A minimal set of changes that alter the decision together. Set only if no single change does.
     package var combination: FoundCombination?
-    /// The smallest preference that would bring it to the node it is not on.
+    /// The lowest location score that would move the resource to the other node.
     package var neededPreference: NeededPreference?
-    /// How many changes were tried.
+    /// The number of changes that were tried.
     package var triedCount: Int
-    /// What holds for the cluster as a whole: no quorum, maintenance mode …
+    /// Notes on cluster-wide conditions, such as loss of quorum or maintenance mode.
     package var remarks: [String]
 }
 
-/// One primitive or instance.
+/// The explanation for one primitive or clone instance.
 package struct SubjectExplanation: Sendable {
-    /// `web`, `ping:1`.
+    /// The resource or instance ID, such as `web` or `ping:1`.
     package var name: String
-    /// `ocf:heartbeat:IPaddr2`; `nil` when unknown.
+    /// The resource agent, such as `ocf:heartbeat:IPaddr2`, or `nil` if it is unknown.
     package var agent: String?
     package var outcome: Outcome
-    /// What happens, as a sentence without full stop.
+    /// What happens to the resource. The text follows the resource name and has no final period.
     package var headline: String
-    /// Why that node, or why none.
+    /// Why the node was chosen, or why no node was.
     package var place: [String]
-    /// Why it moves, stops, starts … now; empty when nothing happens.
+    /// Why the resource moves, stops or starts now. Empty if nothing happens to it.
     package var actions: [String]
-    /// What is done besides: probes, monitors that begin or end, histories and fail counts that are cleared.
+    /// Additional actions: probes, recurring monitors that are started or cancelled, and cleanups of history or fail
+    /// counts.
     package var besides: [String]
-    /// The first reasons, in one or two sentences.
+    /// The most important reasons, in one or two sentences.
     package var brief: [String]
-    /// The candidates, best first.
+    /// The candidate nodes, best first.
     package var candidates: [Candidate]
-    /// The member of its group that decides its place.
+    /// The group member that determines this resource's placement.
     package var follows: String?
 }
 
-/// What happens to a resource.
+/// The effect of the transition on a resource.
 package enum Outcome: String, Sendable {
     case stays, starts, stops, moves, migrates, restarts, recovers, reloads, promotes, demotes
     case staysStopped = "stays-stopped"
-    /// It arrived by live migration: what is left of it on the node that it came from is stopped.
+    /// The resource has migrated live, and only the stop on the source node remains.
     case completesMigration = "completes-migration"
-    /// It should start but cannot.
+    /// The resource should start, but the start is blocked.
     case cannotStart = "cannot-start"
-    /// It should stop but cannot.
+    /// The resource should stop, but the stop is blocked.
     case cannotStop = "cannot-stop"
-    /// The cluster leaves it alone.
+    /// The cluster does not manage the resource.
     case unmanaged
 
-    /// Whether the cluster does something, or would.
+    /// Whether the cluster acts on the resource, or would if it were not blocked.
     package var isChange: Bool {
         switch self {
         case .stays, .staysStopped, .unmanaged: false
@@ -68,44 +69,45 @@ package enum Outcome: String, Sendable {
     }
 }
 
-/// A node as a place for a resource.
+/// A node that was considered for a resource.
 package struct Candidate: Sendable, Equatable {
     package var node: String
-    /// `nil` when the node was not considered at all.
+    /// The node's score, or `nil` if the node was not a candidate.
     package var score: Score?
     package var isChosen: Bool
     package var isCurrent: Bool
-    /// Whether the node could run anything: online, not in standby …
+    /// Whether the node can run resources at all (online, not in standby, and so on).
     package var isUsable: Bool
-    /// Why not there; for the chosen node why there.
+    /// Why the node was chosen or rejected.
     package var verdict: String
     package var terms: [ScoreTerm]
 }
 
-/// One part of a score.
+/// One contribution to a node's score.
 package struct ScoreTerm: Sendable, Equatable {
     package var amount: Score
-    /// Where it comes from.
+    /// A description of the contribution's source.
     package var text: String
-    /// The id of the constraint behind it.
+    /// The ID of the constraint that causes the contribution.
     package var constraint: String?
-    /// Counts for the promoted role rather than for the place.
+    /// Whether the contribution affects promotion rather than placement.
     package var isForPromotion: Bool
 }
 
-/// A change of the configuration or the state that was tried, and what came of it.
+/// A simulated change to the configuration or cluster state, and its result.
 package struct FoundAlteration: Sendable, Equatable {
-    /// `remove-constraint`, `resource-stickiness`, `standby` …
+    /// The kind of change, such as `remove-constraint`, `resource-stickiness` or `standby`.
     package var kind: String
     /// The constraint, resource, node, ticket or option that changes.
     package var object: String
-    /// `without location constraint prefers-n1`
+    /// The change as a condition, such as `without location constraint prefers-n1`.
     package var text: String
-    /// What the resource does then.
+    /// What would happen to the resource after the change.
     package var result: String
-    /// A command that makes the change; `nil` where there is none.
+    /// A command that makes the change, if there is one.
     package var command: String?
-    /// For a constraint with a finite score: the score nearest to the present one that has the same effect.
+    /// For a constraint with a finite score, the score closest to the current one that has the same effect as the
+    /// change.
     package var threshold: Score?
 }
 
@@ -115,11 +117,11 @@ package struct FoundCombination: Sendable, Equatable {
     package var result: String
 }
 
-/// How much a location preference must be to bring a resource to a node.
+/// The location score needed to move a resource to a node.
 package struct NeededPreference: Sendable, Equatable {
-    /// The resource to prefer the node for: the one asked about, or one that it must be with.
+    /// The resource that needs the location constraint: the requested one, or one that it is colocated with.
     package var resource: String
     package var node: String
-    /// `nil`: not even INFINITY.
+    /// The score, or `nil` if even INFINITY is not enough.
     package var score: Score?
 }

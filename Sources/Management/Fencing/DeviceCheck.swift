@@ -1,13 +1,13 @@
 package import ClusterTypes
 
-/// A question to a fence device that changes nothing: how does a node stand that it can switch?
+/// A read-only request that asks a fence device for the power status of a node.
 package struct DeviceCheck: Sendable, Equatable {
     package var device: String
-    /// The node that the device is for.
+    /// The node whose status is queried.
     package var target: String
-    /// The member that asks the device.
+    /// The node that runs the fence agent.
     package var executor: String
-    /// The member that wants to know, and its number for the request.
+    /// The requesting node. `number` identifies the request on that node.
     package var origin: String
     package var number: UInt64
 
@@ -32,12 +32,12 @@ package struct DeviceCheck: Sendable, Equatable {
         number = try reader.read()
     }
 
-    /// What is wrong when the device has answered in this way; `nil` when nothing is.
+    /// Returns the problem that a result indicates, or `nil` if the check succeeded.
     func complaint(_ result: FencingStep.Result) -> String? {
         switch result {
         case .succeeded: nil
         case .failed(let reason), .unable(let reason): reason
-        case .timedOut: "it does not answer in time"
+        case .timedOut: "the fence device did not respond in time"
         }
     }
 }

@@ -1,18 +1,18 @@
 internal import Agents
 package import ClusterTypes
 
-/// What a device's `pcmk_…` parameters say about using it.
+/// The `pcmk_*` parameters of a fence device, with their defaults.
 ///
 /// - Source: pacemaker-fenced(7).
 struct DeviceOptions {
-    /// How to know which nodes a device can fence: `pcmk_host_check`.
+    /// How to determine which nodes a device can fence (`pcmk_host_check`).
     enum HostCheck {
         case staticList
-        /// Ask the device for its list.
+        /// Runs the agent's `list` action.
         case dynamicList
-        /// Ask the device about the node.
+        /// Runs the agent's `status` action for the target.
         case status
-        /// It can fence every node.
+        /// Assumes that the device can fence any node.
         case none
     }
 
@@ -34,16 +34,17 @@ struct DeviceOptions {
         return supports("status") ? .status : .none
     }
 
-    /// The nodes that `pcmk_host_list` and `pcmk_host_map` name.
+    /// The nodes listed in `pcmk_host_list` and `pcmk_host_map`.
     var staticHosts: [NodeName] {
         let list = (device["pcmk_host_list"] ?? "").split { $0 == "," || $0 == ";" || $0.isWhitespace }
         return list.map { NodeName($0) } + hostMap.map { NodeName($0.name) }
     }
 
-    /// What the device calls a node: its entry in `pcmk_host_map`, or its own name.
+    /// Returns the device's name for a node: its entry in `pcmk_host_map`, or else the node name.
     func port(of target: String) -> String { hostMap.first { NodeName(target).matches($0.name) }?.value ?? target }
 
-    /// The parameter that tells the agent which port: `pcmk_host_argument`, else what its meta-data offers.
+    /// The agent parameter that receives the port: `pcmk_host_argument`, or else `port` or `plug`, as the metadata
+    /// declares.
     var hostArgument: String? {
         if let chosen = device["pcmk_host_argument"] { return chosen == "none" ? nil : chosen }
         guard let metadata else { return "port" }
@@ -52,8 +53,8 @@ struct DeviceOptions {
 
     private var hostMap: [(name: String, value: String)] { Self.pairs(device["pcmk_host_map"] ?? "") }
 
-    /// Pairs as in `n1:1;n2:2,3`: `:` or `=` between name and value, `;` or white space between pairs, `\` before a
-    /// character that is meant literally.
+    /// Parses pairs such as `n1:1;n2:2,3`. A colon or `=` separates name and value, a semicolon or whitespace separates
+    /// pairs, and a backslash escapes the next character.
     static func pairs(_ text: String) -> [(name: String, value: String)] {
         var result: [(name: String, value: String)] = []
         var name: String?
@@ -81,17 +82,17 @@ struct DeviceOptions {
 
     // MARK: - Actions
 
-    /// The word for the agent; a device that cannot reboot is switched off.
+    /// Returns the action name to pass to the agent. If the agent does not support `reboot`, `off` is used instead.
     func command(_ action: String) -> String {
         if let chosen = device["pcmk_\(action)_action"] ?? device["pcmk_\(action)_cmd"], !chosen.isEmpty {
             return chosen
         }
-        // Pacemaker 2 reads this old parameter as `pcmk_reboot_action=off`.
+        // Pacemaker 2 treats this legacy parameter as `pcmk_reboot_action=off`.
         if action == "reboot", device["action"] == "off" { return "off" }
         return action == "reboot" && metadata != nil && !supports("reboot") ? "off" : action
     }
 
-    /// Whether only the node that it concerns can run an action, as `on` of agents for reservations on disks.
+    /// Whether an action must run on the target node itself, as `on` must for agents that use disk reservations.
     func isForTargetOnly(_ action: String) -> Bool {
         metadata?.actions.contains { $0.name == action && $0.isOnTarget } ?? false
     }
@@ -100,12 +101,13 @@ struct DeviceOptions {
         device["pcmk_\(action)_timeout"].flatMap { Duration(timeText: $0) }.flatMap { $0 > .zero ? $0 : nil }
     }
 
-    /// How often a failing action is tried in all, 1 to 100; default 2.
+    /// Returns the total number of attempts for a failing action, from 1 to 100. The default is 2.
     func attempts(_ action: String) -> Int {
         min(100, max(1, device["pcmk_\(action)_retries"].flatMap { Int($0) } ?? 2))
     }
 
-    /// How many actions the device takes at once; default 1, -1 for any number.
+    /// The number of actions that the device may run in parallel (`pcmk_action_limit`). The default is 1; -1 means
+    /// unlimited.
     var actionLimit: Int {
         let limit = device["pcmk_action_limit"].flatMap { Int($0) } ?? 1
         return limit < 0 ? .max : max(1, limit)
@@ -113,14 +115,15 @@ struct DeviceOptions {
 
     // MARK: - Delays
 
-    /// The fixed delay before a node is fenced: `pcmk_delay_base`, one for all or one a node (`n1:0;n2:5s`).
+    /// Returns the fixed delay before fencing a node. `pcmk_delay_base` is a single value or a per-node map
+    /// (`n1:0;n2:5s`).
     func baseDelay(_ target: String) -> Duration {
         let text = device["pcmk_delay_base"] ?? ""
         let ofTarget = Self.pairs(text).first { NodeName(target).matches($0.name) }?.value
         return Duration(intervalText: ofTarget ?? text) ?? .zero
     }
 
-    /// The longest delay, random part included: `pcmk_delay_max`, never less than the fixed one.
+    /// Returns the maximum delay including the random part (`pcmk_delay_max`). It is never less than the base delay.
     func longestDelay(_ target: String) -> Duration {
         max(baseDelay(target), device["pcmk_delay_max"].flatMap { Duration(intervalText: $0) } ?? .zero)
     }
@@ -129,7 +132,7 @@ struct DeviceOptions {
 }
 
 extension FencingDevice {
-    /// The nodes that the configuration says it can fence; `nil` when only the device itself knows.
+    /// The nodes that the device is configured to fence, or `nil` if it does not use a static list.
     package var namedHosts: [NodeName]? {
         let options = DeviceOptions(device: self, metadata: nil)
         return options.hostCheck == .staticList ? options.staticHosts : nil

@@ -1,23 +1,24 @@
 internal import Agents
 internal import ClusterTypes
 
-/// Runs what this node's devices are to do: checks, delays, a queue for each device, attempts, timeouts.
+/// Runs fence device actions on this node, handling host checks, delays, per-device queues, retries and timeouts.
 struct DeviceRunner: Sendable {
     typealias Effect = Fencer.Effect
 
-    /// Between two attempts for an order, as Pacemaker has it for all: a device that takes one session may be busy with another.
+    /// The pause before retrying a manual request, because a device that allows only one session may be busy. Pacemaker
+    /// pauses before every retry.
     private static let pause = Duration.seconds(1)
 
     private let settings: FencerSettings
     private var generator: SeededGenerator
-    /// In order of arrival.
+    /// Pending tasks in order of arrival.
     private var tasks: [DeviceTask] = []
     private var lastTask: UInt64 = 0
     private var lists = HostLists()
-    /// Devices that the executor has started here.
+    /// The fence devices that the executor has started on this node.
     private(set) var startedDevices: Set<String> = []
 
-    /// Whether a device is to strike, or is about to.
+    /// Whether a fencing action is running or waiting to run.
     var isFencing: Bool { tasks.contains { if case .fence = $0.kind { true } else { false } } }
 
     init(settings: FencerSettings, generator: SeededGenerator) {
@@ -25,12 +26,12 @@ struct DeviceRunner: Sendable {
         self.generator = generator
     }
 
-    // MARK: - Taking in
+    // MARK: - Requests
 
-    /// - Parameter isPatient: see `DeviceTask.isPatient`.
+    /// - Parameter isPatient: See `DeviceTask.isPatient`.
     mutating func fence(_ step: FencingStep, isPatient: Bool, _ world: World, _ numbers: inout RunNumbers) -> [Effect] {
         guard world.configuration.device(step.device) != nil else {
-            return [.reportStep(step.id, .unable(reason: "there is no fence device \(step.device)"))]
+            return [.reportStep(step.id, .unable(reason: "fence device \(step.device) does not exist"))]
         }
         guard !step.life.isSpared(at: world.life(of: step.target)) else {
             return [.reportStep(step.id, Self.spared(step.target))]
@@ -65,17 +66,18 @@ struct DeviceRunner: Sendable {
         case "monitor" where operation.isProbe:
             return answer(.exited(startedDevices.contains(operation.device) ? 0 : 7), "")
         case "monitor" where !startedDevices.contains(operation.device):
-            return answer(.exited(7), "the fence device is not started here")
+            return answer(.exited(7), "the fence device is not started on this node")
         case "start", "monitor":
             guard let options = world.options(operation.device) else {
-                return answer(.exited(5), "the configuration has no such fence device")
+                return answer(.exited(5), "the fence device is not in the configuration")
             }
             if options.device.agent == FencingConfiguration.watchdogAgent {
-                // There is nothing to call: it says which nodes have a watchdog.
+                // The watchdog device has no agent to run. It only lists the nodes that have a watchdog.
                 guard world.hasWatchdogs, operation.device == FencingConfiguration.watchdog else {
                     return answer(
                         .exited(6),
-                        "it must be called watchdog, with fencing-watchdog-timeout set and watchdog_fencing in corosync.conf"
+                        "a fence_watchdog device must be named watchdog, and requires fencing-watchdog-timeout in the CIB and "
+                        + "watchdog_fencing in corosync.conf"
                     )
                 }
                 startedDevices.insert(operation.device)
@@ -86,15 +88,15 @@ struct DeviceRunner: Sendable {
             let timeout = options.timeout("monitor") ?? operation.timeout
             tasks.append(DeviceTask(id: nextTask(), device: operation.device, kind: kind, timeout: timeout))
             return prepare(tasks.count - 1, world, &numbers)
-        default: return answer(.exited(3), "fence devices have no \(operation.operation)")
+        default: return answer(.exited(3), "fence devices do not support the \(operation.operation) action")
         }
     }
 
     mutating func check(_ check: DeviceCheck, _ world: World, _ numbers: inout RunNumbers) -> [Effect] {
         guard let options = world.options(check.device) else {
-            return [.reportCheck(check, complaint: "there is no fence device \(check.device)")]
+            return [.reportCheck(check, complaint: "fence device \(check.device) does not exist")]
         }
-        // There is nothing to call: it says which nodes have a watchdog.
+        // The watchdog device has no agent to run. It only lists the nodes that have a watchdog.
         if options.device.agent == FencingConfiguration.watchdogAgent { return [.reportCheck(check, complaint: nil)] }
         let timeout = options.timeout("status") ?? .seconds(20)
         tasks.append(DeviceTask(id: nextTask(), device: check.device, kind: .check(check), timeout: timeout))
@@ -129,7 +131,7 @@ struct DeviceRunner: Sendable {
         return serve(tasks[index].device, world, &numbers)
     }
 
-    /// A node that is heard again is not fenced for its absence, unless its device works already.
+    /// Cancels the fencing of lost nodes that have rejoined, unless the fence agent is already running.
     mutating func membersChanged(_ world: World) -> [Effect] {
         var effects: [Effect] = []
         for id in tasks.map(\.id) {
@@ -143,7 +145,7 @@ struct DeviceRunner: Sendable {
     }
 
     private static func spared(_ target: String) -> FencingStep.Result {
-        .unable(reason: "\(target) is heard again")
+        .unable(reason: "\(target) has rejoined the cluster")
     }
 
     mutating func configurationChanged(_ world: World) {
@@ -153,18 +155,18 @@ struct DeviceRunner: Sendable {
 
     func owns(_ run: AgentRunID) -> Bool { tasks.contains { $0.run == run } }
 
-    // MARK: - Before it may run
+    // MARK: - Host checks and delays
 
-    /// Goes on with a task once its agent's meta-data is known.
+    /// Continues with a task once its agent's metadata is available.
     private mutating func prepare(_ index: Int, _ world: World, _ numbers: inout RunNumbers) -> [Effect] {
         guard let options = world.options(tasks[index].device) else {
-            return giveUp(index, "the fence device is gone")
+            return giveUp(index, "the fence device was removed from the configuration")
         }
         guard options.metadata != nil || world.metadataIsSettled(options.device.agent) else { return [] }
         guard let target = tasks[index].target else { return enqueue(index, world, &numbers) }
         if tasks[index].isFencing, target != settings.nodeName, options.isForTargetOnly(tasks[index].action) {
-            // From here it would let this node in under the other's name.
-            return giveUp(index, "\(options.device.agent) lets in only the node that it runs on")
+            // Running the agent here would unfence this node under the target's name.
+            return giveUp(index, "\(options.device.agent) can only unfence the node that it runs on")
         }
         switch options.hostCheck {
         case .none: return delay(index, options, world, &numbers)
@@ -200,7 +202,7 @@ struct DeviceRunner: Sendable {
         return delay(index, options, world, &numbers)
     }
 
-    /// Waits out the delays that keep two nodes from fencing each other at the same moment.
+    /// Applies the delays that prevent two nodes from fencing each other at the same time.
     private mutating func delay(
         _ index: Int, _ options: DeviceOptions, _ world: World, _ numbers: inout RunNumbers
     ) -> [Effect] {
@@ -213,14 +215,14 @@ struct DeviceRunner: Sendable {
         return [.arm(.delay(task: tasks[index].id.rawValue), after: total)]
     }
 
-    // MARK: - The device's queue
+    // MARK: - Device queue
 
     private mutating func enqueue(_ index: Int, _ world: World, _ numbers: inout RunNumbers) -> [Effect] {
         tasks[index].phase = .queued
         return serve(tasks[index].device, world, &numbers)
     }
 
-    /// Starts what the device has queued, as many at once as it takes; fencing before monitors.
+    /// Starts a device's queued tasks, up to its action limit. Fencing takes priority over monitors.
     private mutating func serve(_ device: String, _ world: World, _ numbers: inout RunNumbers) -> [Effect] {
         guard let options = world.options(device) else { return failQueued(device) }
         var effects: [Effect] = []
@@ -273,10 +275,10 @@ struct DeviceRunner: Sendable {
     }
 
     private func noAgent(_ options: DeviceOptions) -> String {
-        "\(options.device.agent) is not the name of a fence agent"
+        "\(options.device.agent) is not a valid fence agent name"
     }
 
-    // MARK: - After it ran
+    // MARK: - Results
 
     mutating func agentFinished(
         _ run: AgentRunID, _ outcome: AgentOutcome, _ world: World, _ numbers: inout RunNumbers
@@ -296,10 +298,10 @@ struct DeviceRunner: Sendable {
         _ index: Int, _ outcome: AgentOutcome, _ world: World, _ numbers: inout RunNumbers
     ) -> [Effect] {
         guard let options = world.options(tasks[index].device), let target = tasks[index].target else {
-            return giveUp(index, "the fence device is gone")
+            return giveUp(index, "the fence device was removed from the configuration")
         }
         let (action, subject) = options.hostCheck == .status ? ("status", target) : ("list", nil)
-        // 2 says "off": the device knows the node.
+        // Exit status 2 means "off", so the device does know the node.
         if case .exited(let code) = outcome.ending, code != 0, code != 2 || subject == nil,
             tasks[index].attempts < options.attempts(action)
         {
@@ -309,7 +311,7 @@ struct DeviceRunner: Sendable {
             return decide(index, outcome.ending == .exited(0) || outcome.ending == .exited(2), world, &numbers)
         }
         guard outcome.ending == .exited(0) else {
-            let reason = "\(tasks[index].device) gives no list of what it can fence: \(outcome.fencingFailure)"
+            let reason = "the list action of \(tasks[index].device) failed: \(outcome.fencingFailure)"
             return giveUp(index, reason)
         }
         let hosts = lists.store(outcome.output, of: tasks[index].device, at: world.now)
@@ -330,19 +332,19 @@ struct DeviceRunner: Sendable {
         if outcome.ending == .exited(0) { return finish(index, .succeeded, outcome) }
         switch outcome.ending {
         case .notStarted(.missing), .notStarted(.notExecutable):
-            // It does not come by trying again.
+            // Retrying cannot help if the agent is not installed.
             return finish(index, .unable(reason: outcome.fencingFailure), outcome)
         default: break
         }
         let task = tasks[index]
         if case .check(let check) = task.kind, outcome.ending == .exited(2) {
             let isUp = world.life(of: check.target) != nil
-            let reason = "it says that \(check.target) is off, which runs: it switches another machine"
+            let reason = "the device reports that \(check.target) is off, but the node is running, so the device controls the wrong host"
             return finish(index, isUp ? .failed(reason: reason) : .succeeded, outcome)
         }
         let spent = task.began.map { world.now - $0 } ?? .zero
         let attempts = world.options(task.device)?.attempts(task.action) ?? 1
-        // Another attempt must have a fair part of the time left.
+        // Retry only if a reasonable part of the timeout remains.
         if outcome.ending != .timedOut, task.attempts < attempts, spent < task.timeout * 7 / 10, !task.isSpared {
             let pauses = task.isPatient && spent + Self.pause < task.timeout
             tasks[index].phase = pauses ? .delayed : .queued
@@ -363,7 +365,7 @@ struct DeviceRunner: Sendable {
         }
     }
 
-    /// Ends a task for which no agent can be run.
+    /// Fails a task for which no agent can be run.
     private mutating func giveUp(_ index: Int, _ reason: String) -> [Effect] {
         finish(index, .unable(reason: reason), AgentOutcome(.exited(5), errorOutput: reason))
     }
@@ -371,7 +373,7 @@ struct DeviceRunner: Sendable {
     private mutating func failQueued(_ device: String) -> [Effect] {
         var effects: [Effect] = []
         while let index = nextQueued(device) {
-            effects += giveUp(index, "the fence device is gone")
+            effects += giveUp(index, "the fence device was removed from the configuration")
         }
         return effects
     }

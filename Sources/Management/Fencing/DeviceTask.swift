@@ -1,27 +1,27 @@
 internal import Agents
 internal import ClusterTypes
 
-/// Something that a device of this node is to do.
+/// An action that a fence device must run on this node.
 struct DeviceTask: Sendable {
-    /// Numbers the tasks of this node's fencer.
+    /// Identifies a task within this node's fencer.
     struct ID: Hashable, Sendable, Comparable {
         let rawValue: UInt64
         static func < (left: ID, right: ID) -> Bool { left.rawValue < right.rawValue }
     }
 
     enum Kind: Sendable {
-        /// Fence a node, for one or more steps that want the same.
+        /// Fences a node on behalf of one or more identical steps.
         case fence(target: String, life: TargetLife, action: FencingAction, steps: [FencingStep.ID], delay: Duration?)
-        /// See whether the device works, for the executor.
+        /// Checks on behalf of the executor that the device works.
         case monitor(asker: AgentRunID, isStart: Bool)
-        /// Ask how a node stands, for a person.
+        /// Queries a node's power status on behalf of a user.
         case check(DeviceCheck)
     }
 
     enum Phase: Sendable {
-        /// The agent's meta-data is being read.
+        /// The task is waiting for the agent's metadata.
         case unprepared
-        /// The device is asked whether it can fence the node.
+        /// The host check is running, to find out whether the device can fence the target.
         case checking(AgentRunID)
         case delayed
         case queued
@@ -31,19 +31,19 @@ struct DeviceTask: Sendable {
     let id: ID
     let device: String
     var kind: Kind
-    /// For all attempts together.
+    /// The timeout for all attempts together.
     let timeout: Duration
     var phase = Phase.unprepared
     var attempts = 0
     /// When the first attempt began.
     var began: Instant?
-    /// A monitor that gives way to fencing: it is killed and begins anew.
+    /// Whether this monitor is being killed to make way for fencing. It is queued again afterward.
     var isPreempted = false
-    /// A monitor of a device that was stopped: it is killed and does not begin anew.
+    /// Whether this monitor is being killed because its device was stopped. It is not run again.
     var isAbandoned = false
-    /// The node to be fenced is heard again: no agent is run for it any more.
+    /// Whether the target has rejoined, so that no further attempt is made.
     var isSpared = false
-    /// Only somebody's order waits for it, no service: a device that fails is given a moment before it is tried again.
+    /// Whether to pause before a retry. This is set for manual requests, where no resource recovery is waiting.
     var isPatient = false
 
     init(id: ID, device: String, kind: Kind, timeout: Duration) {
@@ -80,7 +80,7 @@ struct DeviceTask: Sendable {
         }
     }
 
-    /// The action in the words of `pcmk_ACTION_…`.
+    /// The action name as used in `pcmk_ACTION_*` parameters.
     var action: String {
         switch kind {
         case .fence(_, _, let action, _, _): action.rawValue

@@ -2,20 +2,20 @@ internal import Agents
 internal import ClusterTypes
 internal import XMLTree
 
-/// How an action on a device becomes a call of its fence agent.
+/// Builds the fence agent invocation for an action on a device.
 ///
-/// - Source: Fence Agent API of ClusterLabs: options on standard input, `name=value`, a line each.
+/// - Source: ClusterLabs Fence Agent API. Options are passed on standard input, one `name=value` per line.
 struct FenceAgentCall {
     let settings: FencerSettings
 
-    /// The call that makes a fence agent describe itself.
+    /// Returns the invocation that prints a fence agent's metadata.
     func metadata(_ agent: String) -> AgentInvocation? {
         invocation(agent, options: [("action", "metadata")], timeout: .seconds(10), outputLimit: 1 << 20)
     }
 
-    /// The call for an action on a device, on a node when one is given; nil when the device has no proper agent.
+    /// Returns the invocation for an action, optionally on a target node, or `nil` if the agent name is invalid.
     ///
-    /// - Parameter number: the node's in the membership, for agents with a parameter `nodeid`.
+    /// - Parameter number: The target's node ID, for agents that have a `nodeid` parameter.
     func invocation(
         _ options: DeviceOptions, action: String, target: String?, number: UInt32? = nil, timeout: Duration
     ) -> AgentInvocation? {
@@ -44,7 +44,7 @@ struct FenceAgentCall {
         guard let program = AgentReference(.stonith, agent).fenceProgram else { return nil }
         let options = (program.plugin.map { [("plugin", $0)] } ?? []) + options
         var input: [UInt8] = []
-        // A line break would begin another option.
+        // A line break in a value would inject another option.
         for (name, value) in options where !(name + value).utf8.contains(where: { $0 == 10 || $0 == 13 || $0 == 0 }) {
             input.append(contentsOf: "\(name)=\(value)\n".utf8)
         }
@@ -61,7 +61,7 @@ struct FenceAgentCall {
             standardInput: input, timeout: timeout, outputLimit: outputLimit)
     }
 
-    /// Parameters that the agent must not see: ours, the action, meta-attributes.
+    /// Whether a parameter is meant for the fencer and must not be passed to the agent.
     private func isForUs(_ name: String) -> Bool {
         name == "action" || name.hasPrefix("pcmk_") || name.hasPrefix("CRM_meta_")
             || ["crm_feature_set", "provides", "stonith-timeout", "nodename"].contains(name)

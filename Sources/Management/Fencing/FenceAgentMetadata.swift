@@ -1,6 +1,6 @@
 internal import Agents
 
-/// What fence agents said about themselves.
+/// A cache of fence agent metadata.
 struct FenceAgentMetadata: Sendable {
     private enum Entry: Sendable {
         case fetching(AgentRunID)
@@ -22,7 +22,7 @@ struct FenceAgentMetadata: Sendable {
         }
     }
 
-    /// Whether there is nothing to wait for any more.
+    /// Whether no metadata request for the agent is in progress.
     func isSettled(_ agent: String) -> Bool {
         if case .fetching = entries[agent] { return false }
         return true
@@ -32,7 +32,8 @@ struct FenceAgentMetadata: Sendable {
 
     mutating func giveUp(_ agent: String) { entries[agent] = .unavailable }
 
-    /// Takes in the outcome of a run that read meta-data; the agent it was of, nil when the run was for something else.
+    /// Stores the result of a metadata run and returns the agent's name, or `nil` if the run was not a metadata
+    /// request.
     mutating func store(_ outcome: AgentOutcome, of run: AgentRunID) -> String? {
         let agent = entries.first { entry in
             if case .fetching(run) = entry.value { return true }

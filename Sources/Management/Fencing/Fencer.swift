@@ -1,41 +1,43 @@
 package import Agents
 package import ClusterTypes
 
-/// Fencing on one node: runs fence devices, and follows all fencing of the cluster.
+/// The fencer of one node. It runs fence devices locally and tracks all fencing in the cluster.
 ///
-/// Pure logic. Requests, steps, answers and outcomes are messages that the fencers of all members take in, in the same order. One of
-/// them coordinates: it turns a request into steps (one device, one action, one node); that node's fencer waits out the delays, runs
-/// the agent and reports. When the coordinator is lost, another one goes on where it stopped.
+/// This is a pure state machine. Requests, steps, step results and outcomes are messages that every member's fencer
+/// processes in the same order. One member coordinates each request by breaking it into steps (one device, one action,
+/// one executing node). The executing node applies the delays, runs the agent and reports the result. If the
+/// coordinator fails, another member continues from the same step.
 ///
-/// - Source: Pacemaker Explained, "Fencing"; pacemaker-fenced(7); Fence Agent API of ClusterLabs.
+/// - Source: Pacemaker Explained, "Fencing"; pacemaker-fenced(7); ClusterLabs Fence Agent API.
 package struct Fencer: Sendable {
     package enum Event: Sendable, Equatable {
         case configurationChanged(FencingConfiguration)
-        /// The nodes that can run agents now, this one included, the name of the designated controller, and whether they may act
-        /// for the cluster.
+        /// The membership changed. Gives the nodes that can run agents (including this one), the DC, and whether they
+        /// have quorum.
         case membersChanged([FencingMember], controller: String, isQuorate: Bool = true)
         /// The ring or its votes have changed.
         case partitionChanged(FencingPartition)
-        /// All that the members have under way, this one included, told when nodes meet; `membersChanged` follows.
+        /// The pending operations of all members, exchanged when partitions merge. A `membersChanged` event follows.
         case operationsTold(FencingKnowledge)
-        /// The nodes that have a device started, for every device: they are the first to run it.
+        /// The nodes on which each device is started. These nodes are preferred for running the device.
         case devicesStarted([String: [String]])
         /// The nodes that are running Pacemaker. They must not be fenced.
         case pacemakerNodesChanged([String])
-        /// Told to all, as are the next four.
+        /// This event and the next four are delivered to all members.
         case fencingRequested(FencingRequest)
-        /// The operator vouches that the node is down: ends requests for it, and counts as fencing without one.
+        /// An administrator confirmed that the node is down. This completes pending requests and counts as successful
+        /// fencing.
         case confirmedManually(FencingRequest)
         case stepRequested(FencingStep, executor: String)
         case stepFinished(FencingStep.ID, FencingStep.Result)
         case outcomeAnnounced(FencingOutcome)
-        /// A resource of the class `stonith`: `start`, `stop`, `monitor`; the number is the asker's.
+        /// A `start`, `stop` or `monitor` of a `stonith` resource. The run ID belongs to the caller.
         case deviceOperationRequested(AgentRunID, DeviceOperation)
-        /// Told to all; the member that it names asks the device.
+        /// Delivered to all members. Only the member named as the executor queries the device.
         case checkRequested(DeviceCheck)
         case agentFinished(AgentRunID, AgentOutcome)
         case timerFired(Timer)
-        /// A fence device works, or nodes or devices are other ones: what failed may succeed now.
+        /// A fence device has started working, or nodes or devices have changed, so failed fencing may now succeed.
         case prospectsImproved
     }
 
@@ -44,23 +46,23 @@ package struct Fencer: Sendable {
         case terminate(AgentRunID)
         case arm(Timer, after: Duration)
         case cancel(Timer)
-        /// To all, as are the next two: this node included, and in the agreed order.
+        /// This effect and the next two are multicast to all members, including this node, in agreed order.
         case requestStep(FencingStep, executor: String)
         case reportStep(FencingStep.ID, FencingStep.Result)
         case announce(FencingOutcome)
-        /// An outcome has come to all members; it names all requests that it answers.
+        /// An outcome was delivered to all members. It lists every request that it completes.
         case concluded(FencingOutcome)
         case deviceOperationFinished(AgentRunID, AgentOutcome)
-        /// To all: what is wrong with a device, `nil` for nothing.
+        /// Multicasts the result of a device check. The complaint is `nil` if the device works.
         case reportCheck(DeviceCheck, complaint: String?)
     }
 
     package enum Timer: Hashable, Sendable {
-        /// A node has not answered for a step.
+        /// The executing node has not reported the result of a step in time.
         case answer(FencingStep.ID)
-        /// The watchdog of a node has reset it by now.
+        /// The target's watchdog must have reset it by now.
         case reset(FencingStep.ID)
-        /// The delay before a task's agent runs, or runs again, is over.
+        /// The delay before a task's first or next attempt has ended.
         case delay(task: UInt64)
     }
 
@@ -74,9 +76,9 @@ package struct Fencer: Sendable {
     private var runner: DeviceRunner
     private var resets = WatchdogWaits()
     private var numbers = RunNumbers()
-    /// Outcomes that this node knows of, oldest first, at most `FencerSettings.historyLimit`.
+    /// The known fencing outcomes, oldest first, up to `FencerSettings.historyLimit`.
     package private(set) var history: [FencingOutcome] = []
-    /// Which nodes could not be fenced, and when they are tried again: the same on all members.
+    /// The retry backoff for nodes that could not be fenced. It is the same on all members.
     package private(set) var pace = FencingPace()
 
     /// - Parameters:
@@ -174,7 +176,7 @@ package struct Fencer: Sendable {
         return runner.metadataArrived(agent, world(now, wallTime), &numbers)
     }
 
-    /// Forgets what became of fencings of a node, or of all.
+    /// Clears the fencing history of one node, or of all nodes if `target` is `nil`.
     package mutating func forgetHistory(of target: String?) {
         history.removeAll { target == nil || $0.target == target }
     }
@@ -185,7 +187,7 @@ package struct Fencer: Sendable {
         if history.count > settings.historyLimit { history.removeFirst(history.count - settings.historyLimit) }
     }
 
-    /// Reads the meta-data of agents that are new here.
+    /// Requests the metadata of agents for which it is not cached.
     private mutating func fetchMetadata() -> [Effect] {
         var effects: [Effect] = []
         for device in configuration.devices where metadata.isUnknown(device.agent) {
@@ -213,27 +215,27 @@ package struct Fencer: Sendable {
 // MARK: - Queries
 
 extension Fencer {
-    /// The devices that can fence a node as far as their static lists say, in the order of the configuration.
+    /// Returns the devices whose static host lists allow them to fence a node, in configuration order.
     package func devices(thatCanFence target: String) -> [String] {
         let world = world(.origin, WallTime(seconds: 0))
         return configuration.devices.map(\.id).filter { world.mayFence($0, target) }
     }
 
-    /// The life in which a node is a member or, when it is none, was seen last.
+    /// Returns a node's current incarnation, or the last known one if it is not a member.
     package func life(of name: String) -> TargetLife {
         coordinator.life(of: name, world(.origin, WallTime(seconds: 0)))
     }
 
-    /// The names of the nodes that are no members and certainly down: their last life ended by a device, or by an operator's word.
+    /// The non-members that are known to be down, because they were fenced or an administrator confirmed it.
     package var endedNodes: Set<String> { coordinator.ended }
 
-    /// What this node knows of the nodes beside these.
+    /// Returns what this node knows about all nodes other than `names`.
     package func absent(except names: Set<String>) -> [AbsentNode] { coordinator.absent(except: names) }
 
-    /// All that is under way in the cluster.
+    /// The pending fencing operations of the whole cluster.
     package var operations: [FencingOperation] { coordinator.operations }
 
-    /// Whether something is under way to fence a node.
+    /// Whether a fencing operation is pending for a node.
     package func isFencing(_ target: String) -> Bool { operations.contains { $0.request.target == target } }
 
     /// The nodes that are being powered off or rebooted.
@@ -245,6 +247,6 @@ extension Fencer {
     /// The devices that the executor has started on this node, sorted.
     package var devicesStartedHere: [String] { runner.startedDevices.sorted() }
 
-    /// Whether this node uses a device to fence another one.
+    /// Whether this node is running, or is about to run, a fencing action.
     package var isFencingHere: Bool { runner.isFencing }
 }

@@ -1,11 +1,11 @@
 package import Agents
 
-/// What the executor asks for a resource of the class `stonith`.
+/// An executor request for a resource of class `stonith`.
 package struct DeviceOperation: Sendable, Equatable {
     package var device: String
     /// `start`, `stop` or `monitor`.
     package var operation: String
-    /// Whether it is a one-off monitor that only asks whether the device is started here.
+    /// Whether this is a probe, which only checks whether the device is started on this node.
     package var isProbe: Bool
     package var timeout: Duration
 
@@ -17,15 +17,15 @@ package struct DeviceOperation: Sendable, Equatable {
     }
 }
 
-/// What the fencer of a node must know about it.
+/// The node-specific settings of a fencer.
 package struct FencerSettings: Sendable, Equatable {
     package var nodeName: String
     package var directories: AgentDirectories
-    /// Set as `LOCKSTEP_ROOT` when the node lives under a directory of its own.
+    /// The node's root directory if it is not `/`. It is passed to agents as `LOCKSTEP_ROOT`.
     package var root: String?
-    /// Further variables for every agent; they replace ours of the same name.
+    /// Additional environment variables for every agent. They override the defaults.
     package var extraEnvironment: [AgentInvocation.Variable]
-    /// How many outcomes are remembered.
+    /// The maximum number of outcomes in the fencing history.
     package var historyLimit: Int
 
     package init(

@@ -2,12 +2,12 @@ internal import ClusterTypes
 package import XMLTree
 
 extension FencingConfiguration {
-    /// Reads the `configuration` section: `stonith` primitives, `fencing-topology`, `nodes`.
+    /// Reads the `stonith` primitives, `fencing-topology` and `nodes` from the CIB's `configuration` section.
     ///
-    /// A device that is disabled by `target-role=Stopped` is left out, as is a level that names no target or device.
-    /// Attribute sets with rules are ignored: what fences a node must not depend on the time of day.
+    /// Devices disabled with `target-role=Stopped` are omitted, as are levels without a target or devices. Attribute
+    /// sets with rules are ignored, because fencing must not depend on the time of day.
     ///
-    /// - Parameter bans: by device, the nodes that must not use it.
+    /// - Parameter bans: Returns, for each of the given devices, the nodes that must not use it.
     package init(configuration: XMLElement, bans: ([String]) -> [String: [String]] = { _ in [:] }) {
         self.init()
         let templates = configuration.child("resources")?.children("template") ?? []
@@ -35,7 +35,7 @@ extension FencingConfiguration {
         else { return nil }
         let sources = [primitive] + (template.map { [$0] } ?? [])
         let meta = sources.flatMap { $0.pairs(in: "meta_attributes") }
-        // The first one counts: a resource's own value comes before its template's.
+        // The first value wins, so a resource's own setting overrides its template's.
         if meta.first(where: { $0.name == "target-role" })?.value.lowercased() == "stopped" { return nil }
         var parameters: [XMLElement.Attribute] = []
         for pair in sources.flatMap({ $0.pairs(in: "instance_attributes") })
@@ -68,7 +68,7 @@ extension TopologyLevel {
 }
 
 extension XMLElement {
-    /// The names and values of the sets of that kind that have no rule.
+    /// Returns the name/value pairs of all sets of the given kind that have no rule.
     fileprivate func pairs(in sets: String) -> [XMLElement.Attribute] {
         children(sets).filter { $0.child("rule") == nil }.flatMap { set in
             set.children("nvpair").compactMap { pair in

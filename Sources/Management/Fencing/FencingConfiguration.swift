@@ -1,19 +1,20 @@
 package import ClusterTypes
 package import XMLTree
 
-/// What the CIB says about fencing.
+/// The fencing-related parts of the CIB.
 package struct FencingConfiguration: Sendable, Equatable {
-    /// In the order of the configuration.
+    /// The fence devices in configuration order.
     package var devices: [FencingDevice]
     package var levels: [TopologyLevel]
-    /// The cluster's nodes, for targeting by attribute.
+    /// The configured nodes, used for topology levels that target a node attribute.
     package var nodes: [Node]
-    /// After which a node that has lost the others was surely reset by its watchdog; `nil` when nobody may rely on that.
+    /// The time after which a lost node has certainly been reset by its watchdog, or `nil` if watchdog fencing is not
+    /// available.
     package var resetWait: Duration?
 
-    /// What stands for the target's own watchdog where a device is named.
+    /// The device name that stands for the target's own watchdog.
     package static let watchdog = "watchdog"
-    /// The agent of the device that may stand for it in the configuration, to say which nodes have one.
+    /// The agent of the optional `watchdog` device, which lists the nodes that have a watchdog.
     static let watchdogAgent = "fence_watchdog"
 
     package init(devices: [FencingDevice] = [], levels: [TopologyLevel] = [], nodes: [Node] = []) {
@@ -24,7 +25,7 @@ package struct FencingConfiguration: Sendable, Equatable {
 
     package struct Node: Sendable, Equatable {
         package var name: String
-        /// Its number in the membership; `nil` for a remote node.
+        /// The node ID, or `nil` for a remote node.
         package var number: UInt32?
         /// Permanent attributes in document order.
         package var attributes: [XMLElement.Attribute]
@@ -38,7 +39,7 @@ package struct FencingConfiguration: Sendable, Equatable {
 
     /// Whether a lost node can be relied on to be reset by its own watchdog.
     ///
-    /// `watchdog_fencing` does not cover remote nodes: they count only where the device `watchdog` lists them.
+    /// `watchdog_fencing` does not cover remote nodes, so they qualify only if the `watchdog` device lists them.
     func hasWatchdog(_ target: String) -> Bool {
         guard resetWait != nil else { return false }
         let isClusterNode = nodes.contains { $0.name == target && $0.number != nil }
@@ -47,20 +48,19 @@ package struct FencingConfiguration: Sendable, Equatable {
         return hosts.isEmpty ? isClusterNode : hosts.contains(NodeName(target))
     }
 
-    /// The device of that id.
     package func device(_ id: String) -> FencingDevice? { devices.first { $0.id == id } }
 }
 
-/// A fence device: a primitive of the class `stonith`.
+/// A fence device, which is a primitive of class `stonith`.
 package struct FencingDevice: Sendable, Equatable {
     package var id: String
-    /// The fence agent's file name, `fence_ipmilan`.
+    /// The fence agent's file name, such as `fence_ipmilan`.
     package var agent: String
-    /// Instance attributes in document order, `pcmk_…` included.
+    /// The instance attributes in CIB order, including `pcmk_*`.
     package var parameters: [XMLElement.Attribute]
-    /// Nodes that must not run it: location constraints keep it from them.
+    /// The nodes that location constraints ban from running the device.
     package var bannedNodes: [String]
-    /// Whether nodes must be let in by it before they may use what it guards: the meta-attribute `provides=unfencing`.
+    /// Whether nodes must be unfenced by this device before they use shared resources (`provides=unfencing`).
     package var unfences = false
 
     package init(id: String, agent: String, parameters: [XMLElement.Attribute], bannedNodes: [String] = []) {
@@ -77,16 +77,16 @@ package struct FencingDevice: Sendable, Equatable {
     }
 }
 
-/// Devices that must all succeed, tried at its turn: a `fencing-level`.
+/// A `fencing-level`: a list of devices that must all succeed.
 package struct TopologyLevel: Sendable, Equatable {
     package enum Target: Sendable, Equatable {
         case node(NodeName)
-        /// A regular expression that matches somewhere in the node's name.
+        /// A regular expression that may match any part of the node name.
         case pattern(String)
         case attribute(name: String, value: String)
     }
 
-    /// 1 to 9, tried in this order.
+    /// The level number, from 1 to 9. Levels are tried in ascending order.
     package var index: Int
     package var target: Target
     package var devices: [String]

@@ -1,24 +1,26 @@
 internal import ClusterTypes
 
-/// All fencing that is under way in the cluster, as every member follows it; one member coordinates each operation.
+/// Tracks all pending fencing operations. Every member has an identical copy, and one member coordinates each
+/// operation.
 ///
-/// The coordinator says which node calls which device, and how it ended. It is never the node to be fenced, unless that is alone; and
-/// when it is gone, another one goes on where it stopped. So nobody begins anew what is under way.
+/// The coordinator decides which node runs which device and announces the outcome. The target coordinates its own
+/// fencing only if it is the sole member. If the coordinator fails, another member continues from the same step, so a
+/// pending operation is never restarted from the beginning.
 struct FencingCoordinator: Sendable {
     typealias Effect = Fencer.Effect
 
     private let nodeName: String
-    /// In the order of the requests; there are never many.
+    /// The pending operations in request order. There are never many.
     private(set) var operations: [FencingOperation] = []
     private var controller = ""
-    /// Whether the present members may act for the cluster.
+    /// Whether the current members have quorum.
     var isQuorate = true
-    /// The last incarnation that was seen of each node, by name.
+    /// The last known incarnation of each node, by name.
     private var lives: [String: UInt64] = [:]
-    /// Nodes whose last life is known to be over: a device or the operator says so, and they have not come back since.
+    /// The nodes that were fenced or manually confirmed to be down, and have not rejoined since.
     private(set) var ended: Set<String> = []
 
-    /// What members said that have just met.
+    /// The state exchanged by members that have just merged.
     private var knowledge = FencingKnowledge()
 
     private let relapse: Relapse?
@@ -28,12 +30,12 @@ struct FencingCoordinator: Sendable {
         self.relapse = relapse
     }
 
-    /// The life in which a node is now, or was last.
+    /// Returns a node's current or last known incarnation.
     func life(of name: String, _ world: World) -> TargetLife {
         TargetLife(incarnation: lives[name], isLost: world.life(of: name) == nil)
     }
 
-    // MARK: - Events, at every member at the same place of the agreed order
+    // MARK: - Events, applied by every member in agreed order
 
     mutating func request(_ request: FencingRequest, _ world: World) -> [Effect] {
         if let index = operations.firstIndex(where: { $0.serves(request) }) {
@@ -43,7 +45,7 @@ struct FencingCoordinator: Sendable {
         return begin(request, endsAs: foregoneResult(of: request, world), world)
     }
 
-    /// The operator vouches for the node: whatever was under way for it is done.
+    /// Handles an administrator's confirmation that a node is down, which completes all pending operations for it.
     mutating func confirm(_ request: FencingRequest, _ world: World) -> [Effect] {
         let isSpared = request.life.isSpared(at: world.life(of: request.target))
         if isSpared { return begin(request, endsAs: .spared, world) }
@@ -96,20 +98,20 @@ struct FencingCoordinator: Sendable {
         return effects
     }
 
-    /// What is known of the nodes beside these, by name.
+    /// Returns what is known about all nodes other than `names`, sorted by name.
     func absent(except names: Set<String>) -> [AbsentNode] {
         ended.union(lives.keys).subtracting(names).sorted().map {
             AbsentNode($0, life: lives[$0], hasEnded: ended.contains($0))
         }
     }
 
-    /// Members that meet have told each other what each has under way, and knows of the absent: that is all of it, in the same order
-    /// everywhere.
+    /// Adopts the combined pending operations and absent-node records that members exchanged when they merged. All
+    /// members receive them in the same order.
     mutating func told(_ knowledge: FencingKnowledge, at now: Instant) {
         self.knowledge = knowledge
         ended = []
         for (name, known) in Dictionary(grouping: knowledge.absent, by: \.name) {
-            // Where one met it in another life than that which ended, nobody can tell which of them was the later one.
+            // If members last saw different incarnations, it is impossible to know which one is the latest.
             guard Set(known.map(\.life)).count == 1 else { continue }
             lives[name] = known[0].life
             if known.contains(where: \.hasEnded) { ended.insert(name) }
@@ -121,11 +123,11 @@ struct FencingCoordinator: Sendable {
         }
     }
 
-    /// The outcome of an operation has come to all members.
+    /// Handles the delivery of an operation's outcome.
     ///
-    /// - Returns: the outcome with all requests that it answers.
+    /// - Returns: The outcome, extended with all requests that it completes.
     mutating func learn(_ outcome: FencingOutcome, _ world: World) -> (outcome: FencingOutcome, effects: [Effect]) {
-        // Who has not followed the operation cannot judge which life it was about.
+        // A member that has not tracked the operation cannot know which incarnation it applied to.
         guard let index = operations.firstIndex(where: { outcome.requests.contains($0.request.id) }) else {
             return (outcome, [])
         }
@@ -151,28 +153,28 @@ struct FencingCoordinator: Sendable {
         return orders(operation, world)
     }
 
-    /// How a request ends for which no device need be called.
+    /// Returns the result of a request that needs no fence device, or `nil` if a device must be run.
     private func foregoneResult(of request: FencingRequest, _ world: World) -> FencingOutcome.Result? {
         if request.life.isSpared(at: world.life(of: request.target)) { return .spared }
         let isDown = request.purpose == .safety && request.action != .on && ended.contains(request.target)
         return isDown ? .succeeded : nil
     }
 
-    /// What the coordinator has to say at the point that an operation has come to.
+    /// Returns the messages and timers that the coordinator issues at the operation's current stage.
     private func orders(_ operation: FencingOperation, _ world: World) -> [Effect] {
         guard operation.coordinator == nodeName else { return [] }
         switch operation.stage {
         case .calling(let step, let executor, let isOrdered):
             let request = isOrdered ? [] : [Effect.requestStep(step, executor: executor)]
-            // The coordinator itself waits for a watchdog, and starts again with every new ring.
+            // The coordinator times the watchdog wait itself, and restarts it on every new ring.
             if step.device == FencingConfiguration.watchdog { return request }
             return request + [.arm(.answer(step.id), after: limit(of: step, world))]
         case .ended(let result): return [.announce(operation.outcome(result, at: world.wallTime))]
         }
     }
 
-    /// How long the coordinator waits for an answer: a fifth more than the node itself is given, as the incumbent allows for the way
-    /// there and back.
+    /// Returns how long the coordinator waits for a step's result. As in Pacemaker, it adds 20% to the step's timeout
+    /// for the round trip.
     private func limit(of step: FencingStep, _ world: World) -> Duration {
         let delay = step.delay.map { $0 + (world.options(step.device)?.longestDelay(step.target) ?? .zero) } ?? .zero
         return delay + step.timeout + step.timeout / 5 + .seconds(1)

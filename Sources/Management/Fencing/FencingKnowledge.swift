@@ -1,14 +1,14 @@
-/// What the members know together of the fencing that is under way, when nodes meet.
+/// The combined fencing state of all members, exchanged when partitions merge.
 package struct FencingKnowledge: Sendable, Equatable {
-    /// In the same order at all members.
+    /// The pending operations, in the same order on all members.
     package private(set) var operations: [FencingOperation] = []
     package private(set) var absent: [AbsentNode] = []
-    /// By operation, the names of the members that knew of it. Who was to do something for it and is not among them has started anew.
+    /// The members that knew about each operation. A coordinator or executor that is missing here must have restarted.
     private var witnesses: [FencingRequest.ID: Set<String>] = [:]
 
     package init() {}
 
-    /// Adds what one member says.
+    /// Adds the state reported by one member.
     package mutating func add(_ operations: [FencingOperation], absent: [AbsentNode], saidBy name: String) {
         for operation in operations {
             let id = operation.request.id
@@ -18,7 +18,7 @@ package struct FencingKnowledge: Sendable, Equatable {
         self.absent += absent
     }
 
-    /// Whether a member does not know of an operation that others have told it of.
+    /// Whether a member did not know about an operation that other members reported.
     func hasForgotten(_ operation: FencingOperation, _ name: String) -> Bool {
         witnesses[operation.request.id].map { !$0.contains(name) } ?? false
     }

@@ -1,45 +1,45 @@
 package import ClusterTypes
 
-/// A node being fenced, for all who want the same: which call of which device its plan has come to.
+/// The progress of fencing one node through its plan, shared by all equivalent requests.
 ///
-/// Every member holds the operation and takes it the same steps forward, at the same places of the agreed order. So whoever has to
-/// coordinate it next goes on where the last one stopped. Who joins meanwhile is told of it as it stands.
+/// Every member holds a copy and advances it identically, in agreed order. A new coordinator can therefore continue
+/// where the previous one stopped. Nodes that join in the meantime receive the current state.
 package struct FencingOperation: Sendable, Equatable {
     enum Stage: Sendable, Equatable {
-        /// A node is to call a device; `isOrdered`: all members know of it, that node too.
+        /// A node must run a device. `isOrdered` is true once the step has been delivered to all members.
         case calling(FencingStep, executor: String, isOrdered: Bool)
-        /// Only the announcement of the outcome is missing.
+        /// The operation has finished, but its outcome has not been announced yet.
         case ended(FencingOutcome.Result)
     }
 
     package let request: FencingRequest
     private(set) var requests: [FencingRequest.ID]
-    /// The member that has devices called and announces the outcome.
+    /// The member that requests the steps and announces the outcome.
     private(set) var coordinator: String
     private(set) var stage: Stage
-    /// When this member heard of it.
+    /// When this member learned of the operation.
     package var began: Instant
-    /// The target has started anew since.
+    /// Whether the target has restarted since the request.
     private(set) var isOver = false
-    /// Those who began it could act for the cluster.
+    /// Whether the partition had quorum when the operation began.
     var beganQuorate = true
-    /// There is no reason to call a device any more.
+    /// Whether fencing is no longer needed, because the target has rejoined or restarted.
     private(set) var isSpared = false
 
     private let plan: FencingPlan
     private var way = 0
     private var call = 0
-    /// Nodes that may still try the current call.
+    /// The nodes that have not yet tried the current call.
     private var executors: [String] = []
     private var stepCount: UInt64 = 0
     private var hasActed = false
-    /// A device was called, whatever came of it.
+    /// Whether any device has been run, regardless of the result.
     private var wasTried = false
     private var lastFailure = FencingOutcome.Result.noDevice
     private(set) var lastExecutor: String?
     private(set) var usedDevices: [String] = []
 
-    /// - Parameter foregone: how it ends when no device is needed.
+    /// - Parameter foregone: The result if no device needs to be run.
     init(
         _ request: FencingRequest, controller: String, endsAs foregone: FencingOutcome.Result? = nil, _ world: World
     ) {
@@ -54,9 +54,10 @@ package struct FencingOperation: Sendable, Equatable {
         if foregone == nil { beginCall(world) }
     }
 
-    /// Whether what is done here is what another request wants.
+    /// Whether this operation also satisfies another request.
     ///
-    /// A device that is at work although the node was heard again ends the same life for who has lost the node since.
+    /// If the target rejoined while a device was already running, that device still ends the same incarnation. It
+    /// therefore also satisfies a request made after the node was lost again.
     func serves(_ other: FencingRequest) -> Bool {
         let isStillWanted = !isSpared || (openStep != nil && !isOver && other.life == request.life)
         guard other.target == request.target, isStillWanted else { return false }
@@ -66,19 +67,20 @@ package struct FencingOperation: Sendable, Equatable {
 
     mutating func add(_ ids: [FencingRequest.ID]) { requests += ids.filter { !requests.contains($0) } }
 
-    /// Does it for another request too, which it `serves`.
+    /// Merges a request for which `serves` returned true.
     mutating func join(_ other: FencingRequest) {
         add([other.id])
         isSpared = false
     }
 
-    /// Whether it is about the last life of a node that can be a member. Of others nobody here learns when they are back.
+    /// Whether the operation applies to a cluster node's latest incarnation. This is false for remote nodes, because
+    /// the fencer does not learn when they return.
     var isOfLastLife: Bool { !isOver && request.life != TargetLife() }
 
-    /// It came to the end of its plan, and no device could be called.
+    /// Whether the plan was exhausted without any device being run.
     var lackedDevice: Bool { stage == .ended(lastFailure) && !wasTried }
 
-    /// The step that waits for an answer.
+    /// The step that is waiting for a result.
     var openStep: FencingStep? {
         if case .calling(let step, _, _) = stage { return step }
         return nil
@@ -91,26 +93,26 @@ package struct FencingOperation: Sendable, Equatable {
             completed: time)
     }
 
-    // MARK: - Who coordinates
+    // MARK: - Choosing the coordinator
 
-    /// The designated controller, or another member when that is the target; the target itself when it is alone.
+    /// Returns the DC, or another member if the DC is the target, or the target itself if it is the only member.
     static func coordinator(for target: String, among members: [FencingMember], controller: String) -> String {
         if controller != target, members.contains(where: { $0.name == controller }) { return controller }
         return members.first { $0.name != target }?.name ?? target
     }
 
-    /// Finds another coordinator: the present one has left, or started anew.
+    /// Chooses a new coordinator after the current one has left or restarted.
     mutating func findSuccessor(controller: String, _ world: World) {
         coordinator = Self.coordinator(for: request.target, among: world.members, controller: controller)
-        // Left alone, a node does not carry out what others were to do to it.
+        // A node that is left alone does not fence itself on behalf of nodes that are gone.
         if coordinator == request.target {
-            stage = .ended(.failed(reason: "the nodes that were to do it have left the cluster"))
+            stage = .ended(.failed(reason: "all nodes that could fence it have left the cluster"))
         }
     }
 
-    // MARK: - What happens
+    // MARK: - Events
 
-    /// The target is a member in that incarnation now, or none.
+    /// Records the target's current incarnation, or `nil` if it is not a member.
     mutating func targetIs(_ present: UInt64?) {
         if request.life.isOver(at: present) { isOver = true }
         guard !isSpared, request.life.isSpared(at: present) else { return }
@@ -118,23 +120,24 @@ package struct FencingOperation: Sendable, Equatable {
         if case .calling(_, _, isOrdered: false) = stage, !hasActed { stage = .ended(.spared) }
     }
 
-    /// Who has lost quorum calls no further device for those who had it: they may be alive elsewhere, and have done it. That holds for an
-    /// operator's request too, who can repeat it. Who asks without quorum knows why.
+    /// Fails the operation if quorum was lost before any device succeeded, because the quorate partition may be alive
+    /// and may already have done the fencing. This also applies to manual requests, which can be repeated. Requests
+    /// that were deliberately made without quorum continue.
     mutating func quorumIs(_ isQuorate: Bool) {
         guard !isQuorate, beganQuorate, !hasActed, case .calling(_, _, isOrdered: false) = stage
         else { return }
-        stage = .ended(.failed(reason: "quorum was lost before it was done"))
+        stage = .ended(.failed(reason: "quorum was lost before fencing completed"))
     }
 
-    /// The members changed during the wait for the target's watchdog, so the target may have pinged it meanwhile. A new step
-    /// replaces the open one, whose result then counts nowhere, even if it is already on its way.
+    /// Restarts the watchdog wait after a membership change, because the target may have pinged its watchdog in the
+    /// meantime. A new step replaces the open one, whose result is then ignored even if it is already in transit.
     mutating func restartWatchdogWait(_ world: World) {
         executors = isSpared ? [] : candidates(for: FencingConfiguration.watchdog, world)
         guard executors.isEmpty else { return tryNext(world) }
         take(.unable(reason: isSpared ? "\(request.target) has rejoined the cluster" : WatchdogWaits.noMajority), world)
     }
 
-    /// The order of a step has come to all members.
+    /// Handles the delivery of a step request.
     mutating func ordered(_ step: FencingStep, _ executor: String) {
         guard case .calling(let expected, _, _) = stage, step.id.number >= expected.id.number else { return }
         stepCount = step.id.number
@@ -142,7 +145,7 @@ package struct FencingOperation: Sendable, Equatable {
         stage = .calling(step, executor: executor, isOrdered: true)
     }
 
-    /// The answer to the open step has come to all members.
+    /// Handles the delivery of the open step's result.
     mutating func take(_ result: FencingStep.Result, _ world: World) {
         guard case .calling(_, let executor, _) = stage else { return }
         lastExecutor = executor
@@ -155,11 +158,11 @@ package struct FencingOperation: Sendable, Equatable {
         case .failed(let reason): lastFailure = .failed(reason: reason)
         case .timedOut: lastFailure = .timedOut
         case .unable(let reason):
-            // Weaker than a failure: somebody else's words about the device say more.
+            // Do not overwrite an actual device failure, which is more informative.
             if lastFailure == .noDevice { lastFailure = .failed(reason: reason) }
         }
         executors.removeAll { world.life(of: $0) == nil }
-        // A device that has switched something off must still switch it on.
+        // Once a device has powered the node off, the plan must continue so that it is powered on again.
         if isSpared, !hasActed {
             stage = .ended(.spared)
         } else if !executors.isEmpty {
@@ -173,9 +176,10 @@ package struct FencingOperation: Sendable, Equatable {
         }
     }
 
-    // MARK: - Along the plan
+    // MARK: - Following the plan
 
-    /// Begins the call that is due, or the first of the next way, or ends when no way is left.
+    /// Begins the current call, or else the first call of the next alternative. Ends the operation if no alternative is
+    /// left.
     private mutating func beginCall(_ world: World) {
         while way < plan.ways.count {
             executors = candidates(for: plan.ways[way][call].device, world)
@@ -209,7 +213,8 @@ package struct FencingOperation: Sendable, Equatable {
         stepCount += 1
         let step = FencingStep(
             id: FencingStep.ID(request: request.id, number: stepCount), device: planned.device, target: request.target,
-            // What has begun is finished: one of two power supplies is off already.
+            // Once started, a level is completed even if the target rejoins, because one of its power supplies may
+            // already be off.
             life: hasActed ? TargetLife() : request.life, action: planned.action,
             timeout: planned.device == FencingConfiguration.watchdog
                 ? world.configuration.resetWait ?? request.timeout
@@ -219,8 +224,9 @@ package struct FencingOperation: Sendable, Equatable {
         stage = .calling(step, executor: executors.removeFirst(), isOrdered: false)
     }
 
-    /// The nodes that may run a device, best first: where it is started, the coordinator, the others; the target itself last. It is the only one
-    /// that some devices let in (`DeviceOptions.isForTargetOnly`).
+    /// Returns the nodes that may run a device, in order of preference: nodes where it is started, the coordinator,
+    /// other members, and finally the target. Some actions can run only on the target (see
+    /// `DeviceOptions.isForTargetOnly`).
     private func candidates(for device: String, _ world: World) -> [String] {
         if device == FencingConfiguration.watchdog {
             return !world.configuration.hasWatchdog(request.target) || coordinator == request.target
@@ -234,7 +240,7 @@ package struct FencingOperation: Sendable, Equatable {
     }
 }
 
-// MARK: - For members that join meanwhile
+// MARK: - Encoding for joining members
 
 extension FencingOperation {
     package func write(to writer: inout ByteWriter) {
@@ -268,7 +274,7 @@ extension FencingOperation {
         writer.writeList(usedDevices) { writer, device in writer.write(device) }
     }
 
-    /// - Throws: `DecodingFailure` also for an operation that stands outside its plan.
+    /// - Throws: `DecodingFailure` if the data is malformed or the operation's position is outside its plan.
     package init(from reader: inout ByteReader) throws(DecodingFailure) {
         request = try FencingRequest(from: &reader)
         requests = try reader.readList { (reader) throws(DecodingFailure) in
@@ -305,7 +311,7 @@ extension FencingOperation {
         began = .origin
         let isAtCall = way < plan.ways.count && call < plan.ways[way].count
         guard !plan.ways.contains(where: \.isEmpty), isAtCall || openStep == nil else {
-            throw reader.failure("the fencing of \(request.target) stands outside its plan")
+            throw reader.failure("the fencing operation for \(request.target) refers to a step outside its plan")
         }
     }
 }

@@ -1,44 +1,44 @@
 package import ClusterTypes
 
-/// How soon a node may be fenced again: never at once, and never for the last time.
+/// The backoff between attempts to fence a node. Retries are never immediate and never stop.
 ///
-/// After a failure the next attempt waits 1 s, after the next failure 2 s, and so on to 10 s; after as many failures in a row as
-/// `stonith-max-attempts` says, always 30 s. What may have mended the matter (devices configured anew or started, a node that joined)
-/// begins the count anew, but ends no wait before its first second is over. A node that was fenced, and must be again within a minute
-/// although it has not joined, waits in the same way: whatever asks for it, its power is not switched in a loop. An operator's order
-/// waits for nothing.
+/// The wait is 1 s after the first failure, 2 s after the second, and so on up to 10 s. After `stonith-max-attempts`
+/// consecutive failures it is always 30 s. An event that might fix the problem (a device is reconfigured or started, or
+/// a node joins) resets the count, but the wait is still at least one second. The same backoff applies to a node that
+/// was fenced and needs fencing again within a minute without having rejoined, so that it is never power-cycled in a
+/// loop. Manual requests do not wait.
 package struct FencingPace: Sendable, Equatable {
-    /// What was done last to a node that has not joined since. Fencing and unfencing are counted apart.
+    /// The recent attempts on a node that has not rejoined since. Fencing and unfencing are counted separately.
     package struct Attempts: Sendable, Equatable {
         package var target: String
         package var action: FencingAction
-        /// In a row.
+        /// The number of consecutive failures.
         package var failures = 0
         package var lastResult: FencingOutcome.Result
         /// When the last attempt ended.
         package var time: Instant
-        /// Attempts since something last changed that might have helped.
+        /// The number of attempts since the last event that might have fixed the problem.
         var recentCount: Int
-        /// Whether the controller has asked for one of them, and so will again.
+        /// Whether the controller requested one of the attempts and will therefore retry.
         var isRepeated = true
     }
 
     /// How long a success is remembered.
     private static let memory: Duration = .seconds(60)
 
-    /// In the order of the last attempts.
+    /// Ordered by the time of the last attempt.
     private var attempts: [Attempts] = []
 
     package init() {}
 
-    /// Nodes that could not be fenced, or unfenced, and are not back.
+    /// The nodes whose fencing or unfencing failed and that have not rejoined.
     package var failures: [Attempts] { attempts.filter { $0.failures > 0 } }
 
     func attempts(on target: String, _ action: FencingAction) -> Attempts? {
         attempts.first { $0.target == target && ($0.action == .on) == (action == .on) }
     }
 
-    // MARK: - What happens
+    // MARK: - Events
 
     mutating func take(_ outcome: FencingOutcome, at now: Instant) {
         let earlier = attempts(on: outcome.target, outcome.action)
@@ -58,15 +58,15 @@ package struct FencingPace: Sendable, Equatable {
         attempts.append(new)
     }
 
-    /// A node is back: what was done to it before concerns it no more.
+    /// Discards the attempts on a node that has rejoined.
     mutating func forget(_ target: String) { attempts.removeAll { $0.target == target } }
 
-    /// Something has changed for which the next attempt may succeed.
+    /// Resets the backoff after a change that may let the next attempt succeed.
     mutating func hope() { for index in attempts.indices { attempts[index].recentCount = 0 } }
 
-    // MARK: - What follows
+    // MARK: - Queries
 
-    /// How long the next attempt on a node still has to wait; zero when it need not.
+    /// Returns the time remaining until the next attempt on a node may begin, or zero.
     ///
     /// - Parameter limit: `stonith-max-attempts`.
     package func wait(for target: String, _ action: FencingAction, limit: Int, at now: Instant) -> Duration {
@@ -77,7 +77,7 @@ package struct FencingPace: Sendable, Equatable {
         max(.zero, last.time + Self.pause(after: last.recentCount, limit: limit) - now)
     }
 
-    /// When the first of the nodes that wait need no longer; `nil` when none waits.
+    /// Returns the shortest remaining wait of any node, or `nil` if no node is waiting.
     package func shortestWait(limit: Int, at now: Instant) -> Duration? {
         attempts.map { wait(after: $0, limit: limit, at: now) }.filter { $0 > .zero }.min()
     }

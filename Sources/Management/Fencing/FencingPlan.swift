@@ -2,12 +2,13 @@ internal import ClusterTypes
 internal import RegularExpressions
 internal import XMLTree
 
-/// The ways to fence a node, best first; a way is done when each of its calls has succeeded, in order.
+/// The alternative ways to fence a node, best first. A way succeeds when all its calls have succeeded in order.
 struct FencingPlan: Sendable, Equatable {
     struct Call: Sendable, Equatable {
         let device: String
         let action: FencingAction
-        /// Whether the node counts as fenced even when this call fails: switching on again after it was off.
+        /// Whether the node counts as fenced even if this call fails. This is true for powering it on again after
+        /// `off`.
         let mayFail: Bool
     }
 
@@ -15,16 +16,16 @@ struct FencingPlan: Sendable, Equatable {
 
     init(ways: [[Call]]) { self.ways = ways }
 
-    /// With topology levels for the node these are the ways; without, each device that may fence it is one.
+    /// Uses the node's topology levels as the ways. Without a topology, each candidate device is one way.
     init(_ configuration: FencingConfiguration, target: String, action: FencingAction, candidates: [String]) {
         let levels = Self.levels(configuration, target)
         let gates = configuration.devices.filter(\.unfences).map(\.id)
-        // Each of these devices keeps the node from something of its own, so it needs all of them to be let in.
+        // Each unfencing device guards a different resource, so all of them must unfence the node.
         let needed = action == .on ? candidates.filter(gates.contains) : []
         if levels.isEmpty, !needed.isEmpty {
             ways = [Self.calls(needed, action, gates)]
         } else if levels.isEmpty {
-            // What needs no device comes last, since it takes longest.
+            // Watchdog fencing comes last because it takes longest.
             let reset = configuration.hasWatchdog(target) && action != .on ? [FencingConfiguration.watchdog] : []
             ways = (candidates + reset).map { [Call(device: $0, action: action, mayFail: false)] }
         } else {
@@ -34,9 +35,11 @@ struct FencingPlan: Sendable, Equatable {
         }
     }
 
-    /// A node behind several devices is only down when all of them are off at once, so a reboot of it is two passes.
+    /// Returns the calls for a level. With several devices, a reboot becomes `off` on all of them and then `on`,
+    /// because the node is only down while all of them are off.
     ///
-    /// - Parameter gates: what lets a node in again only once it is back: before that it may still write.
+    /// - Parameter gates: The unfencing devices. They are not turned on until the node has rejoined, because it might
+    ///   still be writing.
     private static func calls(_ devices: [String], _ action: FencingAction, _ gates: [String]) -> [Call] {
         guard action == .reboot, devices.count > 1 else {
             return devices.map { Call(device: $0, action: action, mayFail: false) }
@@ -45,8 +48,8 @@ struct FencingPlan: Sendable, Equatable {
             + devices.filter { !gates.contains($0) }.map { Call(device: $0, action: .on, mayFail: true) }
     }
 
-    /// The levels for a node in ascending order: those that name it or, without any, those whose pattern matches it or,
-    /// without any, those for an attribute that it has.
+    /// Returns a node's topology levels in ascending order. Levels that name the node take precedence over levels with
+    /// a matching pattern, which take precedence over levels with a matching attribute.
     private static func levels(_ configuration: FencingConfiguration, _ target: String) -> [TopologyLevel] {
         let attributes = configuration.nodes.first { $0.name == target }?.attributes ?? []
         let rules: [(TopologyLevel.Target) -> Bool] = [
@@ -64,7 +67,7 @@ struct FencingPlan: Sendable, Equatable {
         ]
         for applies in rules {
             let levels = configuration.levels.filter { applies($0.target) }
-            // Sorted by position too, since `sort` promises nothing about equal elements.
+            // Compare positions too, because `sort` is not guaranteed to be stable.
             let sorted = levels.enumerated().sorted { ($0.element.index, $0.offset) < ($1.element.index, $1.offset) }
             if !sorted.isEmpty { return sorted.map(\.element) }
         }

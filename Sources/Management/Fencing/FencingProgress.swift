@@ -1,22 +1,22 @@
 package import ClusterTypes
 
-/// A node that is being fenced, or could not be fenced yet, for people to look at.
+/// The status, for display, of a node that is being fenced or is waiting for another attempt.
 package struct FencingProgress: Sendable, Equatable {
     package enum State: Sendable, Equatable {
-        /// A node calls a device.
+        /// A node is running a fence device.
         case calling(device: String, by: String)
-        /// No attempt is under way; the next may begin after that time.
+        /// No attempt is in progress. The next one may begin after the given time.
         case waiting(Duration)
     }
 
     package var target: String
     package var action: FencingAction
     package var state: State
-    /// Since the present operation began, or the last one failed.
+    /// The time since the current operation began or the last one failed.
     package var time: Duration
-    /// Failed attempts in a row.
+    /// The number of consecutive failed attempts.
     package var failures: Int
-    /// How the last of them ended.
+    /// The result of the last failed attempt.
     package var lastFailure: FencingOutcome.Result?
 
     package init(
@@ -33,7 +33,7 @@ package struct FencingProgress: Sendable, Equatable {
 }
 
 extension Fencer {
-    /// What is under way, and what has failed and waits, in the whole cluster.
+    /// Returns the fencing that is in progress or waiting for a retry anywhere in the cluster.
     ///
     /// - Parameter limit: `stonith-max-attempts`.
     package func progress(limit: Int, at now: Instant) -> [FencingProgress] {

@@ -1,13 +1,13 @@
 import ClusterTypes
 import XMLTree
 
-/// That the devices of a node were seen to switch it off, when somebody tried them: when, and how they were configured.
+/// A record of a successful fencing test: when it took place and how the node's devices were configured.
 ///
-/// It is kept as a permanent attribute of the node.
+/// It is stored as a permanent node attribute.
 package struct FencingProof: Sendable, Equatable {
     package static let attribute = "fencing-proven"
 
-    /// In seconds since the epoch.
+    /// The time of the test in seconds since the epoch.
     package var time: Int64
     /// A digest of the devices; see ``FencingConfiguration/devicesDigest(of:)``.
     package var devices: UInt64
@@ -25,23 +25,23 @@ package struct FencingProof: Sendable, Equatable {
         self.init(time: time, devices: devices)
     }
 
-    /// The value of the attribute.
+    /// The value of the node attribute.
     package var text: String { "\(time)/" + String(devices, radix: 16) }
 }
 
 extension FencingConfiguration {
-    /// What is known of the fencing of a node.
+    /// Whether fencing is configured for a node and has been tested.
     package enum Standing: Sendable, Equatable {
-        /// Nothing can switch it off.
+        /// No device can fence the node.
         case impossible
         case neverProven
-        /// It worked then, with devices that were configured in another way.
+        /// Fencing was tested at the given time, but the device configuration has changed since.
         case changedSince(Int64)
-        /// It worked then.
+        /// Fencing was tested at the given time.
         case proven(Int64)
     }
 
-    /// The devices that switch a node off, best first: each way is done when all its devices have succeeded.
+    /// Returns the alternative lists of devices that can fence a node, best first. All devices of a list must succeed.
     package func ways(toFence node: String) -> [[String]] {
         let candidates = devices.filter {
             $0.agent != Self.watchdogAgent && $0.namedHosts?.contains(NodeName(node)) ?? true
@@ -51,11 +51,11 @@ extension FencingConfiguration {
         }
     }
 
-    /// Whether some of these members can have a node switched off, as far as the configuration says.
+    /// Whether the configuration allows any of the given members to fence a node.
     ///
     /// - Parameters:
-    ///   - hasMajority: whether they have more than half of the votes, so that they may count on its watchdog.
-    ///   - broken: devices that do not answer.
+    ///   - hasMajority: Whether the members have more than half of the votes, which watchdog fencing requires.
+    ///   - broken: The devices that are not responding.
     package func canFence(
         _ node: String, from members: [String], hasMajority: Bool, without broken: Set<String> = []
     ) -> Bool {
@@ -76,7 +76,7 @@ extension FencingConfiguration {
         return proof.devices == devicesDigest(of: node) ? .proven(proof.time) : .changedSince(proof.time)
     }
 
-    /// A digest of all that decides how a node is switched off; delays do not.
+    /// Returns a digest of all settings that determine how a node is fenced, except delays.
     package func devicesDigest(of node: String) -> UInt64 {
         var digest = FNV1a()
         for way in ways(toFence: node) {

@@ -1,13 +1,13 @@
 package import ClusterTypes
 
-/// What is to be done to a node.
+/// The action to perform on a fencing target.
 package enum FencingAction: String, Sendable, Hashable {
     case reboot, off, on
 }
 
-/// A wish to make a node safe.
+/// A request to fence or unfence a node.
 package struct FencingRequest: Sendable, Equatable {
-    /// Names a request in the whole cluster; the asker chooses it.
+    /// A cluster-wide request ID, chosen by the requester.
     package struct ID: Hashable, Sendable, Comparable, CustomStringConvertible {
         package let rawValue: String
         package init(_ rawValue: String) { self.rawValue = rawValue }
@@ -15,26 +15,27 @@ package struct FencingRequest: Sendable, Equatable {
         package var description: String { rawValue }
     }
 
-    /// What asks for the sake of safety.
+    /// The client name that the controller uses for its requests.
     package static let controller = "controller"
 
-    /// A timeout or delay that a program asks for, in seconds: at most a day; `nil` for what is no positive number.
+    /// Parses a client's timeout or delay in seconds, capped at one day. Returns `nil` unless it is a positive number.
     package static func time(seconds: String?) -> Duration? {
         seconds.flatMap { Int64($0) }.flatMap { $0 > 0 ? .seconds(min($0, 86_400)) : nil }
     }
 
-    /// The `delay` for a program that asks for this many seconds. Only a negative number switches the device's own delays off, as
-    /// with `stonith_admin --delay -1`.
+    /// Parses a client's requested delay in seconds. Only a negative number disables the device's own delays, as with
+    /// `stonith_admin --delay -1`.
     package static func delay(seconds: String?) -> Duration? {
         (seconds.flatMap { Int64($0) } ?? 0) < 0 ? nil : time(seconds: seconds) ?? .zero
     }
 
     package enum Purpose: UInt8, Sendable {
-        /// The node must be down before its resources run elsewhere: whoever ends it, and how, is all the same.
+        /// The node must be down before its resources are recovered. It does not matter which request or action
+        /// achieves that.
         case safety
-        /// Somebody wants the action itself.
+        /// A user requested this specific action.
         case order
-        /// The same, to see that the devices work: the cluster remembers when they did (see `FencingProof`).
+        /// A user requested this action to test the devices. Success is recorded (see `FencingProof`).
         case trial
     }
 
@@ -44,11 +45,11 @@ package struct FencingRequest: Sendable, Equatable {
     package var life: TargetLife
     package var purpose: Purpose
     package var action: FencingAction
-    /// For all devices together, before the factor 1.2: `stonith-timeout`.
+    /// The timeout for all devices together (`stonith-timeout`), before it is multiplied by 1.2.
     package var timeout: Duration
-    /// Added before the first device's own delay (`priority-fencing-delay`); `nil` switches every delay off.
+    /// A delay added to the first device's own delay (`priority-fencing-delay`). `nil` disables all delays.
     package var delay: Duration?
-    /// The node that asks, and what in it (`controller`, `operator`).
+    /// The requesting node. `client` is the requester on that node, such as `controller` or `operator`.
     package var origin: String
     package var client: String
 
@@ -68,30 +69,30 @@ package struct FencingRequest: Sendable, Equatable {
     }
 }
 
-/// How a request ended.
+/// The final result of a fencing operation.
 package struct FencingOutcome: Sendable, Equatable {
     package enum Result: Sendable, Equatable, CustomStringConvertible {
         case succeeded
-        /// No device was called: the node was heard again, or had started anew, before.
+        /// No device was run, because the node rejoined or restarted first.
         case spared
-        /// Nobody has a device that can do it.
+        /// No member has a device that can fence the node.
         case noDevice
         case timedOut
-        /// Every device failed; the words of the last one.
+        /// All devices failed. The reason is that of the last one.
         case failed(reason: String)
 
         package var description: String {
             switch self {
             case .succeeded: "succeeded"
-            case .spared: "the node is heard again, and no device was called"
-            case .noDevice: "no member has a fence device for it"
+            case .spared: "the node rejoined the cluster before it was fenced"
+            case .noDevice: "no node has a fence device that can fence it"
             case .timedOut: "timed out"
             case .failed(let reason): reason
             }
         }
     }
 
-    /// All requests that this run served, the one that began it first.
+    /// All requests that the operation served, starting with the one that created it.
     package var requests: [FencingRequest.ID]
     package var target: String
     package var life: TargetLife
@@ -103,15 +104,16 @@ package struct FencingOutcome: Sendable, Equatable {
     package var origin: String
     package var client: String
     package var completed: WallTime
-    /// Whether the target was no member any more when this was told, or had started anew. One that still was heard of its end itself, and left on its own:
-    /// then nobody knows that the device has hit the right machine.
+    /// Whether the target had left the membership or restarted when the outcome was delivered. A target that was still
+    /// a member leaves by itself on seeing the outcome, so there is no evidence that the device acted on the right
+    /// host.
     package var wasTargetGone = false
-    /// Whether it failed before any device was called: nobody has one that can do it.
+    /// Whether the operation failed without running any device, because none can fence the node.
     package var lackedDevice = false
-    /// Whether somebody wanted to see that the devices work.
+    /// Whether the operation was a fencing test.
     package var isTrial = false
 
-    /// The devices were seen to switch off the machine that was meant.
+    /// Whether this was a successful test in which the intended node went down.
     package var isProof: Bool { isTrial && result == .succeeded && wasTargetGone }
 
     package init(
@@ -130,16 +132,17 @@ package struct FencingOutcome: Sendable, Equatable {
         self.completed = completed
     }
 
-    /// Whether somebody's order alone asked for it: when that fails, nobody tries again.
+    /// Whether the only request was a manual one, which is not retried on failure.
     package var isSingleOrder: Bool { client != FencingRequest.controller && requests.count == 1 }
 
-    /// Nothing had to be done: the node was known to be down before the controller asked.
+    /// Whether no action was needed, because the node was already known to be down when the controller made the
+    /// request.
     package var isForegone: Bool { result == .succeeded && devices.isEmpty && client == FencingRequest.controller }
 }
 
-/// One call of one device, which the coordinator asks a node to make.
+/// A single action on a single device, which the coordinator asks a node to run.
 package struct FencingStep: Sendable, Equatable {
-    /// Which step of the run that a request began: the same for all members, whoever coordinates.
+    /// Identifies a step of an operation. It is the same on all members, regardless of the coordinator.
     package struct ID: Hashable, Sendable {
         package var request: FencingRequest.ID
         package var number: UInt64
@@ -154,7 +157,7 @@ package struct FencingStep: Sendable, Equatable {
         case succeeded
         case failed(reason: String)
         case timedOut
-        /// The device cannot fence this target from there, or is not known there.
+        /// The device cannot fence the target from that node, or is unknown there.
         case unable(reason: String)
     }
 
@@ -163,9 +166,9 @@ package struct FencingStep: Sendable, Equatable {
     package var target: String
     package var life: TargetLife
     package var action: FencingAction
-    /// For the run of the agent, delays not counted, retries counted.
+    /// The timeout for running the agent, including retries but excluding delays.
     package var timeout: Duration
-    /// Before the device's own delay; `nil`: no delay at all.
+    /// A delay added to the device's own delay. `nil` disables all delays.
     package var delay: Duration?
 
     package init(

@@ -1,18 +1,18 @@
 internal import ClusterTypes
 
-/// The nodes that devices said they can fence, each list good for a minute.
+/// A cache of the results of each device's `list` action. Entries expire after one minute.
 struct HostLists: Sendable {
     private static let lifetime = Duration.seconds(60)
 
     private var lists: [String: (hosts: Set<NodeName>, since: Instant)] = [:]
 
-    /// What a device last said, unless that is too long ago.
+    /// Returns a device's cached host list, or `nil` if it is missing or has expired.
     func hosts(of device: String, at now: Instant) -> Set<NodeName>? {
         guard let list = lists[device], now - list.since < Self.lifetime else { return nil }
         return list.hosts
     }
 
-    /// Reads what an agent printed for `list`: names and their aliases, separated by commas and white space.
+    /// Parses and caches the output of `list`: names and aliases, separated by commas, semicolons or whitespace.
     mutating func store(_ text: String, of device: String, at now: Instant) -> Set<NodeName> {
         let hosts = Set(text.split { $0 == "," || $0 == ";" || $0.isWhitespace }.map { NodeName($0) })
         lists[device] = (hosts, now)

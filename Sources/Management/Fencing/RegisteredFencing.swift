@@ -1,23 +1,24 @@
 package import XMLTree
 
-/// Fence devices and levels that somebody has registered beside the configuration: they last as long as a member knows them.
+/// Fence devices and topology levels registered at run time rather than in the CIB. They persist as long as any member
+/// has them.
 ///
-/// - Source: behaviour of `stonith_admin --register` and `--register-level` of Pacemaker 2.1.5.
+/// - Source: The behavior of `stonith_admin --register` and `--register-level` in Pacemaker 2.1.5.
 package struct RegisteredFencing: Sendable, Equatable {
-    /// As the configuration would have them: `primitive` and `fencing-level`.
+    /// The registrations as `primitive` and `fencing-level` elements.
     package private(set) var elements: [XMLElement] = []
 
     private static let countLimit = 1000
-    /// Of all elements as text, in bytes.
+    /// The maximum total size of the serialized elements, in bytes.
     private static let sizeLimit = 1 << 20
-    /// For messages.
+    /// The limits, worded for error messages.
     package static let limits = "the limit of \(countLimit) entries or \(sizeLimit) bytes"
 
     private var size = 0
 
     package init() {}
 
-    /// Whether an element can be meant for `take`.
+    /// Whether an element is a valid argument for `take`.
     package static func accepts(_ element: XMLElement) -> Bool {
         switch element.name {
         case "primitive": element.id.map { !$0.isEmpty } ?? false
@@ -27,10 +28,10 @@ package struct RegisteredFencing: Sendable, Equatable {
         }
     }
 
-    /// Takes a device, in place of one that has its id, or a level, whose devices come behind those that are there. A device without an
-    /// agent, or a level without devices, is one that shall be forgotten.
+    /// Registers a device or level. A device replaces any with the same ID; a level's devices are appended to the
+    /// existing ones. A device without an agent or a level without devices removes the registration.
     ///
-    /// - Returns: `false`, and nothing changes, when the element is not accepted or would exceed the limits.
+    /// - Returns: `false`, leaving everything unchanged, if the element is invalid or would exceed the limits.
     @discardableResult package mutating func take(_ element: XMLElement) -> Bool {
         guard Self.accepts(element) else { return false }
         var element = element
@@ -52,13 +53,13 @@ package struct RegisteredFencing: Sendable, Equatable {
         return true
     }
 
-    /// Whether `take` would take the element.
+    /// Whether `take` would succeed for the element.
     package func hasRoom(for element: XMLElement) -> Bool {
         var copy = self
         return copy.take(element)
     }
 
-    /// The configuration with them. A device or a level that it has itself is the one that counts.
+    /// Returns the configuration with the registrations added. Devices and levels that are in the CIB take precedence.
     package func added(to configuration: XMLElement) -> XMLElement {
         if elements.isEmpty { return configuration }
         var result = configuration
@@ -79,7 +80,7 @@ package struct RegisteredFencing: Sendable, Equatable {
         return one["index"] == other["index"] && target(one) == target(other)
     }
 
-    /// What says whom a level is for.
+    /// Returns the attributes that select a level's target.
     private static func target(_ level: XMLElement) -> [String: String] {
         var result: [String: String] = [:]
         for name in ["target", "target-pattern", "target-attribute", "target-value"] { result[name] = level[name] }
@@ -92,9 +93,9 @@ package struct RegisteredFencing: Sendable, Equatable {
 }
 
 extension XMLElement {
-    /// A fence device as the configuration would have it, without ids of its parameters.
+    /// Returns the `primitive` element for a fence device. Its parameters have no IDs.
     ///
-    /// - Parameter agent: `nil` for one that shall be forgotten.
+    /// - Parameter agent: The fence agent, or `nil` to unregister the device.
     package static func fenceDevice(
         _ id: String, agent: String?, parameters: [(name: String, value: String)] = []
     ) -> XMLElement {

@@ -1,6 +1,6 @@
 internal import Agents
 
-/// Numbers the runs of a fencer.
+/// Allocates the IDs of a fencer's agent runs.
 struct RunNumbers: Sendable {
     private var last: UInt64 = 0
 

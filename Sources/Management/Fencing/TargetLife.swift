@@ -1,8 +1,7 @@
-/// A member of the cluster as fencing knows it.
+/// A cluster member, as seen by the fencer.
 package struct FencingMember: Sendable, Hashable {
-    /// The node's name.
     package var name: String
-    /// The incarnation of its daemon, different at every start.
+    /// The incarnation of the node's daemon, which changes at every start.
     package var life: UInt64
 
     package init(_ name: String, life: UInt64) {
@@ -11,12 +10,12 @@ package struct FencingMember: Sendable, Hashable {
     }
 }
 
-/// What a member knows of a node that is none.
+/// What a member knows about a node that is not a member.
 package struct AbsentNode: Sendable, Hashable {
     package var name: String
-    /// The incarnation of the node's daemon that was last seen; `nil` when none was.
+    /// The last known incarnation of the node's daemon, or `nil` if the node was never seen.
     package var life: UInt64?
-    /// Whether that life is certainly over: a device or the operator says so.
+    /// Whether that incarnation has certainly ended, because the node was fenced or an administrator confirmed it.
     package var hasEnded: Bool
 
     package init(_ name: String, life: UInt64?, hasEnded: Bool) {
@@ -26,13 +25,15 @@ package struct AbsentNode: Sendable, Hashable {
     }
 }
 
-/// Which life of a node is to end: fencing concerns no later one.
+/// The incarnation of a node that a fencing request applies to. Later incarnations are not fenced.
 ///
-/// Without an incarnation and not lost: whichever there is. So it is for nodes that are never members (remote nodes).
+/// If `incarnation` is `nil` and `isLost` is false, the request applies to any incarnation. This is used for nodes that
+/// are never members (remote nodes).
 package struct TargetLife: Sendable, Equatable {
-    /// The incarnation of the node's daemon that was last seen; `nil` when none was.
+    /// The last known incarnation of the node's daemon, or `nil` if the node was never seen.
     package var incarnation: UInt64?
-    /// Whether the node was no member when its fencing was wanted. That was the reason then, and is none once it is heard again.
+    /// Whether the node was not a member when fencing was requested. If so, fencing is no longer needed once it
+    /// rejoins.
     package var isLost: Bool
 
     package init(incarnation: UInt64? = nil, isLost: Bool = false) {
@@ -40,13 +41,13 @@ package struct TargetLife: Sendable, Equatable {
         self.isLost = isLost
     }
 
-    /// Whether the node has started anew since.
+    /// Whether the node has restarted since the request.
     ///
-    /// - Parameter present: the incarnation in which the node is a member now; `nil` when it is none.
+    /// - Parameter present: The node's current incarnation, or `nil` if it is not a member.
     func isOver(at present: UInt64?) -> Bool {
         present != nil && present != incarnation && (isLost || incarnation != nil)
     }
 
-    /// Whether there is no reason to call a device any more: the node is heard again, or has started anew.
+    /// Whether fencing is no longer needed, because the node has rejoined or restarted.
     func isSpared(at present: UInt64?) -> Bool { present != nil && (isLost || isOver(at: present)) }
 }

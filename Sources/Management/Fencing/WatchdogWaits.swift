@@ -1,12 +1,14 @@
 package import ClusterTypes
 
-/// What the timeouts in corosync.conf mean for fencing by watchdog. `WatchdogTimes` of the messaging layer derives them.
+/// The limits that the timeouts in corosync.conf impose on watchdog fencing. The messaging layer derives them in
+/// `WatchdogTimes`.
 package struct WatchdogLimits: Sendable, Equatable {
     /// `watchdog_timeout`.
     package var timeout: Duration
     /// The lowest `stonith-watchdog-timeout` that is accepted.
     package var shortestSetting: Duration
-    /// The time from a ring without a node until that node must have been reset. No wait is shorter, whatever is configured.
+    /// The time from forming a ring without a node until that node must have been reset. No configuration can make the
+    /// wait shorter.
     package var shortestWait: Duration
 
     package init(timeout: Duration, shortestSetting: Duration, shortestWait: Duration) {
@@ -16,10 +18,10 @@ package struct WatchdogLimits: Sendable, Equatable {
     }
 }
 
-/// The ring, as far as fencing by watchdog depends on it.
+/// The properties of the current ring that watchdog fencing depends on.
 package struct FencingPartition: Sendable, Equatable {
     let ring: RingID
-    /// The names of all nodes in the ring, also those whose resource manager is not a member.
+    /// The names of all nodes in the ring, including those whose resource manager has not joined.
     let nodes: [String]
     /// Whether no other partition can be quorate, so that every lost node stops pinging its watchdog.
     let hasMajority: Bool
@@ -32,9 +34,10 @@ package struct FencingPartition: Sendable, Equatable {
     }
 }
 
-/// The steps for which this node waits until their target has been reset by its own watchdog.
+/// The fencing steps for which this node is waiting until the target's watchdog has reset it.
 ///
-/// A wait counts only while one ring with a majority lasts. Between two rings the target may have had quorum again, and pinged.
+/// A wait is valid only while the same ring with a majority lasts. Between two rings, the target may have regained
+/// quorum and pinged its watchdog.
 struct WatchdogWaits: Sendable {
     private var partition: FencingPartition?
     private var steps: [FencingStep] = []
@@ -65,7 +68,7 @@ struct WatchdogWaits: Sendable {
         let present = world.life(of: step.target)
         if step.life.isSpared(at: present) { return .unable(reason: "\(step.target) has rejoined the cluster") }
         guard present == nil, partition?.nodes.contains(step.target) == false else {
-            return .failed(reason: "\(step.target) is still running: its watchdog has not reset it")
+            return .failed(reason: "\(step.target) is still running; its watchdog has not reset it")
         }
         return .succeeded
     }
@@ -74,5 +77,5 @@ struct WatchdogWaits: Sendable {
         .reportStep(step.id, .unable(reason: noMajority))
     }
 
-    static let noMajority = "fencing by watchdog needs more than half of the votes"
+    static let noMajority = "watchdog fencing requires more than half of the votes"
 }

@@ -1,31 +1,31 @@
 internal import Agents
 internal import ClusterTypes
 
-/// What the parts of a fencer share while one event is applied.
+/// The read-only context that the parts of the fencer share while handling one event.
 struct World {
     let configuration: FencingConfiguration
     let metadata: FenceAgentMetadata
-    /// For each device the nodes that have it started.
+    /// The nodes on which each device is started.
     let startedDevices: [String: [String]]
-    /// Whether lost nodes are reset by their watchdogs, whoever may count on it now.
+    /// Whether watchdog fencing is configured, regardless of whether this partition may currently rely on it.
     let hasWatchdogs: Bool
-    /// Who can run agents now, this node included, ascending by name.
+    /// The nodes that can run agents, including this one, sorted by name.
     let members: [FencingMember]
     let pacemakerNodes: [String]
     let now: Instant
     let wallTime: WallTime
 
-    /// The incarnation in which a node is a member; `nil` when it is none.
+    /// Returns a node's current incarnation, or `nil` if it is not a member.
     func life(of name: String) -> UInt64? { members.first { $0.name == name }?.life }
 
-    /// Whether an agent's meta-data is known, or known not to come.
+    /// Whether an agent's metadata has been read or is known to be unavailable.
     func metadataIsSettled(_ agent: String) -> Bool { metadata.isSettled(agent) }
 
     func options(_ device: String) -> DeviceOptions? {
         configuration.device(device).map { DeviceOptions(device: $0, metadata: metadata[$0.agent]) }
     }
 
-    /// Whether a device may be able to fence a node, as far as that is known without asking it.
+    /// Whether a device might be able to fence a node, judging only by its configuration.
     func mayFence(_ device: String, _ target: String) -> Bool {
         guard let options = options(device), options.device.agent != FencingConfiguration.watchdogAgent else {
             return false

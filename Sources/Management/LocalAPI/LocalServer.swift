@@ -95,5 +95,5 @@ package struct LocalServerFailure: Error, Sendable, CustomStringConvertible {
     package var path: String
     package var reason: String
 
-    package var description: String { "the local API cannot be served at \(path): \(reason)" }
+    package var description: String { "cannot serve the local API at \(path): \(reason)" }
 }

@@ -1,23 +1,23 @@
 internal import ResourceManager
 
-/// Holds back the large messages of an unprivileged program, unread, until the resource manager has checked the user's access rules.
+/// Holds an unprivileged client's large messages, unparsed, until the resource manager has checked the user's ACLs.
 struct MessageGate {
     enum Verdict: Equatable {
-        /// Read the message now.
+        /// The message can be read now.
         case open
-        /// It is held. Ask `ClientRequest.checkSize` with this size, and call `permit` if that is granted.
+        /// The message is held. Send `ClientRequest.checkSize` with this size, and call `permit` if it is granted.
         case ask(bytes: Int)
-        /// It is held behind another.
+        /// The message is held behind an earlier one.
         case held
     }
 
-    /// The longest text that may be read, in bytes.
+    /// The maximum text size currently permitted, in bytes.
     private var permitted = RequestLimits.smallRequest
     private(set) var heldBytes = 0
     private var held: [[UInt8]] = []
     private var asked = 0
 
-    /// - Parameter textSize: how long the text will be with this message: see `MessageReading.textSize(with:)`.
+    /// - Parameter textSize: The total text size including this message; see `MessageReading.textSize(with:)`.
     mutating func take(_ message: ArraySlice<UInt8>, textSize: Int) -> Verdict {
         if held.isEmpty, textSize <= permitted { return .open }
         held.append(Array(message))
@@ -27,7 +27,7 @@ struct MessageGate {
         return .ask(bytes: textSize)
     }
 
-    /// - Returns: the messages that were held, in order, to be taken again.
+    /// - Returns: The held messages, in order. The caller must pass them to `take` again.
     mutating func permit() -> [[UInt8]] {
         defer { (permitted, held, heldBytes) = (asked, [], 0) }
         return held

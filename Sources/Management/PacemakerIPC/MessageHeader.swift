@@ -1,22 +1,23 @@
-/// What stands before the text of every message, in both directions: 40 bytes.
+/// The 40-byte header that precedes every IPC message, in both directions.
 ///
-/// - Source: what the programs of Pacemaker and its daemons send: in one form up to 3.0.0, in another since 3.0.1. Numbers are in the
-///   byte order of the machine.
+/// - Source: The messages of Pacemaker's clients and daemons, which use one format up to 3.0.0 and another since 3.0.1.
+///   Numbers are in host byte order.
 struct MessageHeader: Equatable {
     enum Form: Equatable {
-        /// A long text is compressed by bzip2: `compressedSize` is its length then, and 0 otherwise.
+        /// Long messages are compressed with bzip2. `compressedSize` is the compressed length, or 0 if there is no
+        /// compression.
         case whole(compressedSize: UInt32 = 0)
-        /// A long text comes in parts, counted from 0; each ends with a zero.
+        /// Long messages are split into parts, numbered from 0. Each part ends with a NUL byte.
         case parts(number: UInt16 = 0)
     }
 
     static let size = 40
-    /// The version of both forms; later ones are not understood.
+    /// The version of both formats. Later versions are not supported.
     private static let version: UInt8 = 1
 
     enum Flags {
         static let isCompressed: UInt32 = 1
-        /// The program waits for a response with the number of its message.
+        /// The client is waiting for a response with the same message number.
         static let wantsResponse: UInt32 = 0x200
         static let isEvent: UInt32 = 0x10000
         static let isPart: UInt32 = 0x80000
@@ -25,11 +26,11 @@ struct MessageHeader: Equatable {
 
     var form: Form
     var number: Int32
-    /// The bytes of the text, or of this part of it, with the zero at its end.
+    /// The length of the text, or of this part, including the terminating NUL.
     var textSize: UInt32
     var flags: UInt32
 
-    /// The number of a message whose response the program waits for; `nil` for others.
+    /// The message number if the client is waiting for a response, and otherwise `nil`.
     var question: Int32? { flags & Flags.wantsResponse != 0 ? number : nil }
 
     init(_ form: Form, number: Int32, textSize: Int, flags: UInt32) {
@@ -39,7 +40,7 @@ struct MessageHeader: Equatable {
         self.flags = flags
     }
 
-    /// `nil` for what is shorter than a header, or of a later version.
+    /// Returns `nil` if the message is shorter than a header or has an unknown version.
     init?(_ message: ArraySlice<UInt8>) {
         guard message.count >= Self.size else { return nil }
         func number<Number: FixedWidthInteger & BitwiseCopyable>(_ offset: Int) -> Number {
@@ -47,7 +48,7 @@ struct MessageHeader: Equatable {
         }
         self.number = number(0)
         textSize = number(24)
-        // Each form has its version where the other has zeros, or a number that is smaller than 2^16 (flags).
+        // Each format stores its version at an offset where the other has zeros or a flags value below 2^16.
         switch (number(32) as UInt8, number(36) as UInt8) {
         case (_, Self.version):
             form = .whole(compressedSize: number(28))

@@ -1,24 +1,24 @@
 internal import BZip2
 internal import XMLTree
 
-/// Why a program's message cannot be read.
+/// An error for a client message that cannot be parsed.
 struct UnreadableMessage: Error, Equatable, CustomStringConvertible {
     var description: String
-    /// The number of the request, when only what it says cannot be read: the program still waits for an answer.
+    /// The request number, if only the content is invalid. The client is then still waiting for a response.
     var question: Int32?
 }
 
-/// Reads the messages of one program.
+/// Parses and reassembles the messages of one client.
 struct MessageReading {
-    /// The longest text that is read, in bytes: a CIB of some 50,000 resources.
+    /// The maximum text size in bytes, enough for a CIB with about 50,000 resources.
     private static let textLimit = 64 << 20
 
-    /// Whether the program knows messages in parts.
+    /// Whether the client supports multipart messages.
     private(set) var knowsParts = false
-    /// The parts of a message that has not ended.
+    /// The parts received so far of an incomplete message.
     private var open: (number: Int32, text: [UInt8])?
 
-    /// How long the text that is being read will be with this message, in bytes, found without reading or decompressing it.
+    /// Returns the total text size in bytes including this message, without parsing or decompressing it.
     func textSize(with message: ArraySlice<UInt8>) -> Int {
         let length = message.count - MessageHeader.size
         guard let header = MessageHeader(message) else { return 0 }
@@ -28,18 +28,18 @@ struct MessageReading {
         }
     }
 
-    /// - Returns: `nil` for a message of which a part is missing still.
+    /// - Returns: `nil` if more parts of the message are still to come.
     mutating func read(
         _ message: ArraySlice<UInt8>
     ) throws(UnreadableMessage) -> (header: MessageHeader, content: XMLElement)? {
         guard let header = MessageHeader(message) else {
-            throw UnreadableMessage(description: "a message of \(message.count) bytes has no header that is known here")
+            throw UnreadableMessage(description: "a message of \(message.count) bytes has an unrecognized header")
         }
         var text = Array(message.dropFirst(MessageHeader.size))
         switch header.form {
         case .whole(let compressedSize) where compressedSize > 0:
             do { text = try decompressBZip2(text, limit: min(Int(header.textSize), Self.textLimit)) } catch {
-                throw UnreadableMessage(description: "a message is \(error)")
+                throw UnreadableMessage(description: "cannot decompress a message: \(error)")
             }
         case .whole: break
         case .parts:
@@ -49,7 +49,7 @@ struct MessageReading {
         }
         while text.last == 0 { text.removeLast() }
         do { return (header, try XMLElement(parsingUntrusted: text)) } catch {
-            throw UnreadableMessage(description: "a message is not XML: \(error)", question: header.question)
+            throw UnreadableMessage(description: "a message is not valid XML: \(error)", question: header.question)
         }
     }
 
@@ -57,7 +57,7 @@ struct MessageReading {
         guard header.flags & (MessageHeader.Flags.isPart | MessageHeader.Flags.isLastPart) != 0 else { return part }
         if header.form == .parts(number: 0) { open = (header.number, []) }
         guard open?.number == header.number, (open?.text.count ?? 0) + part.count <= Self.textLimit else {
-            throw UnreadableMessage(description: "a part of a message has no beginning, or there are too many")
+            throw UnreadableMessage(description: "a multipart message is missing its first part or is too large")
         }
         if part.last == 0 { open?.text += part.dropLast() } else { open?.text += part }
         guard header.flags & MessageHeader.Flags.isLastPart != 0 else { return nil }

@@ -2,27 +2,28 @@ internal import BZip2
 internal import PacemakerServices
 internal import XMLTree
 
-/// Writes what programs are told. The text of the CIB is made once for all that read it.
+/// Serializes messages to clients. The text of the CIB is cached and shared between them.
 struct MessageWriting {
-    /// A message, or a part of one, in two pieces.
+    /// A message or message part, in two buffers.
     struct Message {
         var head: [UInt8]
         var rest: ArraySlice<UInt8> = []
     }
 
-    /// The largest message that a program takes which knows parts, in bytes.
+    /// The maximum message size in bytes for clients that support multipart messages.
     private static let partLimit = 128 << 10
 
-    /// The document that was written last, with what closes the elements around it, and a zero.
+    /// The last serialized CIB, followed by the closing tags of its envelope and a NUL.
     private var document: (root: XMLElement, closing: String, text: [UInt8])?
 
-    /// The size of messages that tell of the whole CIB, with room for its growth, in bytes; as long as it is not known, that of a large one.
+    /// The buffer size in bytes for messages that contain the whole CIB, with room for growth. It is 4 MiB until the
+    /// size is known.
     var documentMessageSize: Int { document.map { $0.text.count + $0.text.count / 4 + 1 << 16 } ?? 4 << 20 }
 
     /// - Parameters:
-    ///   - limit: the largest message that the program takes, in bytes.
-    ///   - inParts: whether it knows messages in parts, and not compressed ones.
-    /// - Returns: nothing when the message is larger, even compressed.
+    ///   - limit: The maximum message size that the client accepts, in bytes.
+    ///   - inParts: Whether the client uses multipart messages instead of compression.
+    /// - Returns: An empty array if the message exceeds the limit even when compressed.
     mutating func messages(
         _ saying: Saying, number: Int32, flags: UInt32, limit: Int, inParts: Bool
     ) -> [Message] {
@@ -52,7 +53,7 @@ struct MessageWriting {
         return [Message(head: header.bytes, rest: compressed[...])]
     }
 
-    /// - Parameter text: with a zero at its end.
+    /// - Parameter text: The NUL-terminated text.
     private func parts(of text: [UInt8], number: Int32, flags: UInt32) -> [Message] {
         let length = Self.partLimit - MessageHeader.size - 1
         var messages: [Message] = []
@@ -70,7 +71,7 @@ struct MessageWriting {
     }
 
     private mutating func documentText(_ root: XMLElement, closing: String) -> [UInt8] {
-        // Copies of the same document share their storage, which is looked at first.
+        // This comparison is fast for copies of the same CIB, because they share storage.
         if let document, document.closing == closing, document.root == root { return document.text }
         var text: [UInt8] = []
         text.reserveCapacity(document.map { $0.text.count + 1 << 12 } ?? 0)

@@ -9,31 +9,31 @@ package import PacemakerServices
 package import ResourceManager
 package import XMLTree
 
-/// Serves programs written for Pacemaker: the sockets of its daemons, as their libraries look for them.
+/// Serves Pacemaker clients on the IPC sockets where Pacemaker's libraries expect its daemons.
 ///
-/// Confined to the thread of its loop. What programs want goes to the resource manager through a closure; responses and events come
-/// back through `receive`. A slow or hostile program costs its own connection only.
+/// It is confined to the thread of its event loop. Client requests go to the resource manager through a closure, and
+/// responses and events come back through `receive`. A slow or hostile client affects only its own connection.
 package final class PacemakerPrograms {
-    /// What comes from the resource manager.
+    /// A message from the resource manager.
     package enum Message: Sendable {
         case responded(RequestID, ClientResponse)
         case published(ClusterEvent)
-        /// What a program on a remote node says.
+        /// A message from a client on a remote node.
         case remoteSaid(XMLElement, of: String)
         /// The connection to a remote node has ended.
         case remoteLeft(String)
-        /// What came of `Outlets.work`.
+        /// The result of `Outlets.work`.
         case worked(ProgramWork.Outcome)
-        /// This node ends: all connections are closed.
+        /// The daemon is exiting, so all connections must be closed.
         case ended
     }
 
-    /// What others do for programs; all return at once.
+    /// The callbacks into other components. None of them blocks.
     package struct Outlets {
         package var submit: @Sendable (RequestID, ClientRequest, ClientIdentity) -> Void
-        /// What a program on a remote node is to be told.
+        /// Sends a message to a client on a remote node.
         package var tellRemote: @Sendable (XMLElement, String) -> Void
-        /// Its outcome comes later, never from within the call.
+        /// Starts work for a client. The outcome is always delivered later, never during the call.
         package var work: (ProgramWork) -> Void
 
         package init(
@@ -47,12 +47,12 @@ package final class PacemakerPrograms {
     }
 
     package struct Settings: Sendable {
-        /// The name of this node, and how it runs resource agents.
+        /// The node name and the settings for running resource agents.
         package var executor: ExecutorSettings
         package var fencer: FencerSettings
-        /// Beside root and the daemon's own user, members of this group may connect.
+        /// The group whose members may connect, in addition to root and the daemon's own user.
         package var group: String
-        /// Whether programs of this machine may connect.
+        /// Whether local clients may connect.
         package var hasSockets: Bool
 
         package init(executor: ExecutorSettings, fencer: FencerSettings, group: String, hasSockets: Bool) {
@@ -69,17 +69,17 @@ package final class PacemakerPrograms {
     private var rights: Rights
     private var writing = MessageWriting()
     private var readings: [UInt64: MessageReading] = [:]
-    /// Of the programs whose users access rules may concern.
+    /// The gates of the clients whose users are subject to ACLs.
     private var gates: [UInt64: MessageGate] = [:]
     private var lastEvent: Int32 = 0
-    /// Requests of users whom access rules may concern, until they are answered.
+    /// The unanswered requests of users who are subject to ACLs.
     private var restricted: [RequestID: (request: ClientRequest, identity: ClientIdentity)] = [:]
     private var host: ServiceHost?
 
-    /// Messages of programs are whole CIBs at most.
+    /// The limits for clients. The largest message is a whole CIB.
     private static let limits = ServiceHost.Limits(message: 64 << 20, clients: 500)
 
-    /// - Parameter report: for the log.
+    /// - Parameter report: Receives log messages.
     package init(_ settings: Settings, loop: EventLoop, outlets: Outlets, report: @escaping (String) -> Void) {
         self.outlets = outlets
         self.report = report
@@ -101,16 +101,17 @@ package final class PacemakerPrograms {
             }
             self.host = host
         } catch {
-            // Programs that reached one daemon here and another elsewhere would confuse two clusters.
+            // Serve all sockets or none. A client that reached both Lockstep and another daemon would mix up two
+            // clusters.
             host.close()
             report(
                 error.code == EADDRINUSE
-                    ? "programs of Pacemaker cannot use this node: another daemon, such as Pacemaker, serves them on this machine (\(error.operation))"
-                    : "programs of Pacemaker cannot use this node: \(error)")
+                    ? "Pacemaker clients cannot connect to this node: another daemon, such as Pacemaker, is already using the IPC sockets (\(error.operation))"
+                    : "Pacemaker clients cannot connect to this node: \(error)")
         }
     }
 
-    /// Takes what the resource manager says.
+    /// Handles a message from the resource manager.
     package func receive(_ message: Message) {
         switch message {
         case .published(let event):
@@ -149,7 +150,7 @@ package final class PacemakerPrograms {
         let visitor = rights.check(
             PeerCredentials(processID: client.processID, user: client.userID, group: client.groupID))
         guard visitor.isAllowed, let service = PacemakerService(rawValue: client.service.number) else {
-            host?.disconnect(client.id, reason: "user \(visitor.name) may not ask this node for anything")
+            host?.disconnect(client.id, reason: "user \(visitor.name) is not permitted to access the cluster")
             return
         }
         let identity = ClientIdentity(user: visitor.name, client: client.processName, subject: visitor.subject)
@@ -160,7 +161,7 @@ package final class PacemakerPrograms {
     }
 
     private func hear(_ message: ArraySlice<UInt8>, of id: UInt64) {
-        // An earlier message of the same batch may have ended the connection.
+        // An earlier message in the same batch may have closed the connection.
         guard let size = readings[id]?.textSize(with: message) else { return }
         switch gates[id]?.take(message, textSize: size) ?? .open {
         case .open: return read(message, of: id)
@@ -168,7 +169,7 @@ package final class PacemakerPrograms {
         case .held: break
         }
         guard gates.values.reduce(0, { $0 + $1.heldBytes }) > Self.limits.message else { return }
-        host?.disconnect(id, reason: "messages that wait for an access check exceed \(Self.limits.message) bytes")
+        host?.disconnect(id, reason: "the messages waiting for an access check exceed \(Self.limits.message) bytes")
     }
 
     private func read(_ message: ArraySlice<UInt8>, of id: UInt64) {
@@ -180,7 +181,7 @@ package final class PacemakerPrograms {
                 host?.disconnect(id, reason: error.description)
                 return
             }
-            // As the incumbent refuses it: status 76 is a protocol violated.
+            // Reject the message as Pacemaker does. Status 76 is a protocol error.
             let refusal = XMLElement("nack", ["function": "lockstep", "line": "0", "status": "76"])
             say(.element(refusal), to: id, answering: number)
         }
@@ -204,7 +205,7 @@ package final class PacemakerPrograms {
 
     private func ask(_ id: RequestID, _ request: ClientRequest, _ identity: ClientIdentity) {
         let known = rights.present(identity)
-        // Of a user on a remote node no groups are known here.
+        // The groups of a user on a remote node cannot be looked up here.
         if identity.subject != nil, !identity.hasGroups { restricted[id] = (request, known) }
         outlets.submit(id, request, known)
     }
@@ -217,7 +218,7 @@ package final class PacemakerPrograms {
             saying, number: number ?? lastEvent, flags: flags, limit: limit,
             inParts: readings[id]?.knowsParts ?? false)
         if messages.isEmpty {
-            host.disconnect(id, reason: "a message is larger than the \(limit) bytes that it takes")
+            host.disconnect(id, reason: "a message exceeds the client's limit of \(limit) bytes")
         }
         for message in messages {
             if number == nil {

@@ -2,7 +2,7 @@ import CIB
 import ResourceManager
 import XMLTree
 
-/// Who waits for the next change of the document: one question for all programs that see the same of it.
+/// The pending requests for the next CIB change. All clients with the same ACL subject share one request.
 struct DocumentWatches: Sendable {
     private struct Watch {
         var identity: ClientIdentity
@@ -20,7 +20,7 @@ struct DocumentWatches: Sendable {
         index(of: identity).map { watches[$0].request == nil } ?? true
     }
 
-    /// The version that was seen last; the oldest of all when there was none.
+    /// Returns the last version seen, or the initial version if none has been seen.
     func version(for identity: ClientIdentity) -> CIBVersion {
         index(of: identity).map { watches[$0].version } ?? .initial
     }
@@ -33,7 +33,7 @@ struct DocumentWatches: Sendable {
         }
     }
 
-    /// Whose watch the request is; `nil` for another one.
+    /// Closes a watch request and returns its identity, or `nil` if the request is not a watch.
     mutating func close(_ request: RequestID) -> ClientIdentity? {
         guard let index = watches.firstIndex(where: { $0.request == request }) else { return nil }
         watches[index].request = nil
@@ -49,7 +49,7 @@ struct DocumentWatches: Sendable {
     }
 }
 
-/// What programs are told of a change, made once for all that knew the same document.
+/// Builds CIB change notifications, once for all clients that last saw the same CIB.
 struct PatchCache {
     private let root: XMLElement
     private let document: CIBDocument?
@@ -60,9 +60,9 @@ struct PatchCache {
         document = try? CIBDocument(root)
     }
 
-    /// `nil` when nothing has changed.
+    /// Returns `nil` if nothing has changed.
     mutating func notice(since known: XMLElement) -> XMLElement? {
-        // Copies of the same document share their storage, which is looked at first.
+        // This comparison is fast for copies of the same CIB, because they share storage.
         if let made = notices.first(where: { $0.since == known }) { return made.notice }
         let notice = makeNotice(since: known)
         notices.append((known, notice))

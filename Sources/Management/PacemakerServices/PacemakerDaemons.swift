@@ -5,70 +5,71 @@ package import Fencing
 package import ResourceManager
 package import XMLTree
 
-/// What programs written for Pacemaker reach: each of its daemons, answered for by the resource manager of this node.
+/// Emulates Pacemaker's daemons for their clients, using this node's resource manager.
 ///
-/// A value: programs' messages and the node's responses in, questions to the node and messages to programs out. Every question is one
-/// that clients of the local API ask as well, with the same rights. What programs have run or computed for themselves (`ProgramWork`)
-/// never reaches the resource manager.
+/// This is a pure state machine. It takes client messages and resource manager responses, and produces resource manager
+/// requests and messages to clients. It makes the same requests as local API clients, with the same permissions. Agent
+/// runs and scheduler runs that clients request for themselves (`ProgramWork`) never reach the resource manager.
 ///
-/// - Source: what the programs of Pacemaker 2.1.5 say to its daemons, and are told.
+/// - Source: The messages exchanged between the clients and daemons of Pacemaker 2.1.5.
 package struct PacemakerDaemons: Sendable {
     package enum Event: Sendable {
         case connected(Program)
-        /// `number`: of the message, when the program waits for the response to it.
+        /// A message from a client. `number` is set if the client is waiting for a response.
         case said(XMLElement, by: UInt64, number: Int32?)
-        /// A program has sent a message so large that its user's access rules must be checked before it is parsed. `.readOn` or
+        /// A client sent a message so large that its user's ACLs must be checked before it is parsed. `.readOn` or
         /// `.disconnect` follows.
         case announced(bytes: Int, by: UInt64)
         case disconnected(UInt64)
-        /// Who says what follows: on a remote node the name of the program comes with each message.
+        /// Sets the identity for the following messages. On a remote node, each message carries the client's name.
         case identified(ClientIdentity, UInt64)
-        /// A program on a remote node, as the daemon there passes it on.
+        /// A message from a client on a remote node, forwarded by that node's daemon.
         case remoteSaid(XMLElement, of: String)
         /// The connection to a remote node has ended.
         case remoteLeft(String)
-        /// The answer to `.ask`.
+        /// The response to an `.ask` effect.
         case responded(RequestID, ClientResponse)
         case published(ClusterEvent)
-        /// What came of `.work`.
+        /// The result of a `.work` effect.
         case worked(ProgramWork.Outcome)
     }
 
     package enum Effect: Sendable {
         case respond(Saying, to: UInt64, number: Int32)
         case tell(Saying, to: UInt64)
-        /// Answered by `.responded`, sooner or later.
+        /// A request to the resource manager. A `.responded` event follows eventually.
         case ask(RequestID, ClientRequest, by: ClientIdentity)
         case disconnect(UInt64, reason: String)
-        /// For a program on a remote node.
+        /// A message for a client on a remote node.
         case tellRemote(XMLElement, of: String)
         case work(ProgramWork)
-        /// The message of `.announced` may be parsed.
+        /// The message from `.announced` may now be parsed.
         case readOn(UInt64)
     }
 
-    /// A message that is being worked on.
+    /// A client message that is waiting for the resource manager.
     private struct Conversation {
         var call: ProgramCall
-        /// Until the program has its response.
+        /// The message number, until the client has received its response.
         var number: Int32?
         var request: ClientRequest
         var then: @Sendable (ClientResponse) -> Step
     }
 
-    /// A document that a program wants a schedule for.
+    /// A client's request to run the scheduler on a CIB.
     private struct Computation {
         var call: ProgramCall
         var document: XMLElement
         var then: @Sendable (ScheduleOutcome) -> Step
     }
 
-    /// For how many schedules all programs together may wait: each keeps a whole document here.
+    /// The maximum number of pending scheduler runs for all clients together. Each holds a whole CIB in memory.
     private static let computationLimit = 8
-    /// What one program may have asked for at a time.
+    /// The maximum number of outstanding requests per client.
     private static let questionLimit = 10_000
 
-    /// More topics than any service has, and longer names.
+    /// The maximum number of topics per client and the maximum length of a topic name. No service comes close to
+    /// either.
     private static let topicLimit = 64
 
     private let node: String
@@ -76,10 +77,11 @@ package struct PacemakerDaemons: Sendable {
     private var remotes = RemotePrograms()
     private var conversations: [RequestID: Conversation] = [:]
     private var watches = DocumentWatches()
-    /// The document that was last searched: programs that agents call ask several times, and the next one soon again.
+    /// The most recently searched CIB. It is cached because the tools that agents call make several queries in quick
+    /// succession.
     private var searched: XPathDocument?
     private var executor: ProgramExecutor
-    /// In order of arrival; the first is being computed.
+    /// The pending scheduler runs in order of arrival. The first is in progress.
     private var computations: [Computation] = []
     private var lastSchedule: UInt64 = 0
     private var lastRequest = RequestID.firstOfPrograms
@@ -87,8 +89,8 @@ package struct PacemakerDaemons: Sendable {
     private var effects: [Effect] = []
 
     /// - Parameters:
-    ///   - executor: the name of this node, and how it runs resource agents.
-    ///   - fencer: how it runs fence agents.
+    ///   - executor: The node name and the settings for running resource agents.
+    ///   - fencer: The settings for running fence agents.
     package init(executor: ExecutorSettings, fencer: FencerSettings) {
         node = executor.nodeName
         self.executor = ProgramExecutor(executor: executor, fencer: fencer)
@@ -110,7 +112,7 @@ package struct PacemakerDaemons: Sendable {
         case .said(let content, let id, let number):
             guard let program = programs[id] else { break }
             let call = ProgramCall(program: program, content: content, node: program.remote ?? node, time: time)
-            // What a remote node sends is parsed before it is known whose it is, so its size is checked only now.
+            // A remote node's message is parsed before its sender is known, so its size can only be checked now.
             let bytes = program.remote == nil ? 0 : content.compact().utf8.count
             let step =
                 bytes > RequestLimits.smallRequest ? Self.checkSize(bytes) { Self.serve(call) } : Self.serve(call)
@@ -167,12 +169,12 @@ package struct PacemakerDaemons: Sendable {
         let program = conversation.call.program
         guard programs[program.id] != nil else { return }
         programs[program.id]?.openQuestions -= 1
-        // What another user sees is not what the program knows.
+        // A query made on behalf of another user does not update this client's view of the CIB.
         if program.service.tellsConfiguration, conversation.call["cib_user"] == nil,
             case .queryCIB(xpath: nil) = conversation.request, case .elements(let found) = response,
             let root = found.first
         {
-            // Whoever follows the document hears of every change before anybody can ask for the result.
+            // Notify subscribers first, so that they see every change before any client can query its result.
             showDocument(root, to: program.identity)
             programs[program.id]?.known = root
         }
@@ -187,7 +189,7 @@ package struct PacemakerDaemons: Sendable {
             case .ask(let request, let then):
                 guard let program = programs[id] else { return }
                 guard program.openQuestions < Self.questionLimit else {
-                    step = .disconnect(reason: "it asks without waiting for answers")
+                    step = .disconnect(reason: "the client has too many outstanding requests")
                     continue
                 }
                 programs[id]?.openQuestions += 1
@@ -200,7 +202,7 @@ package struct PacemakerDaemons: Sendable {
                 step = then(select(expression, in: root, isRestricted: call.program.identity.subject != nil))
             case .readOn: return effects.append(.readOn(id))
             case .disconnect(let reason):
-                // No host reports the end of a remote node's program.
+                // No disconnect event will arrive for a client on a remote node.
                 if call.program.remote != nil { programs[id] = nil }
                 return effects.append(.disconnect(id, reason: reason))
             case .execute(let command): step = .answer(executor.take(command, by: id))
@@ -228,7 +230,7 @@ package struct PacemakerDaemons: Sendable {
                 programs[id]?.identity.client = name
                 step = next
             case .end:
-                // A program that waits must not do so for ever.
+                // Do not leave a client waiting forever.
                 if let number { effects.append(.respond(.element(acknowledgement(1)), to: id, number: number)) }
                 return
             }
@@ -238,7 +240,7 @@ package struct PacemakerDaemons: Sendable {
 
 extension PacemakerDaemons {
     private mutating func select(_ expression: String, in root: XMLElement, isRestricted: Bool) -> [XMLIndexPath]? {
-        // Copies of the same document share their storage, which is looked at first.
+        // This comparison is fast for copies of the same CIB, because they share storage.
         if searched?.root != root { searched = XPathDocument(root) }
         var budget = isRestricted ? WorkBudget(forRequestOn: root, isRestricted: true) : .unlimited
         do { return try searched?.select(xpath: expression, budget: &budget) } catch {
@@ -247,7 +249,7 @@ extension PacemakerDaemons {
     }
 }
 
-// MARK: - Programs' own work
+// MARK: - Work requested by clients
 
 extension PacemakerDaemons {
     private mutating func passOnForExecutor() {
@@ -270,7 +272,7 @@ extension PacemakerDaemons {
     private mutating func enqueue(_ computation: Computation) {
         let id = computation.call.program.id
         guard computations.count < Self.computationLimit else {
-            return effects.append(.disconnect(id, reason: "programs wait for \(computations.count) schedules already"))
+            return effects.append(.disconnect(id, reason: "\(computations.count) scheduler requests are already pending"))
         }
         computations.append(computation)
         if computations.count == 1 { computeFirst() }
@@ -290,14 +292,14 @@ extension PacemakerDaemons {
     }
 }
 
-// MARK: - Changes of the document
+// MARK: - CIB changes
 
 extension PacemakerDaemons {
     private func follows(_ program: Program, _ identity: ClientIdentity) -> Bool {
         program.identity.subject == identity.subject && !program.topics.isDisjoint(with: ConfigurationCalls.topics)
     }
 
-    /// Asks to be told of the next change, for all programs that see the same of the document.
+    /// Requests the next CIB change on behalf of all clients with the same ACL subject.
     private mutating func watch(for identity: ClientIdentity) {
         guard watches.isMissing(for: identity) else { return }
         let version = watches.version(for: identity)
@@ -312,7 +314,7 @@ extension PacemakerDaemons {
         watch(for: identity)
     }
 
-    /// Tells the programs that follow the document what has changed since they were told last.
+    /// Sends each subscribed client the CIB changes since its last notification.
     private mutating func showDocument(_ root: XMLElement, to identity: ClientIdentity) {
         var patches = PatchCache(root)
         for id in programs.keys.sorted() {
@@ -327,7 +329,7 @@ extension PacemakerDaemons {
 // MARK: - Fencing
 
 extension PacemakerDaemons {
-    /// Programs hear of a fencing as soon as its outcome is known.
+    /// Notifies subscribed clients of a fencing event.
     private mutating func tellOfFencing(_ event: ClusterEvent) {
         switch event.kind {
         case .fencingSucceeded, .fencingFailed, .fencingRequested: break

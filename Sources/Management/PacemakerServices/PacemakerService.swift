@@ -1,8 +1,8 @@
-/// The daemons of Pacemaker that programs look for; this node answers for all of them.
+/// The Pacemaker daemons that clients connect to. Lockstep emulates all of them.
 package enum PacemakerService: UInt32, Sendable, CaseIterable {
     case launcher
     case configuration
-    /// For programs that only ask.
+    /// The read-only CIB service.
     case configurationToRead
     case attributes
     case controller
@@ -10,7 +10,7 @@ package enum PacemakerService: UInt32, Sendable, CaseIterable {
     case executor
     case scheduler
 
-    /// The name that libraries connect to.
+    /// The IPC name that client libraries connect to.
     package var name: String {
         switch self {
         case .launcher: "pacemakerd"
@@ -24,9 +24,9 @@ package enum PacemakerService: UInt32, Sendable, CaseIterable {
         }
     }
 
-    /// Whether it works for programs of this machine only: nobody on a remote node has anything run here.
+    /// Whether the service is for local clients only. Clients on remote nodes cannot run anything on this node.
     var isLocal: Bool { self == .executor || self == .scheduler }
 
-    /// Whether whole documents are read here.
+    /// Whether the service's replies can contain the whole CIB.
     package var tellsConfiguration: Bool { self == .configuration || self == .configurationToRead }
 }

@@ -2,20 +2,20 @@ internal import ClusterTypes
 package import ResourceManager
 package import XMLTree
 
-/// A connected program.
+/// A connected Pacemaker client.
 package struct Program: Sendable, Equatable {
-    /// Of its connection; never used again for another.
+    /// The connection ID, which is never reused.
     package var id: UInt64
     package var service: PacemakerService
     package var processID: Int32
-    /// Who it is. What it calls itself replaces the name of the process.
+    /// The client's identity. A name that the client registers replaces its process name.
     package var identity: ClientIdentity
-    /// The remote node where it runs; `nil` on this machine.
+    /// The remote node that the client runs on, or `nil` for a local client.
     var remote: String?
     var openQuestions = 0
-    /// What it wants to be told, by the incumbent's names.
+    /// The notifications that the client has subscribed to, by their Pacemaker names.
     var topics: Set<String> = []
-    /// The CIB as the program knows it: what it was told last.
+    /// The CIB as last sent to the client.
     var known: XMLElement?
 
     package init(id: UInt64, service: PacemakerService, processID: Int32, identity: ClientIdentity) {
@@ -25,7 +25,7 @@ package struct Program: Sendable, Equatable {
         self.identity = identity
     }
 
-    /// By which programs name a connection: in the form of a UUID.
+    /// The connection ID in the UUID format that clients expect.
     var uuid: String {
         func digits(_ number: UInt64, _ count: Int) -> String {
             let text = String(number, radix: 16)
@@ -34,30 +34,31 @@ package struct Program: Sendable, Equatable {
         return "\(digits(UInt64(UInt32(bitPattern: processID)), 8))-0000-4000-8000-\(digits(id & 0xFFFF_FFFF_FFFF, 12))"
     }
 
-    /// As the fencing history names it: `stonith_admin.317`.
+    /// The client's name in the fencing history, such as `stonith_admin.317`.
     var title: String { "\(identity.client).\(processID)" }
 }
 
-/// A message of a program, and what is to be known for the answer.
+/// A client's message with the context needed to answer it.
 struct ProgramCall: Sendable {
     var program: Program
     var content: XMLElement
-    /// The name of the node where the program runs.
+    /// The node that the client runs on.
     var node: String
     var time: WallTime
 
     subscript(_ attribute: String) -> String? { content[attribute] }
 }
 
-/// What a program is told.
+/// The content of a message to a client.
 package enum Saying: Sendable, Equatable {
     case element(XMLElement)
-    /// A whole CIB inside elements without other content, the outermost first: large, and the same for many programs.
+    /// A whole CIB wrapped in otherwise empty elements, outermost first. It is kept separate because it is large and
+    /// shared by many clients.
     case document(XMLElement, inside: [XMLElement])
 }
 
 extension Saying {
-    /// All of it as one element.
+    /// The content as a single element.
     package var element: XMLElement {
         switch self {
         case .element(let element): return element
@@ -71,25 +72,27 @@ extension Saying {
     }
 }
 
-/// What a service does about a message: it asks the node, one question after the other, and tells the program.
+/// The next step in handling a client message. A service makes a sequence of resource manager requests and then
+/// replies.
 enum Step: Sendable {
     case ask(ClientRequest, then: @Sendable (ClientResponse) -> Step)
-    /// Finds what an XPath expression selects in a document; nothing when it is invalid, `nil` when it exceeds the work limit.
+    /// Evaluates an XPath expression. The result is empty if the expression is invalid, and `nil` if it exceeds the
+    /// work limit.
     case select(String, in: XMLElement, then: @Sendable ([XMLIndexPath]?) -> Step)
-    /// Answers with what the executor of programs says to it.
+    /// Passes a command to the `ProgramExecutor` and sends its reply.
     case execute(ExecutorCommand)
-    /// Has the scheduler compute what a document asks for.
+    /// Runs the scheduler on a CIB.
     case schedule(XMLElement, then: @Sendable (ScheduleOutcome) -> Step)
-    /// The answer: where the program waits for one, else an event.
+    /// Sends the answer as a response if the client is waiting for one, and otherwise as an event.
     indirect case answer(Saying, then: Step = .end)
-    /// That the message has come, where the program waits to hear it; what it wants to know comes as an event.
+    /// Acknowledges the message if the client is waiting for that. The actual answer follows as an event.
     indirect case acknowledge(XMLElement, then: Step = .end)
     indirect case tell(XMLElement, then: Step = .end)
-    /// From now on the program hears of this, or no longer.
+    /// Subscribes the client to a topic or unsubscribes it.
     indirect case follow(topic: String, Bool, then: Step = .end)
-    /// What the program calls itself.
+    /// Records the name that the client registered.
     indirect case introduce(name: String, then: Step = .end)
-    /// The user may send a message as large as the one that was announced.
+    /// Permits the user to send a message of the announced size.
     case readOn
     case disconnect(reason: String)
     case end
@@ -97,7 +100,7 @@ enum Step: Sendable {
     static func answer(_ element: XMLElement) -> Step { .answer(.element(element)) }
 }
 
-/// That a message has come.
+/// Returns the acknowledgment of a message.
 func acknowledgement(_ status: Int = 112) -> XMLElement {
     XMLElement("ack", ["function": "lockstep", "line": "0", "status": String(status)])
 }

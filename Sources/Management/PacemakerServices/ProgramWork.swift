@@ -3,23 +3,23 @@ package import Executor
 package import ResourceManager
 package import XMLTree
 
-/// What this machine does for programs themselves, apart from all that it does for the cluster.
+/// Work that this node does directly for a client, separately from its work for the cluster.
 package enum ProgramWork: Sendable {
     case run(Run, AgentInvocation)
-    /// Ends a run before its time; its outcome still comes.
+    /// Kills a run. Its outcome is still delivered.
     case terminate(Run)
     case arm(OperationExecutor.Timer, after: Duration)
     case cancel(OperationExecutor.Timer)
-    /// Never before the last one has its outcome.
+    /// Runs the scheduler. This is never requested until the previous run has finished.
     case computeSchedule(ScheduleID, XMLElement)
 
-    /// A run of an agent, by who numbers it.
+    /// Identifies an agent run by the component that started it.
     package enum Run: Hashable, Sendable {
         case resource(AgentRunID)
         case device(AgentRunID)
     }
 
-    /// What came of it.
+    /// The result of the work.
     package enum Outcome: Sendable {
         case agentFinished(Run, AgentOutcome)
         case timerFired(OperationExecutor.Timer)

@@ -3,29 +3,29 @@ import ClusterTypes
 import ResourceManager
 import XMLTree
 
-/// Programs on remote nodes: the daemon there passes on what they say to what they take for Pacemaker's own daemons, and takes the
-/// answers.
+/// Tracks the clients on remote nodes. The remote daemon forwards their IPC messages to this node and relays the
+/// replies.
 ///
-/// - Source: what `pacemaker-remoted` 2.1.5 passes on, and understands.
+/// - Source: The IPC proxy protocol of `pacemaker-remoted` 2.1.5.
 struct RemotePrograms: Sendable {
     private struct Session: Hashable {
         var remote: String
-        /// How the daemon there names the program's connection.
+        /// The remote daemon's name for the client's connection.
         var name: String
     }
 
     enum Arrival {
         case events([PacemakerDaemons.Event])
-        /// Nobody answers in this connection: the program is told so, and gives up.
+        /// The session is not served. The element tells the remote daemon to close it.
         case refused(XMLElement)
     }
 
-    /// Connections of this machine have smaller numbers.
+    /// The first ID for remote clients. Local connections have lower IDs.
     private static let first: UInt64 = 1 << 63
-    /// More than any node has programs.
+    /// The maximum number of clients per remote node.
     private static let limit = 1000
 
-    /// Of a session, in bytes. It is a UUID.
+    /// The maximum length of a session name in bytes. The name is normally a UUID.
     private static let nameLimit = 256
 
     private var numbers: [Session: UInt64] = [:]
@@ -65,8 +65,8 @@ struct RemotePrograms: Sendable {
         }
     }
 
-    /// As in Pacemaker, every program there is a user with the node's name, in no group. The user name that the remote node sends
-    /// counts for nothing, and a node that is called `root` is restricted like any other.
+    /// Returns the identity of a remote client. As in Pacemaker, it is a user named after the node, with no groups. The
+    /// user name that the remote node sends is ignored, and a node named `root` is restricted like any other.
     private func identity(of remote: String, _ client: String) -> ClientIdentity {
         var identity = ClientIdentity(user: remote, client: client, subject: AccessSubject(user: remote))
         identity.hasGroups = true
@@ -79,14 +79,14 @@ struct RemotePrograms: Sendable {
         return id
     }
 
-    /// The connection to a remote node has ended; returns the numbers of its programs.
+    /// Closes the sessions of a disconnected remote node and returns their client IDs.
     mutating func forget(_ remote: String) -> [UInt64] {
         numbers.keys.filter { $0.remote == remote }.compactMap { close($0) }
     }
 
-    // MARK: Answers
+    // MARK: Replies
 
-    /// What is for a program on a remote node goes there.
+    /// Converts an effect for a remote client into a message to its node. Other effects are returned unchanged.
     mutating func translate(_ effect: PacemakerDaemons.Effect) -> PacemakerDaemons.Effect {
         switch effect {
         case .respond(let saying, let id, let number):

@@ -1,7 +1,7 @@
 import CIB
 import ResourceManager
 
-/// How Pacemaker's daemons say what came of a request: error numbers of the C library below zero, and some of its own.
+/// The result codes of Pacemaker's daemons: negated `errno` values, plus some Pacemaker-specific ones.
 enum ReplyCode: Int, Error, Sendable {
     case ok = 0
     case notPermitted = -1

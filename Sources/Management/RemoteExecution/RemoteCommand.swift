@@ -3,19 +3,19 @@ internal import ClusterTypes
 internal import Executor
 internal import XMLTree
 
-/// What a remote node's daemon is told: the executor's commands of Pacemaker, protocol 1.1.
+/// Builds commands for a remote node's daemon, using Pacemaker's executor protocol 1.1.
 ///
-/// - Source: what Pacemaker 2.1.5 sends.
+/// - Source: The messages sent by Pacemaker 2.1.5.
 struct RemoteCommand {
-    /// The daemon's name for this connection; empty before it gave one.
+    /// The client ID that the daemon assigned to this connection, or an empty string before registration.
     var client = ""
-    /// Names the command in its reply.
+    /// The message ID, which the reply repeats.
     var number: Int
 
-    /// Only who wanted an operation hears how it ended.
+    /// The call option that sends an operation's result only to the client that requested it.
     private static let tellsOnlyAsker = "2"
 
-    /// The first command: says who is there, and that programs of the remote node may ask it.
+    /// Returns the first command, which identifies this client and offers to proxy IPC for the remote node.
     func register(as name: String) -> XMLElement {
         var command = command("register")
         command["lrmd_clientname"] = name
@@ -24,10 +24,10 @@ struct RemoteCommand {
         return command
     }
 
-    /// Asks for an answer and nothing else.
+    /// Returns a command that only requests a reply.
     func poke() -> XMLElement { command("lrmd_rsc_poke", resource: XMLElement("lrmd_rsc")) }
 
-    /// Makes a resource known, which must be before its first operation.
+    /// Returns the command that registers a resource. It must precede the resource's first operation.
     func register(_ request: OperationRequest) -> XMLElement {
         command(
             "lrmd_rsc_register",
@@ -39,9 +39,9 @@ struct RemoteCommand {
                 ]))
     }
 
-    /// Runs an operation once; how often it recurs is our business.
+    /// Returns the command that runs an operation once. Recurrence is handled on this node.
     ///
-    /// - Parameter label: comes back with the result.
+    /// - Parameter label: Client data that is returned with the result.
     func execute(_ request: OperationRequest, label: String) -> XMLElement {
         var attributes = XMLElement("attributes")
         for attribute in request.attributes {

@@ -3,21 +3,21 @@ internal import ClusterTypes
 package import Executor
 package import XMLTree
 
-/// This node's connection to one remote node: how it comes, stays and goes, and the operations that run through it.
+/// This node's connection to one remote node, and the operations that run through it.
 ///
-/// Pure logic: an edge opens lines and carries messages. The connection is a resource, `ocf:pacemaker:remote`, whose operations are
-/// carried out here: to start it is to connect, to stop it is to hang up.
+/// This is a pure state machine; the I/O layer opens sockets and carries the messages. The connection is an
+/// `ocf:pacemaker:remote` resource whose operations are implemented here: start connects and stop disconnects.
 ///
-/// - Source: Pacemaker Remote, "Remote Nodes"; behaviour of Pacemaker 2.1.5.
+/// - Source: Pacemaker Remote, "Remote Nodes"; the behavior of Pacemaker 2.1.5.
 package struct RemoteConnection: Sendable {
     package enum Event: Sendable, Equatable {
-        /// An operation on the connection itself; answered by `.operated`, in time.
+        /// An operation on the connection resource itself. An `.operated` effect follows within its timeout.
         case operationRequested(AgentRunID, OperationRequest)
-        /// An operation on a resource of the remote node; answered by `.executed`, always.
+        /// An operation on a resource on the remote node. An `.executed` effect always follows.
         case executionRequested(AgentRunID, OperationRequest)
         case lineChanged(RemoteLineEvent)
         case timerFired(Timer)
-        /// What a program on the remote node, or its daemon, is told.
+        /// A message to send to the remote daemon or to one of its clients.
         case answered(XMLElement)
     }
 
@@ -27,47 +27,50 @@ package struct RemoteConnection: Sendable {
         case cancel(Timer)
         case operated(AgentRunID, DelegatedOutcome)
         case executed(AgentRunID, DelegatedOutcome)
-        /// The node is there. `isTakeover`: another member had it until now, and what is known of its resources holds.
+        /// The remote node is connected. If `isTakeover` is true, the connection migrated from another member and the
+        /// node's resource history is still valid.
         case joined(isTakeover: Bool)
-        /// The connection was ended by order. `isHandedOver`: another member has it now.
+        /// The connection was closed on request. If `isHandedOver` is true, it has migrated to another member.
         case left(isHandedOver: Bool)
-        /// What `joined`, or the end of a lost connection, means for the cluster can be planned: the operation that led to it has ended.
+        /// The operation that connected the node, or stopped its lost connection, has finished. The scheduler can now
+        /// act on the new state.
         case settled(isConnected: Bool)
         /// The connection was lost.
         case lost(reason: String)
-        /// The daemon there is to end, and asks for its resources to be moved away.
+        /// The remote daemon is shutting down and asks for its resources to be moved away.
         case shutdownWanted
-        /// A program on the remote node asks the cluster.
+        /// A client on the remote node sent a request to the cluster.
         case programAsked(XMLElement)
     }
 
     package enum Timer: Hashable, Sendable {
-        /// An attempt has taken long enough, or the next one is due.
+        /// A connection attempt has timed out, or the next one is due.
         case attempt
         case operation(AgentRunID)
         case execution(AgentRunID)
     }
 
-    /// How long one attempt may take: a machine that comes back must not wait for packets that were lost long ago.
+    /// The timeout of one connection attempt. It is short, so that a host that comes back is not delayed by TCP
+    /// retransmission backoff.
     private static let attemptLimit = Duration.seconds(5)
     private static let pause = Duration.seconds(1)
-    /// How long before the timeout of a start no attempt begins any more.
+    /// No new attempt begins within this time before the start operation's timeout.
     private static let lastAttempt = Duration.seconds(3)
-    /// The remote daemon itself ends what takes too long; if even that is not heard of, the operation has failed.
+    /// The extra time to wait for a result beyond an operation's timeout, which the remote daemon enforces itself.
     private static let answerGrace = Duration.seconds(20)
 
-    /// A start on its way.
+    /// A start operation in progress.
     private struct Opening: Sendable {
         var run: AgentRunID
         var address: RemoteAddress
         var isTakeover: Bool
         /// Why the last attempt failed.
-        var reason = "no answer"
+        var reason = "no response"
     }
 
     private enum Phase: Sendable {
         case closed
-        /// `hasLine`: an attempt is under way, and no pause after one.
+        /// `hasLine` is true during a connection attempt and false in the pause between attempts.
         case opening(Opening, hasLine: Bool)
         case open(client: String)
     }
@@ -85,16 +88,16 @@ package struct RemoteConnection: Sendable {
     private var lastCommand = 0
     private var asked: [Int: Asked] = [:]
     private var executions: Set<AgentRunID> = []
-    /// Resources that the daemon there knows of.
+    /// The resources registered with the remote daemon.
     private var registered: [String: AgentReference] = [:]
     private var awaitsSuccessor = false
     private var hasSuccessor = false
-    /// The line on which the daemon last asked to shut down. It need not ask twice.
+    /// The connection on which the daemon last requested shutdown. Repeated requests on it are ignored.
     private var shutdownLine: RemoteLineID?
 
     /// - Parameters:
-    ///   - node: the name of the remote node, and of the connection's resource.
-    ///   - usualPort: where its daemon listens when the resource does not say it.
+    ///   - node: The name of the remote node, which is also the ID of its connection resource.
+    ///   - usualPort: The port to use if the resource does not specify one.
     package init(node: String, usualPort: UInt16 = RemoteAddress.standardPort) {
         self.node = node
         self.usualPort = usualPort
@@ -120,7 +123,7 @@ package struct RemoteConnection: Sendable {
 
     private var line: RemoteLineID { RemoteLineID(node: node, number: lastLine) }
 
-    // MARK: - The connection's own operations
+    // MARK: - Operations on the connection resource
 
     private mutating func operate(_ run: AgentRunID, _ request: OperationRequest) -> [Effect] {
         switch request.operation {
@@ -130,14 +133,14 @@ package struct RemoteConnection: Sendable {
                     .operated(
                         run,
                         DelegatedOutcome(
-                            .done, .invalidParameter, exitReason: "\"\(request["port"] ?? "")\" is no port"))
+                            .done, .invalidParameter, exitReason: "\"\(request["port"] ?? "")\" is not a valid port"))
                 ]
             }
-            // What runs through a former connection is dropped first, so that its end is nobody's failure.
+            // Drop the operations of a previous connection first, so that closing it is not reported as their failure.
             let effects = (isOpen ? [.left(isHandedOver: true)] : []) + hangUp()
             (awaitsSuccessor, hasSuccessor) = (false, false)
             let opening = Opening(run: run, address: address, isTakeover: request.operation == "migrate_from")
-            // An attempt that begins at the very end has no time to succeed.
+            // An attempt that begins just before the timeout has no time to succeed.
             let limit = max(request.timeout - Self.lastAttempt, request.timeout / 2)
             return effects + [.arm(.operation(run), after: limit)] + dial(opening)
         case "stop":
@@ -197,7 +200,7 @@ package struct RemoteConnection: Sendable {
                     opening.run,
                     DelegatedOutcome(
                         .error, .genericError,
-                        exitReason: "the daemon at \(opening.address) refuses this version's protocol (\(code))")),
+                        exitReason: "the remote daemon at \(opening.address) rejected this protocol version (error \(code))")),
             ]
         }
         phase = .open(client: client)
@@ -213,7 +216,7 @@ package struct RemoteConnection: Sendable {
             var effects: [Effect] = []
             if hasLine {
                 effects.append(.line(.close(line)))
-                opening.reason = "no answer"
+                opening.reason = "no response"
             }
             return effects + dial(opening)
         case (.attempt, _): return []
@@ -225,12 +228,12 @@ package struct RemoteConnection: Sendable {
                     run,
                     DelegatedOutcome(
                         .timedOut, .genericError,
-                        exitReason: "no connection to \(opening.address): \(opening.reason)")),
+                        exitReason: "cannot connect to \(opening.address): \(opening.reason)")),
             ]
         case (.operation(let run), _):
             return [
                 .operated(
-                    run, DelegatedOutcome(.timedOut, .genericError, exitReason: "the daemon there does not answer"))
+                    run, DelegatedOutcome(.timedOut, .genericError, exitReason: "the remote daemon is not responding"))
             ]
         case (.execution(let run), _):
             guard executions.remove(run) != nil else { return [] }
@@ -241,13 +244,13 @@ package struct RemoteConnection: Sendable {
         }
     }
 
-    /// Ends the connection, or the attempt to make one.
+    /// Closes the connection or abandons the connection attempt.
     private mutating func hangUp() -> [Effect] {
         if case .closed = phase { return [] }
         return [.line(.close(line)), .cancel(.attempt)] + close()
     }
 
-    /// What runs through the connection has no end that anybody will hear of.
+    /// Resets the connection state and fails all pending operations, whose results can no longer arrive.
     private mutating func close() -> [Effect] {
         phase = .closed
         registered = [:]
@@ -296,7 +299,7 @@ package struct RemoteConnection: Sendable {
                     .executed(
                         run,
                         DelegatedOutcome(
-                            .error, .genericError, exitReason: "the daemon on \(node) refuses it (\(code))")),
+                            .error, .genericError, exitReason: "the remote daemon on \(node) rejected the operation (error \(code))")),
                 ]
             }
         case .finished(let label, let outcome):
@@ -322,7 +325,7 @@ package struct RemoteConnection: Sendable {
         return .line(.send(line, make(command)))
     }
 
-    /// An answer that itself gets a reply, in which nothing is news.
+    /// Gives an outgoing message a request ID. The daemon's reply to it is ignored.
     private mutating func numbered(_ element: XMLElement) -> XMLElement {
         lastCommand += 1
         var element = element
@@ -333,9 +336,10 @@ package struct RemoteConnection: Sendable {
 }
 
 extension RemoteAddress {
-    /// What the parameters of a connection say; `nil` when the port is none.
+    /// Reads the address from a connection resource's parameters. Returns `nil` if the port is invalid.
     ///
-    /// - Source: `ocf:pacemaker:remote`, parameters `server` and `port`; the schedule calls that of a guest `addr`.
+    /// - Source: The `server` and `port` parameters of `ocf:pacemaker:remote`. For a guest node, the scheduler passes
+    ///   `addr` instead.
     fileprivate init?(of request: OperationRequest, usualPort: UInt16) {
         let host = request["server"] ?? request["addr"] ?? ""
         guard let port = request["port"].map({ UInt16($0) }) ?? usualPort, port > 0 else { return nil }

@@ -1,19 +1,19 @@
-/// How a message travels to and from a remote node's daemon: a header of 40 bytes, then XML text that ends with a zero byte.
+/// The framing of Pacemaker Remote messages: a 40-byte header followed by NUL-terminated XML.
 ///
-/// - Source: what Pacemaker 2.1.5 sends and takes. Numbers have the byte order of their sender, which the first one tells.
+/// - Source: The messages of Pacemaker 2.1.5. Numbers are in the sender's byte order, which the first field reveals.
 package enum RemoteFrame {
     static let headerLength = 40
-    /// The first number of every header.
+    /// The magic number at the start of every header.
     private static let mark: UInt32 = 0xBADA_DBBD
     private static let version: UInt32 = 1
 
-    /// The most that one TLS record holds.
+    /// The maximum size of a TLS record.
     private static let recordLimit = 16 << 10
 
-    /// The TLS records of a message. The daemon takes a header only from a record of its own: of one that holds more it sees the rest
-    /// when something else comes.
+    /// Splits a message into TLS records. The header gets its own record, because the remote daemon does not notice any
+    /// data after it in the same record until more arrives.
     ///
-    /// - Parameter number: counts the messages of a connection.
+    /// - Parameter number: The message's sequence number on the connection.
     package static func records(of text: [UInt8], number: UInt64) -> [[UInt8]] {
         let length = UInt32(clamping: text.count + 1)
         var header: [UInt8] = []
@@ -35,24 +35,24 @@ package enum RemoteFrame {
         return [header] + pieces
     }
 
-    /// What a header says about the message behind it.
+    /// A parsed message header.
     struct Header: Equatable {
-        /// Header and message.
+        /// The combined length of header and payload.
         var total: Int
-        /// Where the message begins.
+        /// The offset of the payload.
         var offset: Int
-        /// The length of a compressed message; 0 for plain text.
+        /// The length of the compressed payload, or 0 if it is not compressed.
         var compressed: Int
         var uncompressed: Int
 
-        /// - Parameter bytes: at least `headerLength` of them.
+        /// - Parameter bytes: At least `headerLength` bytes.
         init(_ bytes: ArraySlice<UInt8>) throws(RemoteFrameFailure) {
             func number(at position: Int) -> UInt32 {
                 bytes.dropFirst(position).prefix(4).reversed().reduce(0) { $0 << 8 | UInt32($1) }
             }
             let isSwapped = number(at: 0) == mark.byteSwapped
             guard isSwapped || number(at: 0) == mark else {
-                throw RemoteFrameFailure("what came is no message of a Pacemaker Remote daemon")
+                throw RemoteFrameFailure("the data is not a Pacemaker Remote message")
             }
             func size(at position: Int) -> Int {
                 Int(isSwapped ? number(at: position).byteSwapped : number(at: position))
@@ -63,29 +63,29 @@ package enum RemoteFrame {
             uncompressed = size(at: 36)
             guard total <= RemoteFrameReader.limit, uncompressed <= RemoteFrameReader.limit else {
                 throw RemoteFrameFailure(
-                    "a message of \(max(total, uncompressed)) bytes came, at most \(RemoteFrameReader.limit) are read")
+                    "a message of \(max(total, uncompressed)) bytes exceeds the limit of \(RemoteFrameReader.limit) bytes")
             }
             guard offset >= headerLength, offset + (compressed > 0 ? compressed : uncompressed) <= total else {
-                throw RemoteFrameFailure("the lengths in a message's header contradict each other")
+                throw RemoteFrameFailure("the lengths in a message header are inconsistent")
             }
         }
     }
 }
 
-/// Why bytes that came are no message.
+/// An error for received data that is not a valid message.
 package struct RemoteFrameFailure: Error, Sendable, Equatable, CustomStringConvertible {
     package var description: String
     init(_ description: String) { self.description = description }
 }
 
-/// Puts messages together from the bytes of a connection; trusts none of them.
+/// Reassembles messages from the untrusted bytes of a connection.
 package struct RemoteFrameReader: Sendable {
-    /// Bytes of a message.
+    /// The maximum message size in bytes.
     package static let limit = 16 << 20
 
     package struct Payload: Sendable, Equatable {
         package var bytes: [UInt8]
-        /// The length of the text when it is compressed (bzip2); `nil` for plain text.
+        /// The uncompressed length if the payload is compressed with bzip2, and otherwise `nil`.
         package var uncompressedLength: Int?
     }
 
@@ -102,7 +102,7 @@ package struct RemoteFrameReader: Sendable {
         buffer.append(contentsOf: bytes)
     }
 
-    /// The next complete message, without the zero byte at its end; `nil` until more bytes have come.
+    /// Returns the next complete message without its terminating NUL, or `nil` if more data is needed.
     package mutating func next() throws(RemoteFrameFailure) -> Payload? {
         guard buffer.count - start >= RemoteFrame.headerLength else { return nil }
         let header = try RemoteFrame.Header(buffer[start...])

@@ -1,8 +1,8 @@
 package import XMLTree
 
-/// Where the daemon of a remote node listens.
+/// The address of a remote node's daemon.
 package struct RemoteAddress: Sendable, Hashable, CustomStringConvertible {
-    /// A name or an IP address.
+    /// A host name or IP address.
     package var host: String
     package var port: UInt16
 
@@ -16,7 +16,8 @@ package struct RemoteAddress: Sendable, Hashable, CustomStringConvertible {
     package var description: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
 }
 
-/// One attempt to reach a remote node, and what comes of it: its number is never used again for that node.
+/// Identifies one connection attempt to a remote node, and the resulting connection. Numbers are never reused for a
+/// node.
 package struct RemoteLineID: Sendable, Hashable {
     package var node: String
     package var number: UInt64
@@ -27,21 +28,21 @@ package struct RemoteLineID: Sendable, Hashable {
     }
 }
 
-/// What the core wants of a line.
+/// A request from the state machine to the I/O layer.
 package enum RemoteLineRequest: Sendable, Equatable {
-    /// Answered by `.opened` or `.closed`.
+    /// Opens a connection. An `.opened` or `.closed` event follows.
     case open(RemoteLineID, RemoteAddress)
     case send(RemoteLineID, XMLElement)
-    /// Nothing is said of the line from then on.
+    /// Closes a connection. No further events are delivered for it.
     case close(RemoteLineID)
 }
 
-/// What happened to a line.
+/// An event on a connection to a remote node.
 package enum RemoteLineEvent: Sendable, Equatable {
-    /// The other end has proved that it knows the key.
+    /// The connection is open, and the peer has proved that it has the key.
     case opened(RemoteLineID)
     case received(RemoteLineID, XMLElement)
-    /// It could not be opened, or is lost; why, in words.
+    /// The connection could not be opened or was lost.
     case closed(RemoteLineID, reason: String)
 
     package var line: RemoteLineID {

@@ -2,23 +2,23 @@ internal import Agents
 internal import Executor
 internal import XMLTree
 
-/// What a remote node's daemon says.
+/// A message from a remote node's daemon.
 ///
-/// - Source: what Pacemaker 2.1.5 sends.
+/// - Source: The messages sent by Pacemaker 2.1.5.
 enum RemoteMessage: Equatable {
-    /// To the command of that number; `code` is below zero when it was refused.
+    /// The reply to a command. `code` is negative if the command was rejected.
     case reply(command: Int, code: Int, client: String?)
-    /// An operation ended that was wanted under that label.
+    /// The operation that was requested with this label has finished.
     case finished(label: String, DelegatedOutcome)
-    /// Somebody else has connected.
+    /// Another client has connected to the daemon.
     case clientCame
-    /// The daemon is to end: resources should move away first.
+    /// The daemon is shutting down, and its resources should be moved away first.
     case shutdownWanted
-    /// A program on the remote node talks to the cluster.
+    /// A forwarded IPC message from a client on the remote node.
     case program(XMLElement)
     case unknown
 
-    /// Bytes of an agent's output that are kept: enough for any metadata.
+    /// The maximum number of bytes kept of an agent's output, enough for any metadata.
     private static let outputLimit = 1 << 20
 
     init(_ element: XMLElement) {

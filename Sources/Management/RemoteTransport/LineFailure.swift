@@ -1,4 +1,4 @@
-/// Why a line cannot be opened or goes no further, in words.
+/// An error that prevents a connection from opening or ends it.
 struct LineFailure: Error, Sendable, CustomStringConvertible {
     let description: String
     init(_ description: String) { self.description = description }

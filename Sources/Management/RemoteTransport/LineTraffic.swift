@@ -3,13 +3,13 @@ internal import RemoteExecution
 internal import TLSSessions
 internal import XMLTree
 
-/// The messages of an open line: what waits to be sent, and what has come so far.
+/// The send and receive buffers of an open connection.
 struct LineTraffic {
-    /// Bytes that may wait for a daemon that does not read.
+    /// The maximum number of bytes queued for a daemon that is not reading.
     private static let limit = 64 << 20
 
     private var reader = RemoteFrameReader()
-    /// Records in their order; those before `sent` are on their way.
+    /// The queued TLS records, in order. Those before index `sent` have been sent.
     private var waiting: [[UInt8]] = []
     private var sent = 0
     private var size = 0
@@ -21,10 +21,10 @@ struct LineTraffic {
         message.write(to: &text, indentation: nil)
         waiting += RemoteFrame.records(of: text, number: messages)
         size += text.count
-        guard size <= Self.limit else { throw LineFailure("the daemon there does not read any more") }
+        guard size <= Self.limit else { throw LineFailure("the remote daemon has stopped reading from the connection") }
     }
 
-    /// Sends what waits; tells for what the socket must be ready before there is more to do.
+    /// Sends the queued records, and returns the socket readiness to wait for if it cannot finish.
     mutating func flush(_ session: SecureSession) throws(LineFailure) -> SecureSession.Step {
         while sent < waiting.count {
             switch waiting[sent].withUnsafeBytes({ session.send($0) }) {
@@ -40,12 +40,13 @@ struct LineTraffic {
 
     mutating func append(received bytes: ArraySlice<UInt8>) { reader.append(bytes) }
 
-    /// The next message, if it has arrived completely. One at a time, because a few bytes can decompress into many megabytes.
+    /// Returns the next complete message, if any. Messages are parsed one at a time, because a few bytes can decompress
+    /// into many megabytes.
     mutating func nextReceived() throws(LineFailure) -> XMLElement? {
         do {
             guard let payload = try reader.next() else { return nil }
             let text = try payload.uncompressedLength.map { try decompressBZip2(payload.bytes, limit: $0) }
             return try XMLElement(parsingUntrusted: text ?? payload.bytes)
-        } catch { throw LineFailure("the remote node sent a message that cannot be read: \(error)") }
+        } catch { throw LineFailure("the remote node sent an invalid message: \(error)") }
     }
 }

@@ -4,13 +4,14 @@ internal import NetworkAddresses
 package import RemoteExecution
 package import TLSSessions
 
-/// The lines to the daemons of remote nodes: sockets, TLS and messages, on one event loop; contains no decision.
+/// The I/O layer for connections to remote nodes. It handles sockets, TLS and framing on one event loop, and makes no
+/// decisions.
 package final class RemoteLines {
-    /// What a line has come to.
+    /// The state of a connection.
     private enum Stage {
-        /// Its name is being looked up.
+        /// The host name is being resolved.
         case looking
-        /// `rest`: further addresses to try.
+        /// `rest` holds the addresses still to try.
         case connecting(rest: [HostAddress])
         case shakingHands(SecureSession)
         case open(SecureSession)
@@ -20,11 +21,11 @@ package final class RemoteLines {
         var stage: Stage
         var descriptor: Int32 = -1
         var traffic = LineTraffic()
-        /// A message was delivered, and `handled` has not been called yet. Nothing is read meanwhile.
+        /// Whether a message was delivered and `handled` has not been called yet. Reading is paused in the meantime.
         var isPaused = false
     }
 
-    /// Names are looked up on a thread of their own: a name service may take its time.
+    /// A name resolution request. It runs on a separate thread, because it may block.
     package struct Lookup: Sendable {
         var line: RemoteLineID
         var address: RemoteAddress
@@ -37,7 +38,8 @@ package final class RemoteLines {
 
     private let loop: EventLoop
     private let security: LineSecurity
-    /// Read anew for every line: people change the key while daemons run.
+    /// Reads the authkey. It is read for every connection, because administrators can change it while the daemon is
+    /// running.
     private let readKey: () throws -> [UInt8]
     private let lookUp: (Lookup) -> Void
     private let deliver: (RemoteLineEvent) -> Void
@@ -45,8 +47,9 @@ package final class RemoteLines {
     private var buffer = [UInt8](repeating: 0, count: 64 << 10)
 
     /// - Parameters:
-    ///   - lookUp: has `RemoteLines.answer` called on a thread that may wait, and its result given to `receive`.
-    ///   - deliver: gets what happens, in its order. After `.received`, the line waits for `handled`.
+    ///   - lookUp: Must call `RemoteLines.answer` on a thread that may block, and pass the result to `receive`.
+    ///   - deliver: Receives the events in order. After `.received`, the connection is paused until `handled` is
+    ///     called.
     package init(
         loop: EventLoop, security: LineSecurity = LineSecurity(), readKey: @escaping () throws -> [UInt8],
         lookUp: @escaping (Lookup) -> Void, deliver: @escaping (RemoteLineEvent) -> Void
@@ -79,7 +82,8 @@ package final class RemoteLines {
         }
     }
 
-    /// The last message of a line has been dealt with. So a remote node cannot send faster than this node can work.
+    /// Resumes reading after a message was processed. This keeps a remote node from sending faster than this node can
+    /// work.
     package func handled(_ id: RemoteLineID) {
         guard case .open(let session) = lines[id]?.stage else { return }
         lines[id]?.isPaused = false
@@ -138,7 +142,7 @@ package final class RemoteLines {
             watch(id, for: .readable)
             deliver(.opened(id))
         case .waits(let readiness): watch(id, for: readiness)
-        case .failed(let reason): end(id, "no agreement on a key (\(reason)): both ends need the same authkey")
+        case .failed(let reason): end(id, "the TLS handshake failed (\(reason)). Check that both nodes have the same authkey")
         }
     }
 
@@ -191,7 +195,7 @@ package final class RemoteLines {
         } catch { end(id, error.description) }
     }
 
-    // MARK: End
+    // MARK: Closing
 
     private func end(_ id: RemoteLineID, _ reason: String) {
         forget(id)

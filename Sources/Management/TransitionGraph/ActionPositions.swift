@@ -1,12 +1,12 @@
-/// A position for each action of a graph, found by the action's number.
+/// A map from action ID to position.
 ///
-/// The scheduler numbers its actions one after the other, so most are in an array; others may number as they like.
+/// The scheduler numbers actions consecutively, so most IDs fit in an array. Other IDs go into a dictionary.
 struct ActionPositions {
-    /// -1 where there is none.
+    /// The positions for low IDs, with -1 for unused ones.
     private var dense: [Int32]
     private var sparse: [TransitionGraph.ActionID: Int] = [:]
 
-    /// - Parameter count: about how many actions there will be.
+    /// - Parameter count: The approximate number of actions.
     init(count: Int) { dense = [Int32](repeating: -1, count: 4 * count + 1024) }
 
     subscript(id: TransitionGraph.ActionID) -> Int? {

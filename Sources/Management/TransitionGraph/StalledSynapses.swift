@@ -1,18 +1,19 @@
-// What in a graph can never happen: synapses that wait in a circle, for an action that is nowhere, whose actions nobody can
-// be told to run, and those that wait for such synapses.
+// Finds the synapses that can never fire because they are in a cycle, wait for a missing action, have an action on an
+// unreachable node, or depend on such a synapse.
 
 extension TransitionGraph {
-    /// Why synapses can never fire.
+    /// A reason why synapses can never fire.
     package enum Obstacle: Sendable, Equatable {
-        /// Each waits for the next, the last for the first.
+        /// A dependency cycle. Each action waits for the next, and the last waits for the first.
         case circle([ActionID])
-        /// Waited for, but held by no synapse.
+        /// An input action that is not in any synapse.
         case absent(ActionID, neededBy: ActionID)
-        /// Nobody can be told to run it.
+        /// An action whose node cannot be reached.
         case unreachable(ActionID)
     }
 
-    /// The positions of the synapses with an action on a guest or remote node that is reached through one of these nodes.
+    /// Returns the positions of the synapses with an action on a guest or remote node that is routed through one of
+    /// these nodes.
     package func synapses(routedThrough nodes: Set<String>) -> Set<Int> {
         if nodes.isEmpty { return [] }
         let holders = holders()
@@ -20,13 +21,14 @@ extension TransitionGraph {
         return Set(actions.compactMap { holders[$0.id] })
     }
 
-    /// The positions of the synapses that can never fire, ascending. Cost grows with synapses plus inputs.
+    /// Returns the positions of the synapses that can never fire, in ascending order. The cost is linear in synapses
+    /// plus inputs.
     ///
-    /// - Parameter unreachable: positions of synapses that cannot fire for a reason of their own.
+    /// - Parameter unreachable: The positions of synapses that are already known to be unable to fire.
     package func stalledSynapses(unreachable: Set<Int> = []) -> [Int] {
         let holders = holders()
         var open = synapses.map { $0.inputs.count }
-        // Who waits for a synapse: its newest wait leads to the others, all in one array.
+        // The synapses that wait for each synapse form a linked list, newest first. All lists share one array.
         var waits: [(waiter: Int, next: Int?)] = []
         var newestWait = [Int?](repeating: nil, count: synapses.count)
         for (position, synapse) in synapses.enumerated() {
@@ -50,15 +52,15 @@ extension TransitionGraph {
         return open.indices.filter { open[$0] > 0 }
     }
 
-    /// What keeps synapses from firing: each circle and each absent action that a walk from one of them meets, once.
+    /// Returns the cycles, missing actions and unreachable actions that block the stalled synapses, without duplicates.
     ///
     /// - Parameters:
-    ///   - stalled: what `stalledSynapses` returned.
-    ///   - unreachable: what it was given.
+    ///   - stalled: The result of `stalledSynapses`.
+    ///   - unreachable: The argument that was passed to it.
     package func obstacles(of stalled: [Int], unreachable: Set<Int> = []) -> [Obstacle] {
         let holders = holders()
         let isStalled = Set(stalled)
-        var walked: [Int: Int] = [:]  // The number of the walk that met a synapse.
+        var walked: [Int: Int] = [:]  // The number of the walk that visited each synapse.
         var result: [Obstacle] = []
         for (walk, start) in stalled.enumerated() {
             var path: [Int] = []
@@ -84,9 +86,9 @@ extension TransitionGraph {
         return result
     }
 
-    /// Leaves synapses out, with their actions, and numbers the others anew.
+    /// Removes synapses with their actions, and renumbers the rest.
     ///
-    /// - Parameter positions: ascending.
+    /// - Parameter positions: The positions to remove, in ascending order.
     package mutating func leaveOut(_ positions: [Int]) {
         if positions.isEmpty { return }
         let left = Set(positions)
@@ -97,7 +99,7 @@ extension TransitionGraph {
         actions.removeAll { gone.contains($0.id) }
     }
 
-    /// The position of the synapse that holds each action.
+    /// Returns the position of the synapse that contains each action.
     private func holders() -> ActionPositions {
         var result = ActionPositions(count: actions.count)
         for (position, synapse) in synapses.enumerated() {

@@ -1,7 +1,8 @@
 internal import XMLTree
 
 extension TransitionGraph {
-    /// The text of `xml`, written at once: a graph of some size is mostly inputs, and each is an element in the document.
+    /// Serializes the graph directly, without building the `xml` tree, which would need several elements for every
+    /// input.
     package func document() -> [UInt8] {
         var output: [UInt8] = []
         writeDocument { (piece: inout [UInt8]) in
@@ -10,9 +11,10 @@ extension TransitionGraph {
         return output
     }
 
-    /// Writes the text of `xml` in pieces of about a megabyte, so that a large document never is in memory as a whole.
+    /// Serializes the graph in chunks of about a megabyte, so that a large graph is never held in memory as a whole.
     ///
-    /// - Parameter flush: takes a piece; what it leaves behind is discarded, but its storage is used again.
+    /// - Parameter flush: Receives each chunk. Any content that it leaves in the buffer is discarded, and the storage
+    ///   is reused.
     package func writeDocument<Failure: Error>(
         flush: (inout [UInt8]) throws(Failure) -> Void
     ) throws(Failure) {
@@ -75,7 +77,7 @@ extension TransitionGraph {
 }
 
 extension TransitionGraph.Action {
-    /// What an action is called, where it stands and where it is waited for.
+    /// Writes the element name and attributes that identify an action, both in its synapse and in triggers.
     fileprivate func writeReference(to output: inout [UInt8]) {
         XMLText.append(kind.rawValue, to: &output)
         XMLText.append(" id=\"", to: &output)

@@ -1,11 +1,11 @@
 package import XMLTree
 
-// The document of Pacemaker's scheduler (`crm_simulate -G`): writer and reader.
+// Reads and writes Pacemaker's transition graph XML (`crm_simulate -G`).
 
 extension TransitionGraph {
-    /// The `transition_graph` document.
+    /// The graph as a `transition_graph` element.
     ///
-    /// Cost grows with the number of actions plus inputs.
+    /// The cost is linear in the number of actions plus inputs.
     package var xml: XMLElement {
         var root = XMLElement(name: "transition_graph", attributes: settings, children: [], text: "", line: 0)
         var positions: [ActionID: Int] = [:]
@@ -29,12 +29,12 @@ extension TransitionGraph {
         return root
     }
 
-    /// Reads a `transition_graph` document.
+    /// Reads a `transition_graph` element.
     ///
-    /// - Parameter allowsAbsent: whether an input may name an action that no synapse holds, as the incumbent's graphs do; it
-    ///   is kept in `absentActions`.
-    /// - Throws: `XMLFailure` `.invalid` with the line, when the root, a number, a kind of action or a synapse without
-    ///   action is not as the format wants it, or an input names an action that no synapse holds.
+    /// - Parameter allowsAbsent: Whether an input may refer to an action that is not in any synapse, as happens in
+    ///   Pacemaker's graphs. Such actions are kept in `absentActions`.
+    /// - Throws: `XMLFailure` `.invalid` with the line number if the XML is not a valid graph or an input refers to a
+    ///   missing action.
     package init(xml root: XMLElement, allowsAbsent: Bool = false) throws(XMLFailure) {
         guard root.name == "transition_graph" else {
             throw XMLFailure(.invalid, "expected transition_graph, found \(root.name)", line: Int(root.line))
@@ -70,7 +70,7 @@ extension TransitionGraph {
         }
         for synapse in synapses {
             for input in synapse.inputs where !known.contains(input) {
-                throw XMLFailure(.invalid, "synapse \(synapse.id) waits for action \(input), which no synapse holds")
+                throw XMLFailure(.invalid, "synapse \(synapse.id) waits for action \(input), which is not in any synapse")
             }
         }
     }
@@ -79,16 +79,16 @@ extension TransitionGraph {
 private func number(_ element: XMLElement, _ name: String, default fallback: Int?) throws(XMLFailure) -> Int {
     guard let text = element[name] else {
         if let fallback { return fallback }
-        throw XMLFailure(.invalid, "\(element.name) has no \(name)", line: Int(element.line))
+        throw XMLFailure(.invalid, "\(element.name) has no \(name) attribute", line: Int(element.line))
     }
     guard let value = Int(text) else {
-        throw XMLFailure(.invalid, "\(name)=\"\(text)\" of \(element.name) is not a number", line: Int(element.line))
+        throw XMLFailure(.invalid, "\(name)=\"\(text)\" in \(element.name) is not a number", line: Int(element.line))
     }
     return value
 }
 
 extension TransitionGraph.Action {
-    /// The element as a synapse holds it.
+    /// The action's element in a synapse.
     package var xml: XMLElement {
         var element = reference
         element["shutdown-lock"] = shutdownLock.map { String($0) }
@@ -101,7 +101,7 @@ extension TransitionGraph.Action {
                         "provider": resource.provider, "type": resource.type,
                     ]))
         }
-        // Parameters whose names cannot be those of XML attributes are elements.
+        // Parameters whose names are not valid XML attribute names are written as elements.
         let parameters = extra.filter { $0.name == "param" }
         if !attributes.isEmpty || !parameters.isEmpty {
             element.children.append(
@@ -111,7 +111,7 @@ extension TransitionGraph.Action {
         return element
     }
 
-    /// The element as a trigger holds it: without children.
+    /// The action's element in a trigger, which has no children.
     package var reference: XMLElement {
         XMLElement(
             kind.rawValue,
@@ -128,7 +128,7 @@ extension TransitionGraph.Action {
                 .invalid, "expected rsc_op, pseudo_event or crm_event, found \(element.name)", line: Int(element.line))
         }
         guard let operation = element["operation"], let key = element["operation_key"] else {
-            throw XMLFailure(.invalid, "\(element.name) needs operation and operation_key", line: Int(element.line))
+            throw XMLFailure(.invalid, "\(element.name) requires the attributes operation and operation_key", line: Int(element.line))
         }
         var resource: TransitionGraph.ResourceReference?
         if let primitive = element.child("primitive"), let id = primitive.id {

@@ -1,16 +1,18 @@
 package import XMLTree
 
-/// The plan from where the cluster is to where it should be: actions in synapses, each synapse fired when all of its
-/// inputs are done.
+/// The actions that take the cluster from its current state to the desired one. They are grouped into synapses, each of
+/// which fires when all its inputs have completed.
 ///
-/// - Source: the `transition_graph` document of Pacemaker's scheduler.
+/// - Source: The `transition_graph` XML of Pacemaker's scheduler.
 package struct TransitionGraph: Sendable, Equatable {
-    /// The attributes of the document's root, in order, as the incumbent writes them (`cluster-delay`, `batch-limit` …).
+    /// The attributes of the root element (`cluster-delay`, `batch-limit` and so on), in the order Pacemaker writes
+    /// them.
     package var settings: [XMLElement.Attribute]
-    /// Ids are indices into this array's order only where the writer says so; look actions up by `id`.
+    /// All actions. An action's ID is not necessarily its index, so look actions up by `id`.
     package var actions: [Action]
     package var synapses: [Synapse]
-    /// What synapses wait for although no synapse holds it: such a synapse never fires. Empty in a graph to be executed.
+    /// Inputs that are not in any synapse, so that their dependents never fire. This is empty in a graph that will be
+    /// executed.
     package var absentActions: [Action] = []
 
     package init(settings: [XMLElement.Attribute] = [], actions: [Action] = [], synapses: [Synapse] = []) {
@@ -19,7 +21,7 @@ package struct TransitionGraph: Sendable, Equatable {
         self.synapses = synapses
     }
 
-    /// The number of an action, unique in its graph.
+    /// An action's number, which is unique within its graph.
     package struct ActionID: Hashable, Sendable, Comparable, CustomStringConvertible {
         package let rawValue: Int
         package init(_ rawValue: Int) { self.rawValue = rawValue }
@@ -27,7 +29,7 @@ package struct TransitionGraph: Sendable, Equatable {
         package var description: String { String(rawValue) }
     }
 
-    /// Actions that begin together once every input is done.
+    /// A set of actions that start together once all inputs have completed.
     package struct Synapse: Sendable, Equatable {
         package var id: Int
         package var priority: Int
@@ -44,11 +46,11 @@ package struct TransitionGraph: Sendable, Equatable {
 
     package struct Action: Sendable, Equatable {
         package enum Kind: String, Sendable {
-            /// An agent's operation on a node: `rsc_op`.
+            /// A resource agent operation on a node.
             case resource = "rsc_op"
-            /// A point for ordering, executes nothing: `pseudo_event`.
+            /// A pseudo-action, which runs nothing and only orders other actions.
             case pseudo = "pseudo_event"
-            /// Something the controller does itself (fencing, shutdown, clearing a fail count …): `crm_event`.
+            /// An action that the controller performs itself, such as fencing, shutdown or clearing a fail count.
             case cluster = "crm_event"
         }
 
@@ -56,19 +58,19 @@ package struct TransitionGraph: Sendable, Equatable {
         package var kind: Kind
         /// `start`, `stop`, `monitor`, `stonith`, `do_shutdown`, …
         package var operation: String
-        /// `web_start_0`; for `stonith` and others what the incumbent writes.
+        /// The operation key, such as `web_start_0`. Other kinds of action use the same keys as Pacemaker.
         package var operationKey: String
         package var internalOperationKey: String?
-        /// The name of the node it acts on, `nil` for most pseudo-actions.
+        /// The node that the action applies to, or `nil` for most pseudo-actions.
         package var node: String?
         package var nodeUUID: String?
         package var routerNode: String?
         package var resource: ResourceReference?
-        /// Since when, in seconds since 1970, the resource is kept for this node, which shuts down or has done so: `shutdown-lock`.
+        /// When the resource was locked to this node by `shutdown-lock`, in seconds since the epoch.
         package var shutdownLock: Int64?
-        /// The `attributes` child in order: agent parameters and `CRM_meta_…`.
+        /// The contents of the `attributes` child, in order: agent parameters and `CRM_meta_*`.
         package var attributes: [XMLElement.Attribute]
-        /// Further children as they are written (`downed`).
+        /// Any other child elements, such as `downed`.
         package var extra: [XMLElement]
 
         package init(
@@ -89,7 +91,7 @@ package struct TransitionGraph: Sendable, Equatable {
             self.extra = extra
         }
 
-        /// What the operation is run with: the attributes, and the parameters whose names cannot be those of attributes.
+        /// All parameters of the operation, including those whose names are not valid XML attribute names.
         package var parameters: [XMLElement.Attribute] {
             if extra.isEmpty { return attributes }
             return attributes
@@ -106,7 +108,7 @@ package struct TransitionGraph: Sendable, Equatable {
         }
     }
 
-    /// The resource and agent that an action concerns: the `primitive` child.
+    /// The resource and agent of an action, from its `primitive` child.
     package struct ResourceReference: Sendable, Equatable {
         package var id: String
         package var longID: String?
@@ -123,17 +125,17 @@ package struct TransitionGraph: Sendable, Equatable {
             self.type = type
         }
 
-        /// The name by which a node knows the resource: an instance whose clone told its instances apart before is still
-        /// known by its number.
+        /// Returns the resource's history ID on a node. An instance of a clone that used to be globally unique keeps
+        /// its instance number.
         ///
-        /// - Parameter isRecorded: whether the node has an `lrm_resource` of that name.
+        /// - Parameter isRecorded: Returns whether the node has an `lrm_resource` with the given ID.
         package func recordedName(_ isRecorded: (String) -> Bool) -> String {
             guard let longID, longID != id else { return id }
             return !isRecorded(id) && isRecorded(longID) ? longID : id
         }
 
-        /// Whether failures under that name are those of this resource: interchangeable instances share theirs, whatever
-        /// number they had.
+        /// Whether failures recorded under a name belong to this resource. Anonymous clone instances share their
+        /// failures, regardless of instance number.
         package func isRecorded(as name: Substring) -> Bool {
             if name == id { return true }
             guard longID != nil, name.hasPrefix(id) else { return false }

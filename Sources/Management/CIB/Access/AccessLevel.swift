@@ -1,10 +1,10 @@
-/// What a user may do with an element of the CIB. Who may write may also read.
+/// A user's permission on a CIB element. Write access implies read access.
 package enum AccessLevel: Int, Sendable, Comparable {
     case none, read, write
 
     package static func < (left: AccessLevel, right: AccessLevel) -> Bool { left.rawValue < right.rawValue }
 
-    /// - Parameter kind: of an `acl_permission`.
+    /// - Parameter kind: The `kind` attribute of an `acl_permission`.
     init?(kind: String) {
         switch kind {
         case "read": self = .read

@@ -1,13 +1,14 @@
 internal import ClusterTypes
 internal import XMLTree
 
-/// What the access rules of a document say about one user.
+/// The ACL permissions that a CIB grants to one user.
 ///
-/// - Source: Pacemaker Explained, "Access Control Lists"; details by experiment with Pacemaker 2.1.5.
+/// - Source: Pacemaker Explained, "Access Control Lists"; details determined by testing Pacemaker 2.1.5.
 package struct AccessRules: Sendable {
-    /// One `acl_permission`: for the elements that an expression selects, and all below them that no other permission is for.
+    /// One `acl_permission`. It applies to the elements that its XPath selects, and to their descendants unless another
+    /// permission overrides it.
     struct Permission: Sendable {
-        /// `.none` for `deny`.
+        /// The level granted. `deny` is represented as `.none`.
         var level: AccessLevel
         var xpath: String
         var id: String?
@@ -16,13 +17,13 @@ package struct AccessRules: Sendable {
     let subject: AccessSubject
     let permissions: [Permission]
 
-    /// - Returns: `nil` when the document restricts nobody.
+    /// - Returns: `nil` if ACLs are not enabled.
     package init?(in document: CIBDocument, for subject: AccessSubject) {
         guard document.restrictsAccess else { return nil }
         self.init(evaluating: document, for: subject)
     }
 
-    /// The rules, whether they are in force or not.
+    /// Reads the user's permissions regardless of whether ACLs are enabled.
     package init(evaluating document: CIBDocument, for subject: AccessSubject) {
         self.subject = subject
         let entries = AccessRuleUpgrade.rewritten(document.section(.accessRules)?.children ?? [])
@@ -34,26 +35,26 @@ package struct AccessRules: Sendable {
             default: false
             }
         }.flatMap { $0.children("role") }.map(\.id)
-        // A role that does not exist permits nothing.
+        // A role that does not exist grants nothing.
         permissions = entries.filter { $0.name == "acl_role" && roles.contains($0.id) }.flatMap(\.children)
             .compactMap(Permission.init)
     }
 
-    /// The most that any rule permits the user. It says without looking at the CIB what is certainly refused.
+    /// The highest level that any permission grants. Requests above it can be denied without examining the CIB.
     package var highestLevel: AccessLevel { permissions.map(\.level).max() ?? .none }
 
-    /// - Throws: `.forbidden` when no rule at all gives the user that level.
+    /// - Throws: `.forbidden` if no permission grants the user that level.
     package func require(_ level: AccessLevel) throws(CIBFailure) {
-        if highestLevel < level { throw nothingPermitted(to: level == .write ? "change" : "read any of") }
+        if highestLevel < level { throw nothingPermitted(to: level == .write ? "change" : "read any part of") }
     }
 
     func nothingPermitted(to verb: String) -> CIBFailure {
-        CIBFailure(.forbidden, "no access rule permits user \"\(subject.user)\" to \(verb) the CIB")
+        CIBFailure(.forbidden, "no ACL permits user \"\(subject.user)\" to \(verb) the CIB")
     }
 }
 
 extension AccessRules.Permission {
-    /// - Returns: `nil` when the element does not say what it permits, or for what.
+    /// - Returns: `nil` if the element has no valid `kind` or selects nothing.
     fileprivate init?(_ element: XMLElement) {
         guard let level = element["kind"].flatMap(AccessLevel.init(kind:)) else { return nil }
         self.level = level
@@ -73,9 +74,9 @@ extension AccessRules.Permission {
 }
 
 extension CIBDocument {
-    /// Whether access rules are in force: `enable-acl` of the cluster options.
+    /// Whether the `enable-acl` cluster option is true.
     ///
-    /// Where several sets contradict each other, or a rule has a say, access is restricted when one of them says so.
+    /// If several option sets disagree or depend on rules, ACLs are enabled as soon as any set enables them.
     package var restrictsAccess: Bool {
         section(.clusterOptions)?.children.contains { set in
             set.children.contains { $0["name"] == "enable-acl" && Bool(flagText: $0["value"] ?? "") == true }

@@ -1,9 +1,9 @@
-/// Whom access rules apply to: a user of the machine on which a request is made.
+/// A local user to whom ACLs apply.
 ///
-/// Root, `hacluster` and the daemon's own user are no subjects: they may do everything.
+/// Root, `hacluster` and the daemon's own user are never subjects, because they have full access.
 package struct AccessSubject: Hashable, Sendable {
     package var user: String
-    /// The groups that list the user as a member. That a group is the user's primary one does not count, as with the incumbent.
+    /// The groups that list the user as a member. As in Pacemaker, the user's primary group does not count by itself.
     package var groups: [String]
 
     package init(user: String, groups: [String] = []) {
@@ -11,7 +11,7 @@ package struct AccessSubject: Hashable, Sendable {
         self.groups = groups
     }
 
-    /// The user whose name it is; `nil` for root and `hacluster`.
+    /// Returns `nil` for root and `hacluster`, to whom ACLs do not apply.
     package init?(restricted user: String, groups: [String]) {
         if user == "root" || user == "hacluster" { return nil }
         self.init(user: user, groups: groups)

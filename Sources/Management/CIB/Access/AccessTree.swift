@@ -1,15 +1,15 @@
 package import XMLTree
 
-/// What a user may do with an element, and with each one below it: a tree of the same shape.
+/// A user's access to an element and each of its descendants, as a tree of the same shape.
 ///
-/// The nearest permission counts, the element's own before those around it; on one element `deny` wins over the others. Permission
-/// to read takes none to write away that was given further up.
+/// The nearest permission applies, so an element's own permission overrides its ancestors'. On the same element, `deny`
+/// overrides the others. A read permission does not remove write access inherited from an ancestor.
 package struct AccessTree: Sendable {
     package let level: AccessLevel
     package let children: [AccessTree]
-    /// Whether the element appears in answers: it may be read, or something below it.
+    /// Whether the element appears in query results, because it or one of its descendants is readable.
     let isVisible: Bool
-    /// Whether all of it may be read.
+    /// Whether the element and all its descendants are readable.
     let isWhole: Bool
 
     fileprivate init(_ level: AccessLevel, _ children: [AccessTree]) {
@@ -21,19 +21,19 @@ package struct AccessTree: Sendable {
 }
 
 extension AccessRules {
-    /// - Parameter root: the element `cib`.
-    /// - Throws: `.forbidden` when it cannot be said what a `deny` is for: then everything is hidden.
+    /// - Parameter root: The `cib` element.
+    /// - Throws: `.forbidden` if the XPath of a `deny` permission cannot be evaluated. All access is then denied.
     package func access(to root: XMLElement) throws(CIBFailure) -> AccessTree {
         let selections = root.numbers(selectedBy: permissions.map(\.xpath))
         var marks = PermissionMarks()
         for (permission, numbers) in zip(permissions, selections) {
             guard let numbers else {
-                // A permission that cannot be evaluated permits nothing.
+                // A read or write permission that cannot be evaluated grants nothing.
                 if permission.level > .none { continue }
                 throw CIBFailure(
                     .forbidden,
-                    "nothing is open to user \"\(subject.user)\" until an access rule is repaired: "
-                        + "\"\(permission.xpath)\" is not an XPath expression that can be evaluated",
+                    "user \"\(subject.user)\" is denied all access until an ACL is fixed: "
+                        + "the XPath expression \"\(permission.xpath)\" cannot be evaluated",
                     elementID: permission.id)
             }
             for number in numbers { marks.add(permission.level, to: number) }
@@ -42,7 +42,7 @@ extension AccessRules {
     }
 }
 
-/// The permissions that are for an element itself, by its number in document order.
+/// The permissions set directly on elements, indexed by position in document order.
 private struct PermissionMarks {
     private var levels: [Int: AccessLevel] = [:]
     private var next = 0

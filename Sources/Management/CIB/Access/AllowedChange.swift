@@ -1,15 +1,16 @@
 internal import XMLTree
 
 extension AccessRules {
-    /// Finds out whether the user may make of a document what a change made of it.
+    /// Checks that the user may make the change from `old` to `new`.
     ///
-    /// What stays is judged by its own permission, what goes by that of the uppermost element that goes, what comes by that of every
-    /// element, as the new document gives it. An element with nothing but an `id` may be added around one that the user may
-    /// create, except among the access rules.
+    /// A modified element is checked against its own permission, and a deleted subtree against that of its topmost
+    /// element. Every created element is checked against the permission that it has in the new CIB. Outside the `acls`
+    /// section, an element with only an `id` may be created as the parent of one that the user may create.
     ///
-    /// - Parameter change: only how it was asked for, which decides whether a condition on a value, as in
-    ///   `//nvpair[@value='Stopped']`, is about the value before or after. Where more than a value changes, both count.
-    /// - Throws: `.forbidden`, with the element that may not be changed.
+    /// - Parameter change: The requested operations. They only determine whether a condition on a value, as in
+    ///   `//nvpair[@value='Stopped']`, is evaluated before or after the change. If more than a value changes, both are
+    ///   checked.
+    /// - Throws: `.forbidden`, naming the element that the user may not change.
     func judge(_ change: CIBChange, from old: XMLElement, _ before: AccessTree, to new: XMLElement) throws(CIBFailure) {
         let raisesEpoch = change.operations.contains(.bump)
         guard old != new || raisesEpoch else { return }
@@ -21,7 +22,7 @@ extension AccessRules {
 }
 
 extension CIBOperation {
-    /// Whether the incumbent judges the edit by what was there before.
+    /// Whether Pacemaker checks this operation against the permissions from before the change.
     fileprivate var mergesValues: Bool {
         switch self {
         case .create, .modify, .delete, .deleteMatching, .bump: true
@@ -35,8 +36,8 @@ private struct DocumentComparison {
     let judgesResult: Bool
 
     /// - Parameters:
-    ///   - place: the nearest element around these that the user may read.
-    ///   - isRule: whether these are in the section `acls`.
+    ///   - place: The nearest ancestor that the user may read.
+    ///   - isRule: Whether the elements are in the `acls` section.
     func compare(
         _ old: XMLElement, _ oldAccess: AccessTree, _ new: XMLElement, _ newAccess: AccessTree, near place: XMLElement?,
         isRule: Bool
@@ -45,7 +46,8 @@ private struct DocumentComparison {
         let access = judgesResult ? newAccess : oldAccess
         if Set(old.attributes) != Set(new.attributes) || old.text != new.text {
             try permit(access, to: "change", new, near: place)
-            // Of any setting one could otherwise make one that a rule such as `//nvpair[@name='target-role']` is for, and back.
+            // Otherwise a user could rename any nvpair so that it matches a permission like
+            // `//nvpair[@name='target-role']`, or stops matching it.
             if old.meaning != new.meaning {
                 for access in [oldAccess, newAccess] { try permit(access, to: "change", new, near: place) }
             }
@@ -67,14 +69,15 @@ private struct DocumentComparison {
         for index in rest.values.joined().sorted() {
             try permit(oldAccess.children[index], to: "delete", old.children[index], near: place)
         }
-        // The order of a group's members is that of their starts.
-        if !zip(kept, kept.dropFirst()).allSatisfy(<) { try permit(access, to: "reorder what is in", new, near: place) }
+        // Order matters, because group members start in the order they are listed.
+        if !zip(kept, kept.dropFirst()).allSatisfy(<) { try permit(access, to: "reorder the children of", new, near: place) }
     }
 
     private func create(
         _ element: XMLElement, _ access: AccessTree, near place: XMLElement?, isRule: Bool
     ) throws(CIBFailure) {
-        // An empty element can have a meaning, as a `resource_ref` has. A container is justified by its children, which are checked next.
+        // An empty element such as a `resource_ref` can be meaningful. A container needs no permission itself, because
+        // its children are checked next.
         let isContainer = element.isBare && !element.children.isEmpty
         if !isContainer || isRule { try permit(access, to: "create", element, near: place, isNew: true) }
         for (child, childAccess) in zip(element.children, access.children) {
@@ -86,15 +89,15 @@ private struct DocumentComparison {
         _ access: AccessTree, to verb: String, _ element: XMLElement, near place: XMLElement?, isNew: Bool = false
     ) throws(CIBFailure) {
         if access.level == .write { return }
-        // What the user may not read is not named to him, unless he named it himself.
-        let what = isNew || access.level > .none ? element.title : "something that is not shown to this user"
+        // Do not name an unreadable element, unless it came from the user's own request.
+        let what = isNew || access.level > .none ? element.title : "an element that is hidden from this user"
         throw CIBFailure(
-            .forbidden, "the access rules do not permit user \"\(user)\" to \(verb) \(what)", elementID: place?.id)
+            .forbidden, "the ACLs do not permit user \"\(user)\" to \(verb) \(what)", elementID: place?.id)
     }
 }
 
 extension XMLElement {
-    /// What the element is, whatever value it has.
+    /// The attributes that identify the element, which are all except `value`.
     fileprivate var meaning: Set<Attribute> { Set(attributes.filter { $0.name != "value" }) }
 
     fileprivate var isRuleSection: Bool { name == CIBSection.accessRules.rawValue }

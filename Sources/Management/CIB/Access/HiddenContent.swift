@@ -1,29 +1,32 @@
 internal import XMLTree
 
-/// What a user may not read, taken out of a document while that user's edits are made.
+/// The content that a user may not read, removed from the CIB while that user's edits are applied.
 ///
-/// The edits then cannot depend on it, so a right guess at a hidden value ends exactly like a wrong one. A hidden element keeps its name,
-/// its id and its place, and gets a mark that no client can write. A request may name it by its id, to reach what is below it or to
-/// delete it; anything else that it says about the element is refused, even if it is true.
+/// The edits therefore cannot depend on it, and a correct guess at a hidden value has the same result as a wrong one. A
+/// hidden element keeps its name, ID and position, and gets a marker that no client can write. A request may refer to
+/// it by ID in order to reach its descendants or delete it. Any other reference to its content is rejected, even if it
+/// is correct.
 struct HiddenContent {
-    /// The attributes that mark an element; their value is an index of `elements`. A space makes them invalid XML names.
+    /// The marker attribute of a hidden element. Its value is an index into `elements`. The space makes it an invalid
+    /// XML name.
     fileprivate static let hiddenMark = " hidden"
-    /// The same for an element that is left out of answers altogether.
+    /// The marker attribute of an element that is omitted from query results entirely.
     fileprivate static let omittedMark = " omitted"
-    /// Begins a comment that stands for a hidden one; an index of `comments` follows. XML cannot hold this character.
+    /// The prefix of a placeholder for a hidden comment, followed by an index into `comments`. XML cannot contain this
+    /// character.
     private static let commentMark = "\0"
     private static let keptNames: Set = ["id", "id-ref"]
-    /// Edits need these, and the cluster status shows the version anyway.
+    /// The root attributes that are never hidden. Edits need them, and the cluster status shows the version anyway.
     private static let keptRootNames: Set = ["admin_epoch", "epoch", "num_updates", "validate-with", "crm_feature_set"]
 
     private var elements: [(original: XMLElement, marked: [XMLElement.Attribute])] = []
     private var comments: [String] = []
     private var digests: ParameterDigests?
-    /// The document before the edits, without the hidden content.
+    /// The CIB before the edits, without the hidden content.
     private var before: XMLElement
 
-    /// - Parameter access: made for `root`.
-    /// - Returns: `nil` when the user may read everything.
+    /// - Parameter access: The access tree for `root`.
+    /// - Returns: `nil` if the user may read everything.
     init?(takenFrom root: inout XMLElement, by access: AccessTree) {
         if access.isWhole { return nil }
         before = root
@@ -48,9 +51,9 @@ struct HiddenContent {
         }
     }
 
-    /// Puts the hidden content back after the edits.
+    /// Restores the hidden content after the edits.
     ///
-    /// - Throws: `.forbidden` when they changed or restated a hidden element, or would let the user read it.
+    /// - Throws: `.forbidden` if the edits changed or replaced a hidden element, or would make it readable.
     func restore(in root: inout XMLElement, by rules: AccessRules) throws(CIBFailure) {
         guard Self.keepsMarks(before, root) else { throw .hiddenElement }
         guard uses(in: root).isSubset(of: uses(in: before)) else { throw .hiddenElement }
@@ -60,8 +63,8 @@ struct HiddenContent {
         guard staysHidden(edited, try rules.access(to: root)) else { throw .hiddenElement }
     }
 
-    /// The elements whose effect can depend on a hidden value. With one of their own, users could read the value off the placement of
-    /// a resource.
+    /// Returns the elements whose effect can depend on a hidden value. By adding one, a user could infer the value from
+    /// where a resource is placed.
     private func uses(in root: XMLElement) -> Set<[XMLElement.Attribute]> {
         let hidden = elements.map(\.original)
         let ids = Set(hidden.compactMap(\.id))
@@ -77,7 +80,7 @@ struct HiddenContent {
         return found
     }
 
-    /// Whether no hidden element was replaced by one that the user wrote.
+    /// Whether no hidden element was replaced by one that the user supplied.
     private static func keepsMarks(_ old: XMLElement, _ new: XMLElement) -> Bool {
         if old == new { return true }
         guard old.hiddenIndex == nil || old.hiddenIndex == new.hiddenIndex else { return false }
@@ -102,7 +105,8 @@ struct HiddenContent {
         for index in element.children.indices { try restore(in: &element.children[index]) }
     }
 
-    /// A `deny` may stop to match when something else changes, such as the id of the resource around a password.
+    /// Whether all hidden elements are still hidden. A `deny` can stop matching when something else changes, such as
+    /// the ID of the resource that contains a password.
     private func staysHidden(_ element: XMLElement, _ access: AccessTree) -> Bool {
         if access.level > .none, let index = element.hiddenIndex, !elements[index].original.isBare { return false }
         return zip(element.children, access.children).allSatisfy { staysHidden($0, $1) }
@@ -110,19 +114,19 @@ struct HiddenContent {
 }
 
 extension CIBFailure {
-    /// The same for every guess.
+    /// A deliberately generic error, so that it reveals nothing about the hidden content.
     static let hiddenElement = CIBFailure(
-        .forbidden, "the access rules do not permit this user to set, replace or reveal an element that is hidden")
+        .forbidden, "the ACLs do not permit this user to set, replace or reveal a hidden element")
 }
 
 extension XMLElement {
-    /// Whether it has nothing but an `id` and child elements.
+    /// Whether the element has only an `id` and child elements.
     var isBare: Bool { attributes.allSatisfy { $0.name == "id" } && text.isEmpty && !hasComments }
 
-    /// Whether `HiddenContent` has taken its content.
+    /// Whether `HiddenContent` has removed the element's content.
     var isHidden: Bool { hiddenIndex != nil }
 
-    /// Whether the user does not even see its name and id.
+    /// Whether even the element's name and ID are hidden from the user.
     var isOmitted: Bool { self[HiddenContent.omittedMark] != nil }
 
     fileprivate var hiddenIndex: Int? {

@@ -1,11 +1,11 @@
 internal import XMLTree
 
-/// What a user may do with the states of nodes: what happens on a node belongs to its `node_state`, also where the document does not
-/// tell of it.
+/// A user's access to each node's status. Access to a `node_state` also governs information about that node that is not
+/// stored in the CIB.
 package struct NodeStateAccess: Sendable {
-    /// To the section `status` itself.
+    /// The access to the `status` section itself.
     package let section: AccessLevel
-    /// The resources of whose history something may not be read, on any node.
+    /// The resources whose history is at least partly unreadable on some node.
     package let hiddenResources: Set<String>
     private let levels: [String: AccessLevel]
 
@@ -15,15 +15,15 @@ package struct NodeStateAccess: Sendable {
         self.levels = levels
     }
 
-    /// To the state of a node by its name; a node without one is as the section.
+    /// The access to a node's state, by node name. A node without a `node_state` inherits the section's access.
     package subscript(node: String) -> AccessLevel { levels[node] ?? section }
 
-    /// Whether the user may know what happens to every node and every resource.
+    /// Whether the user may read the status of every node and resource.
     package var hidesNothing: Bool { section > .none && !levels.values.contains(.none) && hiddenResources.isEmpty }
 }
 
 extension AccessRules {
-    /// - Throws: `.forbidden` when the user may read nothing of the document.
+    /// - Throws: `.forbidden` if the user may not read any part of the CIB.
     package func accessToStates(in document: CIBDocument) throws(CIBFailure) -> NodeStateAccess {
         let access = try visibleAccess(to: document.root)
         guard let index = document.root.childIndex("status") else {

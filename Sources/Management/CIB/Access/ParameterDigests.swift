@@ -1,7 +1,7 @@
 internal import XMLTree
 
-/// The digests of resource parameters in the status section. They are unsalted, so whoever reads one can test guesses at a hidden
-/// parameter. A user who may not read all resource definitions therefore sees none.
+/// The resource parameter digests in the status section. They are unsalted and would let a user test guesses at a
+/// hidden parameter, so they are hidden from users who cannot read all resource definitions.
 struct ParameterDigests {
     private struct Place: Hashable {
         var node: String?
@@ -10,7 +10,7 @@ struct ParameterDigests {
 
     private var taken: [Place: (original: [XMLElement.Attribute], rest: [XMLElement.Attribute])] = [:]
 
-    /// Whether the user with this access to `root` must not see them.
+    /// Whether the digests must be hidden from a user with the given access to `root`.
     static func areHidden(in root: XMLElement, by access: AccessTree) -> Bool {
         guard !access.isWhole, let configuration = root.childIndex("configuration"),
             let resources = root.children[configuration].childIndex("resources")
@@ -31,7 +31,7 @@ struct ParameterDigests {
         }
     }
 
-    /// Puts them back into the entries that the user has not changed.
+    /// Restores the digests in the entries that the user has not changed.
     func restore(in root: inout XMLElement) {
         Self.visit(&root) { place, element in
             if let (original, rest) = taken[place], rest == element.attributes { element.attributes = original }

@@ -1,11 +1,11 @@
 package import XMLTree
 
 extension AccessRules {
-    /// What the user may read of a document. Of an element that may not be read itself, but has readable ones below it, the name
-    /// and the `id` remain.
+    /// Returns the part of a CIB that the user may read. An unreadable element with readable descendants keeps only its
+    /// name and `id`.
     ///
-    /// - Parameter root: the element `cib`.
-    /// - Throws: `.forbidden` when nothing remains.
+    /// - Parameter root: The `cib` element.
+    /// - Throws: `.forbidden` if nothing is readable.
     package func visiblePart(of root: XMLElement) throws(CIBFailure) -> XMLElement {
         let access = try visibleAccess(to: root)
         var part = access.visiblePart(of: root)
@@ -13,16 +13,16 @@ extension AccessRules {
         return part
     }
 
-    /// - Throws: `.forbidden` when the user may read nothing.
+    /// - Throws: `.forbidden` if nothing is readable.
     func visibleAccess(to root: XMLElement) throws(CIBFailure) -> AccessTree {
         let access = try access(to: root)
         if access.isVisible { return access }
-        throw nothingPermitted(to: "read any of")
+        throw nothingPermitted(to: "read any part of")
     }
 }
 
 extension AccessTree {
-    /// - Precondition: the tree was made for this element.
+    /// - Precondition: The tree was built for this element.
     func visiblePart(of element: XMLElement) -> XMLElement {
         if isWhole { return element }
         var part = element

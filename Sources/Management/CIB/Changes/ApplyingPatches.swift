@@ -1,7 +1,8 @@
 internal import XMLTree
 
 extension CIBDocument {
-    /// The document as a patch makes it, as a person compares copies: nothing is checked, counted or signed.
+    /// Returns the CIB with a patch applied, for offline comparison. It does not validate the result, increment the
+    /// version or record an origin.
     package func patched(by patch: CIBPatch) throws(CIBFailure) -> CIBDocument {
         var result = self
         var trace = EditTrace()
@@ -11,10 +12,10 @@ extension CIBDocument {
 
     mutating func apply(_ patch: CIBPatch, _ trace: inout EditTrace) throws(CIBFailure) {
         if let source = patch.source, source != version {
-            throw CIBFailure(.patchMismatch, "the patch is for version \(source), the CIB is at \(version)")
+            throw CIBFailure(.patchMismatch, "the patch is for CIB version \(source), but the CIB is at version \(version)")
         }
         for change in patch.changes { try apply(change, &trace) }
-        // A patch that names its source says where it leads; otherwise the version is kept here alone.
+        // Only a patch with a source version may set the target version. Otherwise the version is incremented as usual.
         if patch.source != nil, let target = patch.target, target > version {
             version = target
             trace.noteReplacement(configuration: false, status: true)
@@ -45,7 +46,7 @@ extension CIBDocument {
             try removeElement(at: try resolve(text, &trace), &trace)
         case .move(let text, let position):
             let path = try resolve(text, &trace)
-            guard !path.isEmpty else { throw CIBFailure(.badRequest, "the root of a CIB cannot be moved") }
+            guard !path.isEmpty else { throw CIBFailure(.badRequest, "the root element of the CIB cannot be moved") }
             try chargeForReordering(at: path.dropLast(), &trace)
             let element = root.remove(at: path)
             try trace.budget.charge(4 * element.elementCount)
@@ -71,7 +72,7 @@ extension CIBDocument {
         }
     }
 
-    /// Among comments, a change of order rebuilds the list of all children.
+    /// Charges for a reordering, which rebuilds the whole child list if the parent contains comments.
     private func chargeForReordering(at parent: ArraySlice<Int>, _ trace: inout EditTrace) throws(CIBFailure) {
         let element = root.element(at: parent)
         try trace.budget.charge(element.children.count + (element.hasComments ? 4 * element.nodes.count : 0))
@@ -79,7 +80,7 @@ extension CIBDocument {
 
     private func resolve(_ text: String, _ trace: inout EditTrace) throws(CIBFailure) -> XMLIndexPath {
         guard let path = try PatchPath(text).resolve(in: root) else {
-            throw CIBFailure(.patchMismatch, "there is no element \(text) in the CIB")
+            throw CIBFailure(.patchMismatch, "element \(text) does not exist in the CIB")
         }
         try trace.budget.charge(path.reduce(32, +))
         return path
@@ -87,7 +88,7 @@ extension CIBDocument {
 }
 
 extension XMLElement {
-    /// Returns whether there was one.
+    /// Removes the comment at a position and returns whether there was one.
     fileprivate mutating func removeComment(at position: Int) -> Bool {
         var rest = nodes
         guard rest.indices.contains(position), rest.remove(at: position).isComment else { return false }
@@ -95,8 +96,8 @@ extension XMLElement {
         return true
     }
 
-    /// Sets and unsets attributes; returns an element of this name with those that changed, `nil` when none did. What
-    /// follows from the edits, `epoch` and `num_updates` of the root, is left out.
+    /// Sets and unsets attributes. Returns an element with only the changed attributes, or `nil` if none changed. The
+    /// root's `epoch` and `num_updates` are skipped, because they follow from the edits.
     fileprivate mutating func set(_ attributes: [CIBPatch.Attribute], isRoot: Bool) -> XMLElement? {
         var changed = XMLElement(name, ["id": id])
         var hasChanged = false

@@ -1,31 +1,31 @@
 internal import RegularExpressions
 package import XMLTree
 
-/// The limits of what clients may put into the CIB.
+/// The limits on what clients may store in the CIB.
 ///
-/// They are well below those of every reader (the XML parser, the messages between nodes, the scheduler's worker process, Pacemaker's
-/// libraries), so an accepted CIB can always be read again, also inside the envelope of a reply.
+/// They are well below the limits of every reader (the XML parser, inter-node messages, the scheduler worker and
+/// Pacemaker's libraries), so an accepted CIB can always be read back, even when wrapped in a reply.
 package enum CIBLimits {
-    /// Elements within elements, the root included.
+    /// The maximum nesting depth of elements, including the root.
     package static let depth = 100
-    /// Bytes of the CIB as indented text, without operation history and with every `id-ref` expanded. Escapes are not counted; they
-    /// can make the text six times as long.
+    /// The maximum size in bytes of the CIB as indented text, without operation history and with every `id-ref`
+    /// expanded. Escaping is not counted and can make the text up to six times longer.
     package static let size = 32 << 20
-    /// Bytes of the name of an element or attribute.
+    /// The maximum length in bytes of an element or attribute name.
     static let nameLength = 255
-    /// Bytes of an attribute's value, an element's text, or a comment.
+    /// The maximum length in bytes of an attribute value, element text or comment.
     static let valueLength = 4 << 20
-    /// Attributes of one element.
+    /// The maximum number of attributes per element.
     static let attributeCount = XMLLimits.untrustedAttributes
 
-    /// Checks an element that a client wants the cluster to keep, and everything below it.
+    /// Checks an element from a client, including its descendants, against the limits.
     ///
-    /// - Parameter ancestors: how many elements will be around it.
-    /// - Throws: `.malformed` with the limit that is exceeded.
+    /// - Parameter ancestors: The number of ancestors that the element will have.
+    /// - Throws: `.malformed`, naming the limit that is exceeded.
     package static func check(_ element: XMLElement, ancestors: Int, _ budget: inout WorkBudget) throws(CIBFailure) {
         do throws(CIBFailure) {
             guard ancestors < depth else { throw tooDeep }
-            // This pays for validating it, too.
+            // This charge also covers schema validation.
             try budget.charge(200)
             try check(name: element.name)
             try check(attributeCount: element.attributes.count)
@@ -44,7 +44,7 @@ package enum CIBLimits {
         try budget.charge(value.utf8.count * 16)
         let size: Int
         do { size = try BoundedPattern(value).size } catch .invalid {
-            return  // Matches nothing, as in Pacemaker.
+            return  // An invalid pattern matches nothing, as in Pacemaker.
         } catch { throw CIBFailure(.malformed, "\(name) \(error)") }
         try budget.charge(size)
     }
@@ -55,25 +55,26 @@ package enum CIBLimits {
     }
 
     static func check(text: String, _ budget: inout WorkBudget) throws(CIBFailure) {
-        // Text outside ASCII is normalised whenever it is compared.
+        // Non-ASCII text is expensive, because it is normalized on every comparison.
         try budget.charge(4 + (text.utf8Span.isKnownASCII ? 0 : 16 * text.utf8.count { $0 >= 0x80 }))
         guard text.utf8.count > valueLength else { return }
         throw CIBFailure(.malformed, "a value of \(text.utf8.count) bytes exceeds the limit of \(valueLength) bytes")
     }
 
-    /// Names with a namespace or outside ASCII are not read back as they were written, or not at all.
+    /// Rejects names that are too long, have a namespace or are not ASCII. Such names might not be read back unchanged.
     private static func check(name: String) throws(CIBFailure) {
         guard name.utf8.count <= nameLength else {
             throw CIBFailure(.malformed, "a name of \(name.utf8.count) bytes exceeds the limit of \(nameLength) bytes")
         }
         guard name.isXMLName, name != "xmlns", name.utf8.allSatisfy({ $0 < 0x80 && $0 != UInt8(ascii: ":") }) else {
             throw CIBFailure(
-                .malformed, "\"\(name)\" cannot be a name in the CIB: use ASCII letters, digits, \"_\", \"-\" and \".\""
+                .malformed, "\"\(name)\" is not a valid name in the CIB: use only ASCII letters, digits, \"_\", \"-\" and \".\""
             )
         }
     }
 
-    /// Checks how long libxml2 will take to validate a part of the CIB: quadratic in the number of an element's children.
+    /// Limits the time that libxml2 needs to validate part of the CIB, which is quadratic in an element's number of
+    /// children.
     ///
     /// The limit does not grow with the CIB, or a user could raise it step by step.
     static func checkValidationWork(of element: XMLElement, isRestricted: Bool) throws(CIBFailure) {
@@ -91,7 +92,8 @@ package enum CIBLimits {
                 + "Split it into smaller parts", elementID: largest.id)
     }
 
-    /// Checks the answer to a restricted user's query. Matches may contain each other, so it can be many times as large as the CIB.
+    /// Limits the size of a restricted user's query result. Matches can be nested, so the result can be many times
+    /// larger than the CIB.
     package static func checkAnswer(_ matches: [XMLElement], from root: XMLElement) throws(CIBFailure) {
         func size(of element: XMLElement) -> Int {
             element.attributes.reduce(16 + element.text.utf8.count) { $0 + 16 + $1.value.utf8.count }
@@ -104,7 +106,7 @@ package enum CIBLimits {
             total += size(of: match)
             if total > limit {
                 throw CIBFailure(
-                    .malformed, "the answer would exceed the limit of \(limit) bytes: select fewer elements")
+                    .malformed, "the query result would exceed the limit of \(limit) bytes: select fewer elements")
             }
         }
     }
@@ -113,11 +115,11 @@ package enum CIBLimits {
 }
 
 extension WorkBudget {
-    /// For one request of a client. It grows with the CIB, because most edits search it.
+    /// Creates the budget for one client request. It grows with the size of the CIB, because most edits search it.
     ///
     /// - Parameters:
-    ///   - isRestricted: whether access rules apply to the client.
-    ///   - factor: multiplies the limit.
+    ///   - isRestricted: Whether ACLs apply to the client.
+    ///   - factor: A multiplier for the limit.
     package init(forRequestOn root: XMLElement, isRestricted: Bool, factor: Int = 1) {
         let elements = root.elementCount
         self.init(steps: factor * (isRestricted ? 2_000_000 + 200 * elements : 100_000_000 + 5000 * elements))

@@ -1,51 +1,53 @@
 package import XMLTree
 
-/// Where in the CIB an operation works.
+/// The part of the CIB that an operation applies to.
 package enum CIBScope: Sendable, Equatable {
-    /// The whole document.
+    /// The whole CIB.
     case document
     case section(CIBSection)
-    /// The elements that an XPath expression selects; operations that need one element take the first.
+    /// The elements that an XPath expression selects. Operations on a single element use the first match.
     case xpath(String)
 }
 
-/// One edit of the CIB, with the meaning that cibadmin(8) gives it.
+/// One edit of the CIB, with the same semantics as in cibadmin(8).
 package enum CIBOperation: Sendable, Equatable {
-    /// Adds an element as last child of the scope. Fails with `.alreadyExists` when a child with the same name and id is there.
+    /// Appends an element to the scope's children. Fails with `.alreadyExists` if a child has the same name and ID.
     case create(XMLElement, in: CIBScope = .document)
-    /// Merges an element into the one of the same name and id, at any depth: attributes are set, children merged by name
-    /// and id or added. Without a match: added as child of the scope when `allowsCreation`, else `.notFound`.
+    /// Merges an element into the one with the same name and ID, at any depth. Attributes are set, and children are
+    /// merged by name and ID or added. If there is no match, the element is added to the scope if `allowsCreation` is
+    /// true, and otherwise the edit fails with `.notFound`.
     ///
-    /// An attribute value `"name++"` or `"name+=N"`, where `name` is the attribute's own, adds 1 or N to the present value.
+    /// The attribute value `"name++"` or `"name+=N"`, where `name` is the attribute's own name, adds 1 or N to the
+    /// current value.
     case modify(XMLElement, in: CIBScope = .document, allowsCreation: Bool = false)
-    /// Puts an element in place of the one of the same name and id. A root `cib` replaces the document and fails with
-    /// `.olderVersion` when its version is lower than the present one.
+    /// Replaces the element with the same name and ID. A `cib` element replaces the whole CIB, and fails with
+    /// `.olderVersion` if its version is lower than the current one.
     case replace(XMLElement, in: CIBScope = .document, allowsCreation: Bool = false)
-    /// Deletes the first element with the name and id (and all other attributes) of the given one. Nothing to delete is no
-    /// failure.
+    /// Deletes the first element that has the name and all attributes of the given one. It is not an error if none
+    /// matches.
     case delete(XMLElement, in: CIBScope = .document)
-    /// Deletes the first element that the expression selects, or all. Nothing to delete is no failure.
+    /// Deletes the first or all elements that the expression selects. It is not an error if none matches.
     case deleteMatching(xpath: String, all: Bool = false)
-    /// Empties configuration and status; raises `admin_epoch`.
+    /// Empties the configuration and status, and increments `admin_epoch`.
     case erase
-    /// Raises `epoch`, changes nothing else.
+    /// Increments `epoch` without changing anything else.
     case bump
-    /// States a newer schema (the newest known when `nil`), after checking that the document conforms to it.
+    /// Upgrades the CIB to a newer schema, or to `CIBDocument.defaultSchema` if the name is `nil`.
     case upgrade(to: String? = nil)
     /// Applies the changes of a patch.
     case patch(CIBPatch)
 }
 
-/// Who makes a change and when: written into the root at a change of the configuration (`update-origin`,
-/// `update-client`, `update-user`, `cib-last-written`).
+/// The source and time of a change. For a configuration change they are recorded in the root's `update-origin`,
+/// `update-client`, `update-user` and `cib-last-written`.
 package struct CIBOrigin: Sendable, Equatable {
     /// The name of the node where the request was made.
     package var node: String
-    /// The program, such as `crm` or `lockstepd`.
+    /// The client program, such as `crm` or `lockstepd`.
     package var client: String
     /// The name of the user.
     package var user: String
-    /// Seconds since 1970, by the clock of the node of the request; all replicas write this one time.
+    /// The time on the requesting node, in seconds since the epoch. All replicas record this same value.
     package var seconds: Int64
 
     package init(node: String, client: String, user: String, seconds: Int64) {
@@ -56,15 +58,15 @@ package struct CIBOrigin: Sendable, Equatable {
     }
 }
 
-/// Edits that are made together or not at all.
+/// A list of edits that are applied atomically.
 package struct CIBChange: Sendable, Equatable {
     package var operations: [CIBOperation]
-    /// When given, the change is made only if the document is at this version.
+    /// If set, the change is applied only if the CIB is at this version.
     package var expectedVersion: CIBVersion?
-    /// Whether somebody outside the cluster thought the edits up: they then leave alone what the cluster itself knows about its
-    /// nodes and resources.
+    /// Whether the edits come from a client. Such edits cannot alter the node and resource state that the cluster
+    /// maintains (see `ClusterFacts`).
     package var isFromClient: Bool
-    /// Whose access rules the change must obey, where they are in force; `nil`: nobody's.
+    /// The user whose ACLs apply if ACLs are enabled, or `nil` for unrestricted access.
     package var subject: AccessSubject?
     package var origin: CIBOrigin
 
@@ -80,19 +82,19 @@ package struct CIBChange: Sendable, Equatable {
     }
 }
 
-/// What a change did.
+/// The effects of a change.
 package struct CIBChangeSummary: Sendable, Equatable {
     /// The version after the change.
     package var version: CIBVersion
     package var changedConfiguration = false
     package var changedStatus = false
-    /// The ids of resources whose definition or recorded history the change touched, ascending, each once.
+    /// The sorted, unique IDs of the resources whose definition or history changed.
     package var resources: [String] = []
-    /// The ids (not names) of nodes whose `node_state` the change touched, ascending, each once.
+    /// The sorted, unique IDs (not names) of the nodes whose `node_state` changed.
     package var nodeStates: [String] = []
 
     package init(version: CIBVersion) { self.version = version }
 
-    /// Whether the document is the same as before.
+    /// Whether the change had no effect.
     package var isEmpty: Bool { !changedConfiguration && !changedStatus }
 }

@@ -1,9 +1,10 @@
 internal import XMLTree
 
 extension CIBPatch {
-    /// The difference between two documents: applied to `old` (status included) it gives `new`.
+    /// Creates the patch that turns `old` into `new`, including the status section.
     ///
-    /// Elements are the same when name and id are; those without id when they are in the same place among their like.
+    /// Elements are matched by name and ID. Elements without an ID are matched by their position among siblings of the
+    /// same name.
     package init(from old: CIBDocument, to new: CIBDocument) {
         self.init(source: old.version, target: new.version, changes: [])
         var builder = DifferenceBuilder()
@@ -18,7 +19,7 @@ private struct DifferenceBuilder {
     mutating func compare(_ old: XMLElement, _ new: XMLElement, path: String) {
         guard old != new else { return }
         compareAttributes(old, new, path: path)
-        // What is below elements that no path can tell apart is replaced together.
+        // If a path cannot distinguish the children, replace all of them.
         guard hasDistinctChildren(old), hasDistinctChildren(new) else {
             if old.nodes != new.nodes { replaceChildren(of: old, by: new, path: path) }
             return
@@ -65,12 +66,13 @@ private struct DifferenceBuilder {
 
     private mutating func replaceChildren(of old: XMLElement, by new: XMLElement, path: String) {
         for (index, node) in old.nodes.enumerated().reversed() where node.isComment { delete(node, path, index) }
-        // The first of its name (and id) is deleted each time, until none is left.
+        // Each deletion removes the first child with that name and ID, until none is left.
         for (index, child) in old.children.enumerated().reversed() { delete(.element(child), path, index) }
         for (index, node) in new.nodes.enumerated() { create(node, path, index) }
     }
 
-    /// Comments have no names, and so cannot move: what has another order goes and comes.
+    /// Compares children that include comments. Comments have no names and cannot be moved, so reordered nodes are
+    /// deleted and created again.
     private mutating func compareNodes(_ old: XMLElement, _ new: XMLElement, path: String) {
         let (before, after) = (old.nodes, new.nodes)
         let difference = after.map(key).difference(from: before.map(key))

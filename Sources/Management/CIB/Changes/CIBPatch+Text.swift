@@ -1,8 +1,8 @@
 internal import XMLTree
 
 extension CIBPatch {
-    /// The patch for people, in the form of the incumbents' tools: a line a change, `++` for what comes, `--` for what goes, `+`
-    /// for attributes, `+~` for what moves.
+    /// The patch in the human-readable format of Pacemaker's tools, with one line per change: `++` for additions, `--`
+    /// for deletions, `+` for attribute changes and `+~` for moves.
     package var text: String {
         var lines: [String] = []
         if let source, let target { lines += ["Diff: --- \(source) 2", "Diff: +++ \(target) (null)"] }

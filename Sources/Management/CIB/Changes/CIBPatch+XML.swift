@@ -1,13 +1,13 @@
 package import XMLTree
 
 extension CIBPatch {
-    /// Reads a patch as `crm_diff` writes it: an element `diff` of format 2.
+    /// Parses a patch as written by `crm_diff`: a `diff` element in format 2.
     ///
-    /// - Throws: `.patchMismatch` with the line of what cannot be understood.
+    /// - Throws: `.patchMismatch` with the line number of the invalid part.
     package init(_ element: XMLElement) throws(CIBFailure) {
         guard element.name == "diff", element["format"] == "2" else {
             throw CIBFailure(
-                .patchMismatch, "a patch is an element \"diff\" with format=\"2\"", line: Int(element.line))
+                .patchMismatch, "a patch must be a \"diff\" element with format=\"2\"", line: Int(element.line))
         }
         if let version = element.child("version") {
             source = try Self.version(version.child("source"))
@@ -24,9 +24,9 @@ extension CIBPatch {
         return try CIBDocument.version(of: element)
     }
 
-    /// The same with what changed elements look like afterwards, which the incumbent's programs want to read.
+    /// Returns the patch as XML with a `change-result` for each modified element, which Pacemaker clients expect.
     ///
-    /// - Parameter document: to which the patch leads.
+    /// - Parameter document: The CIB after the patch was applied.
     package func xml(resultingIn document: CIBDocument) -> XMLElement {
         var patch = xml
         for index in patch.children.indices where patch.children[index]["operation"] == "modify" {
@@ -40,7 +40,7 @@ extension CIBPatch {
         return patch
     }
 
-    /// The patch as an element `diff` of format 2.
+    /// The patch as a `diff` element in format 2.
     package var xml: XMLElement {
         var children: [XMLElement] = []
         if let source, let target {
@@ -60,18 +60,18 @@ extension CIBPatch {
 }
 
 extension CIBPatch.Change {
-    /// `nil` for a change that changes nothing.
+    /// Returns `nil` for a change that has no effect.
     fileprivate init?(_ element: XMLElement) throws(CIBFailure) {
         func failure(_ message: String) -> CIBFailure {
             CIBFailure(.patchMismatch, message, line: Int(element.line))
         }
         func position() throws(CIBFailure) -> Int {
             guard let text = element["position"], let value = Int(text), value >= 0 else {
-                throw failure("a change of a patch has no readable position")
+                throw failure("a change in the patch has a missing or invalid position")
             }
             return value
         }
-        guard let path = element["path"] else { throw failure("a change of a patch has no path") }
+        guard let path = element["path"] else { throw failure("a change in the patch has no path") }
         switch element["operation"] {
         case "create":
             if let created = element.children.first {
@@ -79,7 +79,7 @@ extension CIBPatch.Change {
             } else if let comment = element.comments.first {
                 self = .comment(path: path, position: try position(), comment)
             } else {
-                throw failure("a creation of a patch has no element")
+                throw failure("a create operation in the patch contains no element")
             }
         case "delete": self = .delete(path: path, position: element["position"].flatMap { Int($0) })
         case "move": self = .move(path: path, position: try position())
@@ -87,17 +87,17 @@ extension CIBPatch.Change {
             var attributes: [CIBPatch.Attribute] = []
             for change in element.child("change-list")?.children("change-attr") ?? [] {
                 guard let name = change["name"], name.isXMLName else {
-                    throw failure("an attribute of a patch has no readable name")
+                    throw failure("a change-attr in the patch has a missing or invalid name")
                 }
                 switch change["operation"] {
                 case "set": attributes.append(.init(name, change["value"] ?? ""))
                 case "unset": attributes.append(.init(name, nil))
-                case let other: throw failure("\"\(other ?? "")\" is neither set nor unset")
+                case let other: throw failure("unknown attribute operation \"\(other ?? "")\" in the patch: expected set or unset")
                 }
             }
             guard !attributes.isEmpty else { return nil }
             self = .modify(path: path, attributes)
-        case let other: throw failure("\"\(other ?? "")\" is not an operation of a patch")
+        case let other: throw failure("unknown operation \"\(other ?? "")\" in the patch")
         }
     }
 

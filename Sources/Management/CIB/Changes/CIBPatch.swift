@@ -1,13 +1,13 @@
 package import XMLTree
 
-/// The difference between two CIBs as a list of changes, in the form of Pacemaker's version 2 patches (`crm_diff`).
+/// The difference between two CIBs as a list of changes, in Pacemaker's version 2 patch format (`crm_diff`).
 package struct CIBPatch: Sendable, Equatable {
     package enum Change: Sendable, Equatable {
-        /// Inserts an element as child number `position` of the element at `path`.
+        /// Inserts an element at `position` among the children of the element at `path`.
         case create(path: String, position: Int, XMLElement)
-        /// Inserts a comment there. Comments count in positions, and a path calls them `comment`.
+        /// Inserts a comment in the same way. Comments count toward positions, and their path step is `comment`.
         case comment(path: String, position: Int, String)
-        /// Deletes the element at `path`. `position` is where among its siblings it was.
+        /// Deletes the element at `path`. `position` is its index among its siblings.
         case delete(path: String, position: Int?)
         /// Moves the element at `path` to `position` among its siblings.
         case move(path: String, position: Int)
@@ -22,7 +22,7 @@ package struct CIBPatch: Sendable, Equatable {
 
     package struct Attribute: Sendable, Equatable {
         package var name: String
-        /// `nil` unsets it.
+        /// The new value, or `nil` to unset the attribute.
         package var value: String?
 
         package init(_ name: String, _ value: String?) {
@@ -31,11 +31,11 @@ package struct CIBPatch: Sendable, Equatable {
         }
     }
 
-    /// The version the patch was made for; `nil` when it fits any.
+    /// The CIB version that the patch applies to, or `nil` if it applies to any.
     package var source: CIBVersion?
-    /// The version the document has afterwards.
+    /// The CIB version after the patch.
     package var target: CIBVersion?
-    /// In the order in which they are applied.
+    /// The changes in the order they are applied.
     package var changes: [Change]
 
     package init(source: CIBVersion? = nil, target: CIBVersion? = nil, changes: [Change]) {

@@ -1,20 +1,20 @@
 internal import ClusterTypes
 internal import XMLTree
 
-/// What the cluster itself knows and no person's document does: which nodes live, what they are called, and what runs there.
+/// The parts of the CIB that only the cluster may change: node membership, node names and operation history.
 ///
-/// A client may set transient attributes and tickets, forget the history of a configured resource (the nodes are then asked again), and
-/// forget a node that is gone. Whatever else its change did to these facts is undone together with the change, at the same place of the agreed
-/// order on every member; so no schedule ever sees a restored backup's belief.
+/// A client may set transient attributes and tickets, delete the history of a configured resource (which is then probed
+/// again), and remove a node that has left. Any other change to these parts is reverted as part of the same change,
+/// identically on every member. The scheduler therefore never sees stale status, such as that in a restored backup.
 ///
-/// - Source: what Pacemaker 2.1.5 arrives at some time after `cibadmin --replace`; it believes smaller changes, and then starts a
-///   running service again elsewhere.
+/// - Source: The state that Pacemaker 2.1.5 reaches some time after `cibadmin --replace`. It accepts smaller status
+///   edits, and may then start a running resource a second time on another node.
 struct ClusterFacts {
     private let before: CIBDocument
 
     init(_ document: CIBDocument) { before = document }
 
-    /// Puts the facts back where a client's edits touched them.
+    /// Reverts a client's edits to the protected parts.
     func restore(in document: inout CIBDocument, _ trace: inout EditTrace) throws(CIBFailure) {
         for name in ["have-quorum", "dc-uuid"] where document.root[name] != before.root[name] {
             document.root[name] = before.root[name]
@@ -23,10 +23,10 @@ struct ClusterFacts {
             let path = document.makePath(to: .status)
             document.root.edit(at: path[...]) { $0 = before.status }
         } else if trace.changedStatus {
-            // A patch can change the id of a state, which then is touched under its new id only.
+            // A patch can change a node state's ID, in which case the trace lists only the new ID.
             let present = Set(document.status.children("node_state").compactMap(\.id))
             let gone = before.status.children("node_state").compactMap(\.id).filter { !present.contains($0) }
-            // Each is looked for among all states.
+            // Each touched state requires a search through all states.
             try trace.budget.charge(
                 trace.nodeStates.count * (document.status.children.count + before.status.children.count))
             restoreStates(in: &document, trace.nodeStates.union(gone))
@@ -45,7 +45,7 @@ struct ClusterFacts {
         }
     }
 
-    // MARK: - States
+    // MARK: - Node states
 
     private func restoreStates(in document: inout CIBDocument, _ touched: Set<String>) {
         let path = document.makePath(to: .status)
@@ -65,13 +65,13 @@ struct ClusterFacts {
         }
     }
 
-    /// What becomes of a node's state when a client made `edited` of it.
+    /// Returns the `node_state` to keep after a client changed it to `edited`.
     private static func state(
         _ known: XMLElement?, after edited: XMLElement?, _ resources: XMLElement?
     ) -> XMLElement? {
         guard let edited else { return known.flatMap { $0.isMember ? $0 : nil } }
         guard var state = known else {
-            // Of a node that nothing is known about a client may set attributes.
+            // For an unknown node, a client may set only transient attributes.
             var state = edited
             state.attributes.removeAll { !["id", "uname", "remote_node"].contains($0.name) }
             state.children.removeAll { $0.name != "transient_attributes" }
@@ -89,8 +89,8 @@ struct ClusterFacts {
         return state
     }
 
-    /// The recorded history without what the client deleted of it. Nobody would look again for what is not configured: it stays
-    /// until the cluster has stopped it.
+    /// Returns the recorded history without the entries that the client deleted. A resource that is no longer
+    /// configured would not be probed again, so its history is kept until the cluster has stopped it.
     private static func history(
         _ known: XMLElement, after edited: XMLElement?, _ resources: XMLElement?
     ) -> XMLElement {
@@ -116,6 +116,6 @@ struct ClusterFacts {
 }
 
 extension XMLElement {
-    /// Whether a `node_state` is that of a member.
+    /// Whether this `node_state` belongs to a current cluster member.
     fileprivate var isMember: Bool { self["in_ccm"] == "true" }
 }

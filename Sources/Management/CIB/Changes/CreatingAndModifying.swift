@@ -13,7 +13,7 @@ extension CIBDocument {
             try trace.budget.charge(parent.children.count)
             guard !parent.children.contains(where: key.matches) else {
                 throw CIBFailure(
-                    .alreadyExists, "\(element.title) exists already in \(parent.title)", line: Int(element.line),
+                    .alreadyExists, "\(element.title) already exists in \(parent.title)", line: Int(element.line),
                     elementID: element.id)
             }
             parent.append(.element(element))
@@ -33,11 +33,11 @@ extension CIBDocument {
             if isChanged { trace.note(root, path, element) }
             return
         }
-        // A section that is not there yet is only empty.
+        // Treat a missing section as empty.
         let isSection = if case .section(let section) = scope { section.rawValue == element.name } else { false }
         guard allowsCreation || isSection else {
             throw CIBFailure(
-                .notFound, "there is no \(element.title) in \(scope.title)", line: Int(element.line),
+                .notFound, "\(element.title) does not exist in \(scope.title)", line: Int(element.line),
                 elementID: element.id)
         }
         try create(element.countedFromNothing, in: scope, &trace)
@@ -45,9 +45,9 @@ extension CIBDocument {
 }
 
 extension XMLElement {
-    /// Sets the attributes of `update` here and merges its children, by name and id. Returns whether anything changed.
+    /// Copies the attributes of `update` and merges its children by name and ID. Returns whether anything changed.
     ///
-    /// - Parameter path: where this element is in the document.
+    /// - Parameter path: The position of this element in the CIB.
     mutating func merge(_ update: XMLElement, at path: XMLIndexPath, _ trace: inout EditTrace) throws(CIBFailure)
         -> Bool
     {
@@ -83,7 +83,7 @@ extension XMLElement {
         return changed
     }
 
-    /// Adds those that are not there yet at the end. Returns whether there are any.
+    /// Appends the comments that are not present yet, and returns whether there were any.
     private mutating func merge(comments: [String], _ budget: inout WorkBudget) throws(CIBFailure) -> Bool {
         let present = Set(self.comments)
         try budget.charge(children.count + 4 * present.count)
@@ -94,12 +94,12 @@ extension XMLElement {
 }
 
 extension CIBScope {
-    /// How the scope is called in messages.
+    /// The name of the scope in messages.
     var title: String {
         switch self {
         case .document: "the CIB"
         case .section(let section): "section \(section.rawValue)"
-        case .xpath(let expression): "what \"\(expression)\" selects"
+        case .xpath(let expression): "the element selected by \"\(expression)\""
         }
     }
 }

@@ -1,25 +1,25 @@
 internal import XMLTree
 
-/// Measures a CIB as its readers see it: with a copy of the definition in place of every `id-ref`.
+/// Measures the size and depth of a CIB with every `id-ref` expanded, which is how its readers see it.
 ///
-/// A few references that refer to each other would otherwise expand without end on every node.
+/// Without this check, a few references to each other could expand without limit on every node.
 struct DocumentExtent {
     private struct Extent {
         var bytes: Int
-        /// Levels of elements, its own included.
+        /// The number of element levels, including the element itself.
         var height = 1
     }
 
     private let root: XMLElement
     private let expandsReferences: Bool
-    /// By id; collected at the first reference.
+    /// The elements by ID, collected when the first reference is found.
     private var definitions: [String: XMLElement]?
     private var extents: [String: Extent] = [:]
 
-    /// Checks what a client's edits made of a document. One that was beyond the limits before may still shrink.
+    /// Checks the CIB after a client's edits. A CIB that already exceeded the limits is allowed to shrink.
     ///
-    /// - Complexity: linear in the size of the document without its operation history.
-    /// - Throws: `.malformed` with the limit that is exceeded.
+    /// - Complexity: Linear in the size of the CIB without its operation history.
+    /// - Throws: `.malformed`, naming the limit that is exceeded.
     static func check(_ root: XMLElement, madeFrom before: XMLElement) throws(CIBFailure) {
         do { _ = try size(of: root) } catch {
             guard (try? size(of: before)) == nil, let old = try? size(of: before, expanding: false),
@@ -28,7 +28,7 @@ struct DocumentExtent {
         }
     }
 
-    /// - Parameter expanding: `false` measures the text as it is, without limits.
+    /// - Parameter expanding: Pass `false` to measure without expanding references or enforcing limits.
     static func size(of root: XMLElement, expanding: Bool = true) throws(CIBFailure) -> Int {
         var measure = DocumentExtent(root: root, expandsReferences: expanding)
         return try measure.extent(of: root, ancestors: 0).bytes

@@ -1,37 +1,37 @@
 internal import XMLTree
 
-/// Collects what the edits of a change touched, and holds them to their limits.
+/// Records what the edits of a change affect, and enforces their limits.
 struct EditTrace {
-    /// Whether `CIBLimits` apply: to the edits of clients, not to what the daemon records.
+    /// Whether `CIBLimits` apply. They apply to client edits but not to the daemon's own updates.
     let isLimited: Bool
     var budget: WorkBudget
-    /// Whether `HiddenContent` was taken from the document.
+    /// Whether `HiddenContent` was removed from the CIB.
     var hasHiddenContent = false
     private(set) var changedConfiguration = false
     private(set) var changedStatus = false
-    /// Whether the status section was put in place, or deleted, as a whole.
+    /// Whether the whole status section was replaced or deleted.
     private(set) var replacedStatus = false
-    /// Where elements are, while one edit works on the document itself; `nil` for edits of a draft.
+    /// The position cache during an in-place edit, or `nil` when editing a copy.
     var places: SiblingPlaces?
     private var resources: Set<String> = []
     private(set) var nodeStates: Set<String> = []
 
-    /// - Parameter budget: `nil` for edits without any limits.
+    /// - Parameter budget: The work budget, or `nil` to disable all limits.
     init(budget: WorkBudget? = nil) {
         isLimited = budget != nil
         self.budget = budget ?? .unlimited
     }
 
-    /// Checks an element before it enters the document below that many others, so that no draft is ever too deep to be walked.
+    /// Checks an element before it is inserted at the given depth, so that a draft never becomes too deep to traverse.
     mutating func admit(_ element: XMLElement, ancestors: Int) throws(CIBFailure) {
         if isLimited { try CIBLimits.check(element, ancestors: ancestors, &budget) }
     }
 
-    /// Notes an edit of the element at the end of `path`, and of what is below it in `edited`.
+    /// Records an edit of the element at `path` and of its descendants in `edited`.
     mutating func note(_ root: XMLElement, _ path: XMLIndexPath, _ edited: XMLElement) {
         var current = root
         for (depth, index) in path.enumerated() {
-            guard index < current.children.count else { break }  // The end of the path, just deleted.
+            guard index < current.children.count else { break }  // The last element of the path was just deleted.
             current = current.children[index]
             if depth == 0 { noteSection(current.name) }
             noteID(current)
@@ -40,7 +40,7 @@ struct EditTrace {
         edited.forEachDescendant { noteID($0) }
     }
 
-    /// The root carries versions and facts about the cluster; only its language belongs to the configuration.
+    /// Records an edit of the root. Only its schema and feature set attributes count as configuration.
     private mutating func noteRoot(_ edited: XMLElement) {
         if edited["validate-with"] != nil || edited["crm_feature_set"] != nil { changedConfiguration = true }
         changedStatus = true
@@ -61,16 +61,16 @@ struct EditTrace {
         }
     }
 
-    /// Notes that an element took the place of another, or of none, or went away.
+    /// Records that an element was replaced, inserted or deleted.
     mutating func noteReplacement(_ root: XMLElement, _ path: XMLIndexPath, _ element: XMLElement) {
         if path.count == 1, element.name == "status" { replacedStatus = true }
         note(root, path, element)
     }
 
-    /// Notes that the whole document was replaced, whatever that changed.
+    /// Records that the whole CIB was replaced, even if its content is unchanged.
     mutating func noteNewDocument() { replacedStatus = true }
 
-    /// Notes that configuration or status changed as a whole.
+    /// Records that the configuration or status changed as a whole.
     mutating func noteReplacement(configuration: Bool, status: Bool) {
         changedConfiguration = changedConfiguration || configuration
         changedStatus = changedStatus || status

@@ -1,6 +1,6 @@
 internal import XMLTree
 
-/// What tells an element among its siblings: its name with its `id`, or with the `id-ref` of an element used elsewhere.
+/// Identifies an element among its siblings by its name and its `id` or `id-ref`.
 struct ElementKey: Hashable {
     let name: String
     let id: String?
@@ -18,7 +18,7 @@ struct ElementKey: Hashable {
         reference = nil
     }
 
-    /// Reads only as many attributes as it must: this runs once for every sibling.
+    /// Reads as few attributes as possible, because it runs once for every sibling.
     func matches(_ element: XMLElement) -> Bool {
         guard element.name == name, element.id == id else { return false }
         return id != nil || element["id-ref"] == reference
@@ -26,10 +26,10 @@ struct ElementKey: Hashable {
 }
 
 extension XMLElement {
-    /// The way to the first element, here or below, that satisfies the condition. The children of an element are tried
-    /// before what is below them: what callers look for is mostly near.
+    /// Returns the path to the first matching element, searching this element and its descendants. Children are tested
+    /// before deeper descendants, because the target is usually near the top.
     ///
-    /// - Parameter steps: what one test of the condition is charged.
+    /// - Parameter steps: The work charged for each test of the condition.
     func firstPath(
         steps: Int = 1, _ budget: inout WorkBudget, where condition: (XMLElement) -> Bool
     ) throws(CIBFailure) -> XMLIndexPath? {
@@ -58,12 +58,12 @@ extension XMLElement {
 }
 
 extension XMLElement {
-    /// How an element is called in messages: `primitive id="a"`.
+    /// The name of the element in messages, such as `primitive id="a"`.
     var title: String { name + (id.map { " id=\"\($0)\"" } ?? "") }
 }
 
 extension CIBSection {
-    /// The section in which elements of that name stand, directly below the section's element.
+    /// Returns the section whose direct children have the given element name.
     static func home(ofElementNamed name: String) -> CIBSection? {
         switch name {
         case "cluster_property_set": .clusterOptions
@@ -79,7 +79,7 @@ extension CIBSection {
         }
     }
 
-    /// The section around this one.
+    /// The section that contains this one.
     private var parent: CIBSection? {
         switch self {
         case .configuration, .status: nil

@@ -2,10 +2,11 @@ package import ClusterTypes
 internal import XMLTree
 
 extension CIBDocument {
-    /// The edits that make the section `nodes` call these nodes what they are called; none when it does.
+    /// Returns the edits that make the `nodes` section match the given node IDs and names.
     ///
-    /// An entry that has a node's name and another id, as in a document of another cluster, is that node's and keeps its
-    /// attributes: what people set, they set for a name. An entry with its id and a name that nobody has is renamed.
+    /// An entry with a node's name but a different ID, as in a CIB from another cluster, is given the node's ID and
+    /// keeps its attributes, because administrators set attributes by node name. An entry with a node's ID and an
+    /// unused name is renamed.
     package func corrections(of nodes: [NamedNode]) -> [CIBOperation] {
         let entries = section(.nodes)?.children("node") ?? []
         var unclaimed = Array(entries.indices)
@@ -13,7 +14,7 @@ extension CIBDocument {
             guard let position = unclaimed.firstIndex(where: { isMeant(entries[$0]) }) else { return nil }
             return entries[unclaimed.remove(at: position)]
         }
-        // Names first, so that no entry is taken from the node that it names.
+        // Match by name first, so that an ID match cannot take another node's entry.
         let named = nodes.map { node in claim { NodeName(node.name).matches($0["uname"]) } }
         var (deletions, others): ([CIBOperation], [CIBOperation]) = ([], [])
         for (node, entry) in zip(nodes, named) {

@@ -1,14 +1,14 @@
 internal import XMLTree
 
-/// The way to an element as patches write it: `/cib/configuration/resources/primitive[@id='a']`.
+/// An element path as used in patches, such as `/cib/configuration/resources/primitive[@id='a']`.
 ///
-/// Each step is a name, with an id where the element has one. That is a small part of XPath, resolved here directly.
+/// Each step is an element name with an optional ID. This small subset of XPath is resolved directly.
 struct PatchPath {
     struct Step: Equatable {
         var name: String
         var id: String?
 
-        /// The first child, from one on, that the step leads to.
+        /// Returns the index of the first child at or after `start` that matches the step.
         fileprivate func next(in children: [XMLElement], from start: Int = 0) -> Int? {
             children[start...].firstIndex { $0.name == name && (id == nil || $0.id == id) }
         }
@@ -16,18 +16,18 @@ struct PatchPath {
 
     let steps: [Step]
 
-    /// The step to a comment, which its position tells from others.
+    /// The path step for a comment. Comments are distinguished by position.
     static let comment = "/comment"
 
-    /// - Throws: `.patchMismatch` when the text is not of that form.
+    /// - Throws: `.patchMismatch` if the text is not a valid path.
     init(_ text: String) throws(CIBFailure) {
         guard let steps = Self.steps(of: text) else {
-            throw CIBFailure(.patchMismatch, "\"\(text)\" is not the path of an element")
+            throw CIBFailure(.patchMismatch, "\"\(text)\" is not a valid element path")
         }
         self.steps = steps
     }
 
-    /// An XPath expression that is of that form, and so selects what the path leads to; `nil` for others.
+    /// Creates a path from an XPath expression, or returns `nil` if the expression is not in the supported subset.
     init?(xpath: String) {
         let text = xpath.utf8
         guard text.count <= 4096, text.last != UInt8(ascii: "/"), !text.contains(0), let steps = Self.steps(of: xpath),
@@ -62,18 +62,18 @@ struct PatchPath {
         return steps
     }
 
-    /// Whether it leads to something below the element of a section.
+    /// Whether the path leads to a descendant of a section's element.
     func leadsInto(_ section: CIBSection) -> Bool {
         steps.count > section.path.count + 1 && steps.dropFirst().starts(with: section.path) { $0.name == $1 }
     }
 
-    /// Where the element is below `root`; `nil` when there is none. Of several that a step could mean, it means the first.
+    /// Returns the position of the element below `root`, or `nil` if it does not exist. Each step uses its first match.
     func resolve(in root: XMLElement) -> XMLIndexPath? {
         var places: SiblingPlaces?
         return resolve(in: root, &places)
     }
 
-    /// The same with what is known of the document.
+    /// Resolves the path using a position cache.
     func resolve(in root: XMLElement, _ places: inout SiblingPlaces?) -> XMLIndexPath? {
         guard let first = steps.first, first.next(in: [root]) != nil else { return nil }
         var path: XMLIndexPath = []
@@ -92,7 +92,7 @@ struct PatchPath {
         return path
     }
 
-    /// Where all elements are that the path can mean, as an XPath expression does, in document order.
+    /// Returns the positions of all matching elements in document order, as XPath would.
     func all(in root: XMLElement, _ budget: inout WorkBudget) throws(CIBFailure) -> [XMLIndexPath] {
         guard let first = steps.first, first.next(in: [root]) != nil else { return [] }
         var found: [XMLIndexPath] = [[]]
@@ -112,7 +112,7 @@ struct PatchPath {
         return found
     }
 
-    /// The text of the step to an element.
+    /// Returns the path step for an element.
     static func text(of element: XMLElement) -> String {
         guard let id = element.id else { return "/" + element.name }
         let quote = id.contains("'") ? "\"" : "'"

@@ -19,7 +19,7 @@ extension CIBDocument {
         }
         guard allowsCreation else {
             throw CIBFailure(
-                .notFound, "there is no \(element.title) in \(scope.title)", line: Int(element.line),
+                .notFound, "\(element.title) does not exist in \(scope.title)", line: Int(element.line),
                 elementID: element.id)
         }
         try create(element, in: scope, &trace)
@@ -28,7 +28,7 @@ extension CIBDocument {
     private mutating func put(_ element: XMLElement, at path: XMLIndexPath, _ trace: inout EditTrace) throws(CIBFailure)
     {
         guard !path.isEmpty else {
-            throw CIBFailure(.badRequest, "the root of a CIB can only be replaced by an element \"cib\"")
+            throw CIBFailure(.badRequest, "the root element of the CIB can only be replaced by a \"cib\" element")
         }
         try trace.admit(element, ancestors: path.count)
         trace.places?.forget(below: path.dropLast())
@@ -42,7 +42,8 @@ extension CIBDocument {
         trace.noteReplacement(root, path, element)
     }
 
-    /// Takes the whole document, or the section of the scope, from another CIB. A CIB without status leaves ours alone.
+    /// Replaces the whole CIB, or the scope's section, with that of another CIB. If the new CIB has no status section,
+    /// the current one is kept.
     private mutating func replaceFromDocument(
         _ element: XMLElement, in scope: CIBScope, _ trace: inout EditTrace
     ) throws(CIBFailure) {
@@ -50,25 +51,25 @@ extension CIBDocument {
         case .document: try replaceAll(with: element, &trace)
         case .section(let section):
             guard let replacement = try CIBDocument(element).section(section) else {
-                throw CIBFailure(.badRequest, "the given CIB has no section \(section.rawValue)")
+                throw CIBFailure(.badRequest, "the new CIB has no \(section.rawValue) section")
             }
             try put(replacement, at: makePath(to: section), &trace)
         case .xpath(let expression):
-            throw CIBFailure(.badRequest, "a whole CIB cannot take the place of what \"\(expression)\" selects")
+            throw CIBFailure(.badRequest, "a whole CIB cannot replace the element selected by \"\(expression)\"")
         }
     }
 
     private mutating func replaceAll(with element: XMLElement, _ trace: inout EditTrace) throws(CIBFailure) {
         try trace.admit(element, ancestors: 0)
         var replacement = try CIBDocument(element)
-        // The status is the cluster's own: that it has changed since somebody took the document to edit it is no conflict.
+        // The cluster owns the status, so status changes made since the client read the CIB are not a conflict.
         if replacement.version.sameConfiguration(as: version) {
             replacement.version = max(replacement.version, version)
         }
         guard replacement.version >= version else {
             throw CIBFailure(
                 .olderVersion,
-                "the given CIB has version \(replacement.version), older than the present one, \(version)",
+                "the new CIB (version \(replacement.version)) is older than the current CIB (version \(version))",
                 line: Int(element.line))
         }
         if element.child("status") == nil { replacement.setStatus(status) }
@@ -92,7 +93,7 @@ extension CIBDocument {
         if let rest = try root.element(at: start).firstPath(
             steps: steps, &trace.budget, where: { $0.satisfies(element) })
         {
-            // What is the scope itself is not deleted, unless an expression names it.
+            // The scope element itself is deleted only if an XPath expression selected it.
             if rest.isEmpty, !scope.isExpression { return }
             try removeElement(at: start + rest, &trace)
         }
@@ -104,12 +105,12 @@ extension CIBDocument {
             return try removeElement(at: path, &trace)
         }
         let found = try paths(matching: xpath, &trace)
-        // From the end, so that the paths before stay right; an element inside a deleted one is deleted first.
+        // Delete in reverse order, so that earlier paths stay valid and descendants go before their ancestors.
         for path in all ? found.reversed() : Array(found.prefix(1)) { try removeElement(at: path, &trace) }
     }
 
     mutating func removeElement(at path: XMLIndexPath, _ trace: inout EditTrace) throws(CIBFailure) {
-        guard !path.isEmpty else { throw CIBFailure(.badRequest, "the root of a CIB cannot be deleted") }
+        guard !path.isEmpty else { throw CIBFailure(.badRequest, "the root element of the CIB cannot be deleted") }
         if trace.isLimited { try trace.budget.charge(root.removalSteps(at: path)) }
         trace.places?.forget(below: path.dropLast())
         let removed = root.element(at: path)
@@ -119,7 +120,7 @@ extension CIBDocument {
 }
 
 extension XMLElement {
-    /// The later siblings move up, and the comments before the element join those behind it.
+    /// Returns the work needed for a removal, which shifts the later siblings and merges the adjacent comments.
     fileprivate func removalSteps(at path: XMLIndexPath) -> Int {
         let (parent, index) = (element(at: path.dropLast()), path.last ?? 0)
         let later = parent.children[index...].dropFirst()
@@ -128,7 +129,8 @@ extension XMLElement {
 }
 
 extension CIBScope {
-    /// Whether a whole section is, or is part of, what the scope names. Else a slip would empty what nobody spoke of.
+    /// Whether the scope is or contains a section. This prevents a mistaken request from emptying a section outside its
+    /// scope.
     fileprivate func holds(_ section: CIBSection) -> Bool {
         switch self {
         case .document: true

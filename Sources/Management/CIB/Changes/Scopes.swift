@@ -1,7 +1,7 @@
 internal import XMLTree
 
 extension CIBDocument {
-    /// Where the element of a section is; `nil` when the CIB has none.
+    /// Returns the path of a section, or `nil` if the CIB does not have it.
     func path(of section: CIBSection) -> XMLIndexPath? {
         var path: XMLIndexPath = []
         var element = root
@@ -13,7 +13,7 @@ extension CIBDocument {
         return path
     }
 
-    /// Where the element of a section is, made when there is none.
+    /// Returns the path of a section, creating the section if necessary.
     mutating func makePath(to section: CIBSection) -> XMLIndexPath {
         if let path = path(of: section) { return path }
         var path: XMLIndexPath = []
@@ -27,7 +27,7 @@ extension CIBDocument {
         return path
     }
 
-    /// Where the scope is; for an expression, the first element it selects. `nil` when there is no such element.
+    /// Returns the path of the scope, or `nil` if it does not exist. For an XPath expression this is the first match.
     func path(of scope: CIBScope, _ trace: inout EditTrace) throws(CIBFailure) -> XMLIndexPath? {
         switch scope {
         case .document: return []
@@ -36,19 +36,21 @@ extension CIBDocument {
         }
     }
 
-    /// Where the first element with a key is, in the scope or below it.
+    /// Returns the path of the first element with a key, searching the scope and its descendants.
     func path(of key: ElementKey, in scope: CIBScope, _ trace: inout EditTrace) throws(CIBFailure) -> XMLIndexPath? {
         guard let start = try path(of: scope, &trace) else { return nil }
         return try root.element(at: start).firstPath(&trace.budget, where: key.matches).map { start + $0 }
     }
 
-    /// Conditions see only what the user may read: otherwise the success of an edit would spell out hidden ids letter by letter.
+    /// Evaluates XPath against only what the user may read. Otherwise the success of an edit could reveal hidden IDs
+    /// one character at a time.
     func paths(matching xpath: String, _ trace: inout EditTrace) throws(CIBFailure) -> [XMLIndexPath] {
         let omits = trace.hasHiddenContent
         return try root.paths(matching: xpath, &trace.budget) { omits && $0.isOmitted }
     }
 
-    /// Where an element becomes a child: the scope; in the whole document, the section that such elements have.
+    /// Returns the parent for a new element. This is the scope or, if the scope is the whole CIB, the section that such
+    /// elements belong in.
     mutating func pathOfParent(for element: XMLElement, in scope: CIBScope, _ trace: inout EditTrace) throws(CIBFailure)
         -> XMLIndexPath
     {
@@ -56,7 +58,7 @@ extension CIBDocument {
         case .document:
             guard let section = CIBSection.home(ofElementNamed: element.name) else {
                 throw CIBFailure(
-                    .badRequest, "\(element.title) has no place of its own in a CIB: name a section or an XPath",
+                    .badRequest, "cannot determine where \(element.title) belongs in the CIB: specify a section or an XPath",
                     line: Int(element.line), elementID: element.id)
             }
             return makePath(to: section)
@@ -71,9 +73,10 @@ extension CIBDocument {
 }
 
 extension XMLElement {
-    /// Where the elements are that an XPath expression selects, in document order, with this element as the root.
+    /// Returns the paths of the elements that an XPath expression selects, in document order, with this element as the
+    /// root.
     ///
-    /// - Parameter isOmitted: selects elements that only a path of exact names and ids reaches.
+    /// - Parameter isOmitted: Identifies elements that can be reached only by a path of exact names and IDs.
     func paths(
         matching xpath: String, _ budget: inout WorkBudget, omitting isOmitted: (XMLElement) -> Bool = { _ in false }
     ) throws(CIBFailure) -> [XMLIndexPath] {

@@ -1,6 +1,6 @@
 internal import XMLTree
 
-/// Which elements clients may add to the status section, which no schema checks.
+/// Restricts the elements that clients may add to the status section, which the schema does not cover.
 enum StatusShape {
     private static let permittedChildren: [String: Set<String>] = [
         "status": ["node_state", "tickets"],
@@ -10,9 +10,9 @@ enum StatusShape {
         "tickets": ["ticket_state", "instance_attributes"],
     ]
 
-    /// Checks what is new in an element of the status section, or in the section itself.
+    /// Checks the new descendants of the status section or of an element in it.
     ///
-    /// - Throws: `.schemaViolation` with the element that does not belong there.
+    /// - Throws: `.schemaViolation`, naming the element that is not allowed.
     static func check(_ element: XMLElement, madeFrom before: XMLElement?) throws(CIBFailure) {
         if element == before { return }
         var rest = Dictionary(grouping: (before?.children ?? []).reversed(), by: ElementKey.init)
@@ -24,10 +24,10 @@ enum StatusShape {
                     throw failure("\(child.name) cannot be added to \(element.name) in the status section", child)
                 }
                 guard child.name != "node_state" || child.id.map({ states.insert($0).inserted }) == true else {
-                    throw failure("a node_state needs an id that no other has", child)
+                    throw failure("a node_state must have a unique id", child)
                 }
             }
-            // `ClusterFacts` lets nothing but deletions through to the history.
+            // `ClusterFacts` already reverts all history changes except deletions.
             if child.name != "lrm" { try check(child, madeFrom: former) }
         }
     }

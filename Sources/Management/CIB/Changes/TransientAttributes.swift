@@ -1,7 +1,7 @@
 package import XMLTree
 
 extension CIBOperation {
-    /// Sets an attribute that a node has until it leaves, or with `nil` removes it.
+    /// Returns the edit that sets a transient node attribute, or removes it if the value is `nil`.
     package static func transientAttribute(_ name: String, _ value: String?, ofNode id: String) -> CIBOperation {
         guard let value else {
             let pair = XMLElement("nvpair", ["id": "status-\(id)-\(TransientAttributes.identifier(name))"])
@@ -13,18 +13,18 @@ extension CIBOperation {
     }
 }
 
-/// How the status section holds the attributes that a node has until it leaves.
+/// The representation of transient node attributes in the status section.
 ///
-/// - Source: behaviour of Pacemaker 2.1.5.
+/// - Source: The behavior of Pacemaker 2.1.5.
 package enum TransientAttributes {
-    /// `transient_attributes` with one attribute; one without value was removed.
+    /// Returns a `transient_attributes` element with one attribute. An attribute without a value has been removed.
     package static func element(_ name: String, _ value: String?, ofNode id: String) -> XMLElement {
         let pair = XMLElement("nvpair", ["id": "status-\(id)-\(identifier(name))", "name": name, "value": value])
         let set = XMLElement("instance_attributes", ["id": "status-\(id)"], children: [pair])
         return XMLElement("transient_attributes", ["id": id], children: [set])
     }
 
-    /// A name as part of an XML id: what may not stand there becomes a full stop.
+    /// Makes a name usable in an XML ID by replacing invalid characters with periods.
     package static func identifier(_ name: String) -> String {
         String(
             name.unicodeScalars.map { scalar in

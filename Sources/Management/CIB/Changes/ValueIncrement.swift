@@ -1,15 +1,15 @@
 internal import XMLTree
 
-/// A value that counts from the one that is there: `SUBJECT++` or `SUBJECT+=N`, where the subject is the name of what changes.
+/// An increment of an existing value, written `NAME++` or `NAME+=N`, where NAME is the name of the value being changed.
 ///
-/// It travels as it is and counts where every member takes the change in: so of many at once none is lost.
+/// It is sent unevaluated and applied by every member in agreed order, so concurrent increments are never lost.
 ///
-/// - Source: Pacemaker Administration, "crm_attribute"; behaviour of Pacemaker 2.1.5.
+/// - Source: Pacemaker Administration, "crm_attribute"; the behavior of Pacemaker 2.1.5.
 package struct ValueIncrement: Sendable, Equatable {
     private static let infinity = 1_000_000
     package var step: Int
 
-    /// `nil` for a value that says itself what to set.
+    /// Returns `nil` if the text is a literal value rather than an increment.
     package init?(_ text: String, of subject: String) {
         guard text.utf8.count > subject.utf8.count + 1, text.utf8.starts(with: subject.utf8) else { return nil }
         let rest = text.dropFirst(subject.count)
@@ -17,15 +17,15 @@ package struct ValueIncrement: Sendable, Equatable {
         self.step = step
     }
 
-    /// How an attribute of the document says it: elements hold values in an attribute of that name.
+    /// The increment as written in the `value` attribute of a CIB element.
     package var text: String { "value+=\(step)" }
 
-    /// What a text sets: the sum when it is an increment, else itself.
+    /// Returns the new value: the sum if the text is an increment, and otherwise the text itself.
     package static func value(_ text: String, of subject: String, from present: String?) -> String {
         ValueIncrement(text, of: subject)?.applied(to: present) ?? text
     }
 
-    /// The new value: what there was (0 when it is no number) and the step, at most infinity.
+    /// Adds the step to the current value, treating a non-numeric value as 0. The result is capped at INFINITY.
     package func applied(to present: String?) -> String {
         if present == "INFINITY" || step >= Self.infinity { return "INFINITY" }
         let (sum, overflow) = (present.flatMap { Int($0) } ?? 0).addingReportingOverflow(step)
@@ -34,7 +34,7 @@ package struct ValueIncrement: Sendable, Equatable {
 }
 
 extension XMLElement.Attribute {
-    /// The value to set, counted when it is an increment.
+    /// Returns the value to set, evaluating it if it is an increment.
     func counted(from present: String?) -> String { ValueIncrement.value(value, of: name, from: present) }
 }
 
@@ -43,8 +43,8 @@ extension XMLElement {
         attributes.contains { ValueIncrement($0.value, of: $0.name) != nil } || children.contains(where: \.hasIncrement)
     }
 
-    /// The element as it is where there was none: increments in it count from nothing. Nearly none has any, and then it is not copied:
-    /// every first result of an operation comes this way.
+    /// The element with its increments applied to zero, for use when it is newly created. An element without increments
+    /// is not copied, because every first operation result passes through here.
     var countedFromNothing: XMLElement {
         guard hasIncrement else { return self }
         var result = self

@@ -1,7 +1,7 @@
 package import XMLTree
 
 extension CIBDocument {
-    /// The element as it is written to disk: without status section, `num_updates` 0, as the incumbents write it.
+    /// The CIB as it is written to disk. As in Pacemaker, it has no status section and `num_updates` is 0.
     package var storageForm: XMLElement {
         var element = root
         element.removeChildren { $0.name == "status" }
@@ -9,7 +9,7 @@ extension CIBDocument {
         return element
     }
 
-    /// The MD5 digest of the whole document, status included: whether two replicas are equal.
+    /// The MD5 digest of the whole CIB including status, used to check whether two replicas are equal.
     package var replicaDigest: String { root.replicaDigest }
 }
 
@@ -28,9 +28,10 @@ extension XMLElement {
     }
 }
 
-/// The MD5 digest of a CIB without who changed it and when, as 32 hexadecimal digits: what `cibadmin --md5-sum-versioned` prints.
+/// Returns the hexadecimal MD5 digest of a CIB without its origin attributes, as printed by `cibadmin
+/// --md5-sum-versioned`.
 ///
-/// - Source: behaviour of Pacemaker 2.1.5.
+/// - Source: The behavior of Pacemaker 2.1.5.
 package func versionedDigest(of root: XMLElement) -> String { root.withoutOrigins.replicaDigest }
 
 extension XMLElement {
@@ -43,8 +44,8 @@ extension XMLElement {
     }
 }
 
-/// The MD5 digest of a CIB as it stands in a file, as 32 hexadecimal digits: what `cibadmin --md5-sum` prints and
-/// `cib.xml.sig` holds.
+/// Returns the hexadecimal MD5 digest of a stored CIB, as printed by `cibadmin --md5-sum` and kept in `cib.xml.sig`.
 ///
-/// - Source: found by experiment: the element without white space between elements, after a space, before a newline.
+/// - Source: Determined by experiment. The input is a space, the XML without whitespace between elements, and a
+///   newline.
 package func storageDigest(of root: XMLElement) -> String { root.storageDigest }

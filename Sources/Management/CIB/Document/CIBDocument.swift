@@ -1,23 +1,23 @@
 package import XMLTree
 
-/// The cluster information base: configuration and status of a cluster, as a value.
+/// The Cluster Information Base (CIB), which holds a cluster's configuration and status.
 ///
-/// Always holds a root `cib` with a readable version, a `configuration` with its four required sections, and a `status`.
-/// Copies share storage; edits happen in place along one path of the tree.
+/// It always has a `cib` root with a valid version, a `configuration` with its four required sections, and a `status`.
+/// Copies share storage, and an edit copies only one path of the tree.
 ///
 /// - Source: Pacemaker Explained, "Cluster-Wide Configuration".
 package struct CIBDocument: Sendable, Equatable {
-    /// The element `cib`. Edited through `apply` only, so that the version keeps step.
+    /// The `cib` element. It is changed only through `apply`, which keeps the version up to date.
     package internal(set) var root: XMLElement { didSet { places = SiblingPlaces() } }
-    /// Who edits the root so that they still hold puts them back.
+    /// The position cache. Changing `root` resets it, so an edit that keeps it valid must restore it.
     var places = SiblingPlaces()
 
-    /// The feature set that a CIB made here states: that of Pacemaker 2.1.5.
+    /// The feature set of a new CIB, which is that of Pacemaker 2.1.5.
     package static let featureSet = "3.16.1"
-    /// The schema that a CIB made here is written in.
+    /// The schema of a new CIB.
     package static let defaultSchema = "pacemaker-3.9"
 
-    /// A CIB without any resource, at version 0.0.0, with the schema and feature set above.
+    /// Creates an empty CIB at version 0.0.0 with the default schema and feature set.
     package init() {
         root = XMLElement(
             "cib",
@@ -33,12 +33,11 @@ package struct CIBDocument: Sendable, Equatable {
             ])
     }
 
-    /// Takes over a CIB from outside. Missing version numbers count as 0; missing required sections are added.
+    /// Creates a CIB from XML. Missing version numbers count as 0, and missing required sections are added.
     ///
-    /// The schema is not checked here: see `validate`.
+    /// This does not check the schema; see `validate`.
     ///
-    /// - Throws: `CIBFailure` `.badRequest` when the root is not `cib`, `.schemaViolation` when a version number is no
-    ///   number.
+    /// - Throws: `.badRequest` if the root is not `cib`, or `.schemaViolation` if a version attribute is not a number.
     package init(_ root: XMLElement) throws(CIBFailure) {
         guard root.name == "cib" else {
             throw CIBFailure(
@@ -49,7 +48,7 @@ package struct CIBDocument: Sendable, Equatable {
         self.root.completeSections()
     }
 
-    /// Parses and takes over a CIB; see `init(_:)`.
+    /// Parses a CIB from text; see `init(_:)`.
     package init(parsing text: [UInt8]) throws(CIBFailure) {
         let root: XMLElement
         do { root = try XMLElement(parsing: text) } catch { throw CIBFailure(error) }
@@ -60,7 +59,7 @@ package struct CIBDocument: Sendable, Equatable {
 // MARK: - Queries
 
 extension CIBDocument {
-    /// The version that the root states.
+    /// The version recorded in the root element.
     package var version: CIBVersion {
         get { (try? Self.version(of: root)) ?? .initial }
         set {
@@ -70,29 +69,29 @@ extension CIBDocument {
         }
     }
 
-    /// The element `configuration`.
+    /// The `configuration` element.
     package var configuration: XMLElement { root.child("configuration") ?? XMLElement("configuration") }
 
-    /// The element `status`.
+    /// The `status` element.
     package var status: XMLElement { root.child("status") ?? XMLElement("status") }
 
-    /// The element of a section, `nil` when the CIB has none.
+    /// Returns a section's element, or `nil` if the CIB does not have it.
     package func section(_ section: CIBSection) -> XMLElement? {
         var element: XMLElement? = root
         for name in section.path { element = element?.child(name) }
         return element
     }
 
-    /// The schema that the CIB says it is written in: `validate-with`.
+    /// The schema named in `validate-with`.
     package var schemaName: String? { root["validate-with"] }
 
-    /// The elements that an XPath expression selects, in document order.
+    /// Returns the elements that an XPath expression selects, in document order.
     ///
-    /// - Complexity: linear in the size of the document, unless the expression is a way of names and ids.
-    /// - Throws: `.badRequest` when the expression cannot be read or selects no elements by its kind.
+    /// - Complexity: Linear in the size of the CIB, unless the expression is a simple path of names and IDs.
+    /// - Throws: `.badRequest` if the expression is invalid or does not evaluate to elements.
     package func query(xpath: String) throws(CIBFailure) -> [XMLElement] { try root.query(xpath: xpath) }
 
-    /// The document with an empty status section: what is written to disk.
+    /// The CIB with an empty status section, for writing to disk.
     package var withoutStatus: CIBDocument {
         var copy = self
         copy.root.withChild("status") { status in
@@ -117,13 +116,13 @@ extension CIBDocument {
 }
 
 extension XMLElement {
-    /// The same for any element as the root.
+    /// Returns the elements that an XPath expression selects, with this element as the root.
     package func query(xpath: String, budget: WorkBudget = .unlimited) throws(CIBFailure) -> [XMLElement] {
         var budget = budget
         return try paths(matching: xpath, &budget).map { element(at: $0) }
     }
 
-    /// Adds the sections that every CIB has, where they are missing.
+    /// Adds any required sections that are missing.
     mutating func completeSections() {
         withChild("configuration") { configuration in
             for name in ["crm_config", "nodes", "resources", "constraints"] { configuration.withChild(name) { _ in } }

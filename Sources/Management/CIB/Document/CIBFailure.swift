@@ -1,38 +1,38 @@
 package import XMLTree
 
-/// Why a CIB was refused or a change could not be made: what, where, and what was expected.
+/// An error for an invalid CIB or a rejected change.
 package struct CIBFailure: Error, Sendable, Equatable, CustomStringConvertible {
     package enum Code: UInt8, Sendable, Equatable, CaseIterable {
-        /// The request itself makes no sense: an empty expression, an element that does not fit its section.
+        /// The request is invalid, for example because its XPath is empty or an element does not belong in its section.
         case badRequest = 1
-        /// The text is not well-formed XML, or too large.
+        /// The input is not well-formed XML or exceeds a limit.
         case malformed
-        /// The result would break the schema.
+        /// The result would violate the schema.
         case schemaViolation
-        /// The document is at another version than the request expects.
+        /// The CIB is not at the version that the request expects.
         case versionConflict
-        /// A replacement is older than what it would replace.
+        /// The replacement CIB is older than the current one.
         case olderVersion
-        /// What should be changed is not there.
+        /// The element to change does not exist.
         case notFound
-        /// What should be created is already there.
+        /// The element to create already exists.
         case alreadyExists
-        /// A patch was made for another version, or does not fit.
+        /// A patch is for another version or does not apply.
         case patchMismatch
-        /// The schema that is asked for is unknown here, or there is no way to it.
+        /// The requested schema is unknown, or the CIB cannot be upgraded to it.
         case unknownSchema
-        /// The change was applied, but the cluster then merged with a partition that has a newer copy without it.
+        /// The change was applied, but was lost when the cluster merged with a partition that had a newer CIB.
         case superseded
-        /// The user's access rules do not permit it.
+        /// The user's ACLs do not permit the request.
         case forbidden
     }
 
     package var code: Code
-    /// What was found and what was expected, without position.
+    /// A description of the problem, without its location.
     package var message: String
-    /// The line in the text that the request or file came with, from 1; 0 when unknown.
+    /// The line number in the input, starting at 1, or 0 if it is unknown.
     package var line: Int
-    /// The `id` of the element concerned, or of the nearest one around it.
+    /// The `id` of the affected element or of its nearest ancestor that has one.
     package var elementID: String?
 
     package init(_ code: Code, _ message: String, line: Int = 0, elementID: String? = nil) {

@@ -1,4 +1,4 @@
-/// A section of the CIB, with the name of its element.
+/// A section of the CIB. The raw value is its element name.
 ///
 /// - Source: cibadmin(8), `--scope`.
 package enum CIBSection: String, Sendable, Equatable, CaseIterable {
@@ -15,10 +15,10 @@ package enum CIBSection: String, Sendable, Equatable, CaseIterable {
     case operationDefaults = "op_defaults"
     case status
 
-    /// Whether the section is inside `configuration` (or is it).
+    /// Whether the section is `configuration` or is inside it.
     package var isConfiguration: Bool { self != .status }
 
-    /// The names of the elements from below the root down to the section.
+    /// The element names from the root's child down to the section.
     package var path: [String] {
         switch self {
         case .configuration, .status: [rawValue]

@@ -1,9 +1,9 @@
-/// The version of a CIB: which of two copies is newer.
+/// The version of a CIB, which determines which of two copies is newer.
 ///
-/// The administrator raises the first number to make one copy win; a change of the configuration raises the second and
-/// resets the third; a change of the status section raises the third.
+/// An administrator increments `admin_epoch` to make one copy win. A configuration change increments `epoch` and resets
+/// `num_updates`. A status change increments `num_updates`.
 ///
-/// - Source: Pacemaker Explained, "CIB Properties": `admin_epoch`, `epoch`, `num_updates`.
+/// - Source: Pacemaker Explained, "CIB Properties".
 package struct CIBVersion: Hashable, Sendable, Comparable, CustomStringConvertible {
     package var adminEpoch: UInt32
     package var epoch: UInt32
@@ -15,36 +15,36 @@ package struct CIBVersion: Hashable, Sendable, Comparable, CustomStringConvertib
         self.updates = updates
     }
 
-    /// The version of a CIB that nobody has changed yet; older than every other.
+    /// The version of a CIB that has never been changed. It is older than all others.
     package static let initial = CIBVersion(adminEpoch: 0, epoch: 0, updates: 0)
 
     package static func < (left: CIBVersion, right: CIBVersion) -> Bool {
         (left.adminEpoch, left.epoch, left.updates) < (right.adminEpoch, right.epoch, right.updates)
     }
 
-    /// Whether both have the same configuration, as far as versions tell.
+    /// Whether two versions differ at most in `num_updates`.
     package func sameConfiguration(as other: CIBVersion) -> Bool {
         adminEpoch == other.adminEpoch && epoch == other.epoch
     }
 
-    /// The version after a change of the configuration. At the end of the range of `epoch` the administrator's number
-    /// grows instead, so the result is always newer (except at the very last version, which stays).
+    /// The version after a configuration change. If `epoch` would overflow, `admin_epoch` is incremented instead, so
+    /// the result is always newer unless both are at their maximum.
     package var afterConfigurationChange: CIBVersion {
         if epoch < .max { return CIBVersion(adminEpoch: adminEpoch, epoch: epoch + 1, updates: 0) }
         if adminEpoch < .max { return CIBVersion(adminEpoch: adminEpoch + 1, epoch: 0, updates: 0) }
         return self
     }
 
-    /// The version after a change of the status section; see `afterConfigurationChange` for the end of the range.
+    /// The version after a status change. If `num_updates` would overflow, this is `afterConfigurationChange`.
     package var afterStatusChange: CIBVersion {
         if updates < .max { return CIBVersion(adminEpoch: adminEpoch, epoch: epoch, updates: updates + 1) }
         return afterConfigurationChange
     }
 
-    /// `admin_epoch.epoch.num_updates`, as the incumbents print it.
+    /// The version as Pacemaker prints it: `admin_epoch.epoch.num_updates`.
     package var description: String { "\(adminEpoch).\(epoch).\(updates)" }
 
-    /// Reads `admin_epoch.epoch.num_updates`; `nil` for anything else.
+    /// Parses `admin_epoch.epoch.num_updates`. Returns `nil` for any other text.
     package init?(_ text: String) {
         let parts = text.split(separator: ".", omittingEmptySubsequences: false).map { UInt32($0) }
         guard parts.count == 3, let adminEpoch = parts[0], let epoch = parts[1], let updates = parts[2] else {

@@ -1,35 +1,35 @@
 package import XMLTree
 
-/// Where elements are among many siblings, so that nobody searches thousands of resources' histories for one.
+/// A cache of element positions among many siblings, which avoids searching thousands of resource histories for one.
 ///
-/// Holds while elements are edited where they are, or added behind their siblings; `CIBDocument` forgets it at every other edit. It
-/// tells what a search from the first sibling on would find: so copies of the document stay equal, whatever each knows of its own.
+/// It stays valid while elements are edited in place or appended, and `CIBDocument` resets it on any other edit. A
+/// lookup returns the same result as a linear search, so replicas stay equal regardless of their caches.
 struct SiblingPlaces: Sendable, Equatable {
-    /// Fewer are searched faster than they are looked up.
+    /// With fewer siblings than this, a linear search is faster.
     private static let leastCount = 16
 
     /// The children of one element.
     private struct Siblings {
-        /// Of each key the first place.
+        /// The first position of each key.
         var places: [ElementKey: Int] = [:]
-        /// How many children are known: those behind were added since.
+        /// The number of children indexed. Any beyond that were appended later.
         var count = 0
     }
 
-    /// By the way to the element that they are in.
+    /// The indexed children, by the path of their parent.
     private var known: [XMLIndexPath: Siblings] = [:]
 
-    /// Always true: documents are the same whatever each knows of its places.
+    /// Always true, because the cache must not affect whether two CIBs are equal.
     static func == (left: Self, right: Self) -> Bool { true }
 
-    /// The first of an element's children with a key.
+    /// Returns the position of the first child with a key, updating the cache.
     mutating func first(_ key: ElementKey, among children: [XMLElement], of parent: XMLIndexPath) -> Int? {
         if children.count < Self.leastCount { return children.firstIndex(where: key.matches) }
         if known[parent]?.count != children.count { learn(children, of: parent) }
         return known[parent]?.places[key]
     }
 
-    /// The same for who only reads: what is not known yet is searched.
+    /// Returns the same position without updating the cache. Children that are not indexed are searched.
     func peek(_ key: ElementKey, among children: [XMLElement], of parent: XMLIndexPath) -> Int? {
         guard children.count >= Self.leastCount, let siblings = known[parent] else {
             return children.firstIndex(where: key.matches)
@@ -47,15 +47,15 @@ struct SiblingPlaces: Sendable, Equatable {
         known[parent] = siblings
     }
 
-    /// A child of this element was taken out: where its siblings are, and what is in them, is not known any more.
+    /// Invalidates the cache for an element and its descendants after one of its children was removed.
     mutating func forget(below parent: some Sequence<Int>) {
         for way in Array(known.keys) where way.starts(with: parent) { known[way] = nil }
     }
 }
 
 extension CIBDocument {
-    /// The element at the end of a way down from the root: at each step the first child of that name, and of that id where one is
-    /// given. Siblings are not searched where edits have found their places.
+    /// Returns the element at a path from the root. Each step selects the first child with that name and, if given,
+    /// that ID. Cached positions are used where available.
     package func element(along steps: [(name: String, id: String?)]) -> XMLElement? {
         var (element, path) = (root, XMLIndexPath())
         for (name, id) in steps {

@@ -1,37 +1,38 @@
-/// What a copy of the CIB is known to have: the number of the last primary membership that it was common to.
+/// The number of the last primary membership that shared a copy of the CIB.
 ///
-/// What was acknowledged there must not be lost to a partition whose copy became newer by counting. The members of a primary membership
-/// draw a number, higher than any that one of them knows, and take it when all have it on disk. Any two primary memberships that
-/// follow each other share a node (see `PrimaryMembership`), which knows from its disk what the earlier one drew. So of two copies
-/// the one with the higher number has everything that was acknowledged before, and versions decide only between equals.
+/// A change acknowledged in a primary membership must not be lost to another partition whose copy merely has a higher
+/// version. The members of a primary membership therefore reserve ("draw") a number higher than any they know, and
+/// adopt it once all of them have it on disk. Consecutive primary memberships always share a node (see
+/// `PrimaryMembership`), which has the earlier number on disk. So the copy with the higher number contains every change
+/// acknowledged before it, and CIB versions are compared only between copies with equal numbers.
 package struct CIBLineage: Hashable, Sendable, Comparable {
-    /// Of the copy; 0 when it was never common to a primary membership.
+    /// The lineage number of this copy, or 0 if no primary membership has shared it.
     package var number: UInt64
-    /// The highest number that this node knows to be drawn, taken or not; at least `number`.
+    /// The highest number that this node knows was reserved, whether or not it was adopted. It is at least `number`.
     package private(set) var drawn: UInt64
-    /// Whether the node has drawn a number itself since its disk was new. If not it has only heard of these, and may have been where
-    /// a higher one was drawn without knowing it.
+    /// Whether this node has taken part in reserving a number since its disk was initialized. If not, it only learned
+    /// the numbers from others, and may have forgotten taking part in reserving a higher one.
     package private(set) var isRemembered: Bool
 
-    /// - Parameter isRemembered: counts only when a number was drawn.
+    /// - Parameter isRemembered: Ignored if no number was ever reserved.
     package init(_ number: UInt64, drawn: UInt64 = 0, isRemembered: Bool = true) {
         self.number = number
         self.drawn = max(number, drawn)
         self.isRemembered = isRemembered && self.drawn > 0
     }
 
-    /// Of a copy that was never common to a primary membership; lower than every other.
+    /// The lineage of a copy that no primary membership has shared. It is lower than all others.
     package static let none = CIBLineage(0)
 
-    /// Of equal numbers more is to be expected of the copy whose members were about to take another one.
+    /// Orders by `number`. If the numbers are equal, the copy whose members were about to adopt a new one is higher.
     package static func < (left: CIBLineage, right: CIBLineage) -> Bool {
         (left.number, left.drawn) < (right.number, right.drawn)
     }
 
-    /// What is left when the copy is lost: nobody may draw a number again.
+    /// The lineage after the copy itself is lost. The reserved number is kept so that it is never used again.
     package var withoutCopy: CIBLineage { CIBLineage(0, drawn: drawn, isRemembered: isRemembered) }
 
-    /// The node is where this number is drawn.
+    /// Records that this node took part in reserving a number.
     mutating func draw(_ number: UInt64) {
         drawn = number
         isRemembered = true
@@ -41,10 +42,10 @@ package struct CIBLineage: Hashable, Sendable, Comparable {
 extension CIBLineage: LosslessStringConvertible {
     private static let hearsay = "heard"
 
-    /// `NUMBER.DRAWN`, as it is stored, and `.heard` when the node did not draw it.
+    /// The stored format: `NUMBER.DRAWN`, followed by `.heard` if this node did not take part in reserving the number.
     package var description: String { "\(number).\(drawn)\(isRemembered || drawn == 0 ? "" : ".\(Self.hearsay)")" }
 
-    /// Reads `NUMBER.DRAWN` or `NUMBER.DRAWN.heard`, or a number alone; `nil` for anything else.
+    /// Parses `NUMBER`, `NUMBER.DRAWN` or `NUMBER.DRAWN.heard`. Returns `nil` for any other text.
     package init?(_ text: String) {
         let parts = text.split(separator: ".", omittingEmptySubsequences: false)
         guard let number = UInt64(parts[0]), parts.count <= 3 else { return nil }

@@ -1,44 +1,46 @@
 package import ClusterTypes
 package import Replication
 
-/// One node's copy of the CIB, kept equal to the others' by virtual synchrony.
+/// One node's copy of the CIB, kept identical to the others by virtual synchrony.
 ///
-/// Every change is a message to the process group, applied by each member at the same place of the agreed order. After a
-/// change of the group the members compare versions and digests; when they differ, the holder of the best copy sends it,
-/// and changes that arrive meanwhile wait until it is complete. A change of the configuration is acknowledged when every
-/// member of the present group has it on disk, or has reported that its disk fails (`diskFailures`).
+/// Every change is a message to the process group, which each member applies in agreed order. After a membership
+/// change, the members compare versions and digests. If they differ, the member with the best copy sends it, and new
+/// changes are held until the transfer completes. A configuration change is acknowledged once every current member has
+/// written it to disk or has reported a disk failure (`diskFailures`).
 ///
-/// 1. Messages travel through a `GroupChannel`, so a request is applied once, or (when its origin dies) everywhere or nowhere.
-/// 2. The best copy is the one with the highest `CopyRank`, of equals that of the lowest member: first who could have known
-///    most, and the number of changes only between equals. A node that lost its disk gets the others' copy; an
-///    administrator overrules them by raising `admin_epoch`.
-/// 3. Members that were synchronised in the same membership say so instead of computing a digest: when nobody joined, that
-///    is enough, and a failover does not wait for digests. Otherwise all say their digests.
-/// 4. What was applied but not yet acknowledged stays open over changes of the group: it is acknowledged when the new
-///    members have it on disk too, or refused as `.superseded` when another partition's copy was better.
+/// 1. Messages travel through a `GroupChannel`, so a request is applied exactly once. If its sender dies, it is applied
+///   either everywhere or nowhere.
+/// 2. The best copy has the highest `CopyRank`, with ties going to the lowest member. Lineage is compared before the
+///   version. A node that lost its disk receives the others' copy, and an administrator can override the choice by
+///   raising `admin_epoch`.
+/// 3. Members that were synchronized in the same membership report that membership instead of a digest. If no node
+///   joined, this is sufficient, so a failover does not wait for digests. Otherwise all members send their digests.
+/// 4. A change that was applied but not yet acknowledged survives membership changes. It is acknowledged once the new
+///   members also have it on disk, or rejected as `.superseded` if another partition's copy wins.
 ///
-/// - Source: Birman and Joseph 1987 (virtual synchrony); the messages' order and the memberships come from the seam.
+/// - Source: Birman and Joseph 1987 (virtual synchrony). The messaging layer provides message order and memberships.
 package struct CIBReplica: Sendable {
     package enum Event: Sendable, Equatable {
-        /// A new view, or `nil` if this node has left the group. `othersAreOff`: every configured node without a member is known
-        /// to be off, fenced or stopped cleanly.
+        /// A new view, or `nil` if this node has left the group. `othersAreOff` is true if every configured node
+        /// outside the group is known to be down, because it was fenced or shut down cleanly.
         case viewChanged(GroupView?, othersAreOff: Bool)
-        /// The votes of a ring; comes before the groups of the same ring.
+        /// The votes of a ring. This arrives before the group view for the same ring.
         case quorumChanged(QuorumView)
-        /// The same, learned while the group stays as it is.
+        /// An update of `othersAreOff` without a membership change.
         case othersAreOff(Bool)
-        /// A message from a `send` effect of some member, at its place in the agreed order.
+        /// A message from any member's `send` effect, delivered in agreed order.
         case messageDelivered(from: GroupMember, ReplicaMessage)
         /// A message from a `send` effect of this replica will not be delivered.
         case undelivered(ReplicaMessage, SendFailure)
         /// This node could not read a message that other members may have applied.
         case messageMissed
-        /// A client or another part of the node wants a change. `acknowledge` with the same number follows.
-        /// `isForPresentGroup`: it is refused as `.superseded`, and applied nowhere, if the group changes first.
+        /// A client or another component requests a change. An `acknowledge` effect with the same ID follows. If
+        /// `isForPresentGroup` is true and the membership changes first, the change is rejected as `.superseded` and is
+        /// not applied anywhere.
         case changeRequested(CIBRequestID, CIBChange, isForPresentGroup: Bool = false)
-        /// The document of that `store` effect is on disk and will survive a power cut.
+        /// The CIB of that `store` effect has been written to disk durably.
         case stored(CIBStoreID)
-        /// It is not, for a reason in words; the replica asks again at the next change, or at `storeTimedOut`.
+        /// The write failed for the given reason. The replica retries at the next change or at `storeTimedOut`.
         case storeFailed(CIBStoreID, String)
         /// `storeTimeout` has passed since the last `store` effect or `storeFailed`, without `stored`.
         case storeTimedOut
@@ -48,24 +50,24 @@ package struct CIBReplica: Sendable {
         case send(ReplicaMessage)
         /// These were delivered in the previous view but never applied: send them again, ahead of newer messages.
         case resend([ReplicaMessage])
-        /// The replicas cannot be synchronised with that member.
+        /// The replica cannot be synchronized with that member.
         case reject(GroupMember, DecodingFailure)
-        /// Write this document (without status section) to disk, then its lineage, then report `stored` or `storeFailed`.
-        /// One at a time. No document: the one on disk is right, only its lineage is not.
+        /// Write this CIB (without status) to disk, then its lineage, and then report `stored` or `storeFailed`. Only
+        /// one write is outstanding at a time. If the CIB is `nil`, only the lineage needs to be written.
         case store(CIBStoreID, CIBDocument?, CIBLineage)
-        /// The document changed.
+        /// A change was applied to the CIB.
         case applied(CIBChangeSummary, from: GroupMember)
-        /// The document was replaced as a whole by the best copy in the group.
+        /// The whole CIB was replaced by the best copy in the group.
         case adopted(CIBVersion)
-        /// All members have the same document now; requests are served. Follows every change of the group.
+        /// All members now have the same CIB, and requests are being served. This follows every membership change.
         case synchronised
-        /// A request of this node is in effect on every member; its `acknowledge` waits for their disks.
+        /// A local request has been applied on every member. Its `acknowledge` is waiting for their disk writes.
         case awaitingDisks(CIBRequestID, CIBChangeSummary)
         case acknowledge(CIBRequestID, CIBOutcome)
         case report(CIBReport)
     }
 
-    /// The present document. Between a change of the group and `synchronised` it may be replaced by a better one.
+    /// The current CIB. Between a membership change and `synchronised`, it may be replaced by a better copy.
     package private(set) var document: CIBDocument
 
     private let member: GroupMember
@@ -73,25 +75,25 @@ package struct CIBReplica: Sendable {
     private var hasMissedMessage = false
     private var quorum: QuorumView?
     private var othersAreOff = false
-    /// The members that named the membership they come from: they have not begun with what was on their disks.
+    /// The members that reported a previous membership, as opposed to having just loaded the CIB from disk.
     private var experienced: Set<GroupMember> = []
-    /// How many members remember the primary memberships that they were in; in a new cluster, where there were none, all.
+    /// The number of members that remember their past primary memberships. In a new cluster, all members count.
     private var remembering = 0
-    /// Whether no member remembers any.
+    /// Whether no member has a lineage, as in a new cluster.
     private var isNew = false
-    /// The number that the present membership draws when it is the primary one; `nil` once it has.
+    /// The lineage number that this membership will reserve if it is primary, or `nil` once it has done so.
     private var nextLineage: UInt64?
-    /// The members whose copy the present membership began with, ascending.
+    /// The members that already had the copy that this membership started with, in ascending order.
     package private(set) var holders: [GroupMember] = []
     private var stability: Stability
     /// A mended fault put back, for tests; `nil` otherwise.
     package var relapse: Relapse?
 
     /// - Parameters:
-    ///   - member: this node in the process group.
-    ///   - document: what was on disk, or a new document.
-    ///   - storedVersion: the version on this node's disk; `nil` when nothing is.
-    ///   - lineage: of the document on disk.
+    ///   - member: This node's identity in the process group.
+    ///   - document: The CIB loaded from disk, or a new one.
+    ///   - storedVersion: The version on this node's disk, or `nil` if there is none.
+    ///   - lineage: The lineage of the CIB on disk.
     package init(
         member: GroupMember, document: CIBDocument, storedVersion: CIBVersion?, lineage: CIBLineage = .none
     ) {
@@ -101,16 +103,16 @@ package struct CIBReplica: Sendable {
         stability = Stability(isStored: isStored, lineage: storedVersion == nil ? lineage.withoutCopy : lineage)
     }
 
-    /// Whether all members of the present group are known to hold this document.
+    /// Whether all current members are known to have this CIB.
     package var isSynchronised: Bool { transfer.phase == .synchronised }
 
     private var members: [GroupMember] { transfer.view?.members ?? [] }
 
-    /// How long answers wait for one write, and how long after a failed one it is tried again. Well below the timeouts of
-    /// agents, which change the configuration while they recover a resource.
+    /// How long acknowledgments wait for a disk write, and the delay before a failed write is retried. It is well below
+    /// the timeouts of agents, which may change the configuration while recovering a resource.
     package static let storeTimeout = Duration.seconds(5)
 
-    /// The members that cannot write the CIB at present, with the reason.
+    /// The members that currently cannot write the CIB, with the reason.
     package var diskFailures: [(node: NodeID, reason: String)] { stability.diskFailures }
 
     /// Applies one event and returns what must be done, in order.
@@ -122,7 +124,7 @@ package struct CIBReplica: Sendable {
             change(to: view, &effects)
         case .quorumChanged(let view):
             quorum = view
-            // Of a new ring it is not known yet whether the membership stays as it is.
+            // For a new ring, wait for its group view, because the membership may be about to change.
             guard view.ring == transfer.view?.ring else { break }
             advance(&effects)
         case .othersAreOff(let areOff):
@@ -142,7 +144,7 @@ package struct CIBReplica: Sendable {
             if stability.storeEnded(store, failure: reason) { effects.append(.report(.notStored(reason))) }
             reportStability(&effects)
         case .storeTimedOut:
-            let reason = "a write has not finished after \(Self.storeTimeout.components.seconds) s"
+            let reason = "the write has not completed after \(Self.storeTimeout.components.seconds) s"
             if stability.markStuck(reason: reason) { effects.append(.report(.notStored(reason))) }
             stability.retry()
             reportStability(&effects)
@@ -160,13 +162,13 @@ extension CIBReplica {
         effects.append(.acknowledge(requested.request, .refused(failure)))
     }
 
-    /// Reports on the state of the current view; outside the group there is nothing to report.
+    /// Sends a message about the current view. Does nothing if this node is not in the group.
     private func multicast(_ message: ReplicaMessage, _ effects: inout [Effect]) {
         if transfer.view != nil { effects.append(.send(message)) }
     }
 }
 
-// MARK: - Changes of the group
+// MARK: - Membership changes
 
 extension CIBReplica {
     private mutating func change(to view: GroupView?, _ effects: inout [Effect]) {
@@ -175,7 +177,7 @@ extension CIBReplica {
         hasMissedMessage = false
         experienced = []
         let unapplied = transfer.begin(in: view).filter { $0.sender == member }.map { ReplicaMessage.change($0.update) }
-        // Before any acknowledgement, which may lead to newer requests.
+        // Resend before any acknowledgment, because an acknowledgment may trigger newer requests.
         effects.append(.resend(unapplied.filter { $0.lifetime == .untilDelivered }))
         if view != nil {
             stability.membersChanged()
@@ -189,7 +191,7 @@ extension CIBReplica {
         ReportedCopy(version: document.version, lineage: stability.lineage, digest: digest)
     }
 
-    /// Once all copies are known: chooses the best and has it sent, unless all are equal.
+    /// Once all members have reported, chooses the best copy and starts its transfer, unless all copies are equal.
     private mutating func compare(_ effects: inout [Effect]) {
         let reported = transfer.summaries.all.map { ($0.member, $0.report) }
         guard let best = CopyRank.best(of: reported, experienced: experienced) else { return }
@@ -222,13 +224,13 @@ extension CIBReplica {
         for request in stability.abandonPending() {
             let failure = CIBFailure(
                 .superseded,
-                "the change was applied here, but the cluster merged with nodes whose CIB counts more and is without it"
+                "the change was applied on this node, but was lost when the cluster merged with nodes whose CIB took precedence"
             )
             effects.append(.acknowledge(request, .refused(failure)))
         }
     }
 
-    /// What this member goes on with when that copy was chosen: the same numbers as all.
+    /// Returns this member's lineage after a copy was chosen. All members arrive at the same numbers.
     private func commonLineage(_ chosen: ReportedCopy) -> CIBLineage {
         CIBLineage(
             chosen.lineage.number, drawn: transfer.summaries.all.map(\.report.lineage.drawn).max() ?? 0,
@@ -245,7 +247,7 @@ extension CIBReplica {
         advance(&effects)
     }
 
-    /// What the present membership may promise; `nil` where no membership may.
+    /// The current membership's primary status, or `nil` if it cannot be determined yet.
     private var standing: PrimaryMembership? {
         guard isSynchronised, let quorum else { return nil }
         if relapse == .departureCostsQuorum, transfer.view?.ring != quorum.ring { return nil }
@@ -254,20 +256,21 @@ extension CIBReplica {
             nodes: nodes, remembering: remembering, isNew: isNew, view: quorum, othersAreOff: othersAreOff)
     }
 
-    /// Whether the present membership is the primary one, so that what its members have in common stays.
+    /// Whether the current membership is primary, so that the state its members share cannot be lost.
     private var isPrimary: Bool {
         if relapse == .countersDecide { return isSynchronised && quorum?.isQuorate == true }
         return standing?.isPrimary ?? false
     }
 
-    /// Whether what is acknowledged now lasts; asked only when lineage and disks allow it, if the membership is primary.
+    /// Whether changes acknowledged now are durable. In a primary membership, this is checked only once the lineage and
+    /// disks allow an acknowledgment.
     private var promises: Bool { relapse == .countersDecide ? isPrimary : standing?.isLasting ?? false }
 
-    /// Whether no copy without what is on every disk now can win against these.
+    /// Whether no copy that lacks the changes now on every disk can ever win against this one.
     private var isLasting: Bool { nextLineage == nil && isPrimary && stability.isLineageEverywhere }
 
-    /// The members of the primary membership draw a number, and take it once it is on every disk: a disk that hangs delays promises
-    /// and nothing else. What one member knows of the membership is true for all.
+    /// Reserves a lineage number in a primary membership, and adopts it once it is on every disk. A hung disk therefore
+    /// delays only the durability guarantee. If one member finds the membership primary, the others follow.
     private mutating func advanceLineage() {
         guard isSynchronised, nextLineage != nil || stability.hasDrawn, isPrimary || stability.isBehind else { return }
         if let next = nextLineage {
@@ -277,11 +280,11 @@ extension CIBReplica {
         if stability.isDrawnEverywhere { stability.takeDrawn() }
     }
 
-    /// Does what the present state of disks and votes allows.
+    /// Advances the lineage and sends the acknowledgments that the disks and votes now allow.
     private mutating func advance(_ effects: inout [Effect]) {
         advanceLineage()
         reportStability(&effects)
-        // In a primary membership the answer waits for the lineage, and so can promise that the change lasts.
+        // In a primary membership, the acknowledgment waits for the lineage so that it can guarantee durability.
         guard isSynchronised, stability.isAwaited else { return }
         let disksWork = diskFailures.isEmpty
         guard !isPrimary || isLasting || !disksWork else { return }
@@ -317,7 +320,7 @@ extension CIBReplica {
             stability.memberFailed(sender, index, reason: reason)
             advance(&effects)
         case (.outside, _), (.comparing, _), (.receiving, _), (.synchronised, _):
-            break  // Nothing sent in this membership by a member in step comes at another time.
+            break  // A synchronized member sends no other message in this phase.
         }
     }
 
@@ -334,8 +337,8 @@ extension CIBReplica {
                 stability.await(request, summary)
                 effects.append(.awaitingDisks(request, summary))
             } else {
-                // The status section is on no disk: nobody brings another one from there. A change without effect may
-                // repeat one that a disk lacks.
+                // The status section is never stored, so no disk can bring back an older one. A change with no effect
+                // may repeat one that a disk has not stored.
                 let isLasting = promises && (summary.changedStatus || diskFailures.isEmpty)
                 effects.append(.acknowledge(request, .done(summary, isLasting: isLasting)))
             }
@@ -344,7 +347,7 @@ extension CIBReplica {
         }
     }
 
-    /// Writes what is not on disk yet, and tells the members how far this node's disk is.
+    /// Starts any pending disk write, and reports this node's write progress to the members.
     private mutating func reportStability(_ effects: inout [Effect]) {
         guard isSynchronised else { return }
         if let (store, needsDocument) = stability.nextStore() {

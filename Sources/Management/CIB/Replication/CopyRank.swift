@@ -1,11 +1,11 @@
 internal import ClusterTypes
 
-/// Which of several copies of the CIB the members go on with when they meet: the highest.
+/// The ranking of CIB copies when partitions merge. The members continue with the highest-ranked copy.
 ///
-/// What an administrator says outweighs what nodes know (`admin_epoch`). Then comes who could have known most: the lineage. The
-/// number of changes, which any partition can raise, decides only between copies of one lineage. Between equal versions that of a
-/// member that was in the cluster until now counts more than one from a disk, which tells nothing of the status; then how many
-/// members hold it.
+/// `admin_epoch` is compared first, so that an administrator can override everything else. The lineage is next. The
+/// version, which any partition can raise, only decides between copies of the same lineage. For equal versions, a copy
+/// from a running member beats one just loaded from disk, which has no status. Finally, the copy held by more members
+/// wins.
 struct CopyRank: Comparable {
     var adminEpoch: UInt32
     var lineage: CIBLineage
@@ -18,9 +18,9 @@ struct CopyRank: Comparable {
             < (right.adminEpoch, right.lineage, right.version, right.isFromCluster ? 1 : 0, right.holders)
     }
 
-    /// The best of the copies that members reported, given in ascending order; of equals the first.
+    /// Returns the best of the reported copies, which must be in ascending member order. The first wins a tie.
     ///
-    /// - Parameter experienced: the members that were in a group until now.
+    /// - Parameter experienced: The members that were already in a group before this membership.
     static func best(
         of reported: [(GroupMember, ReportedCopy)], experienced: Set<GroupMember>
     ) -> (GroupMember, ReportedCopy)? {

@@ -1,27 +1,28 @@
 package import ClusterTypes
 
-/// Tells whether a membership of the resource managers is the primary one: no other can act for the cluster beside it.
+/// Determines whether a membership of resource managers is primary, meaning that no other can act for the cluster at
+/// the same time.
 ///
-/// Where more than half of the votes are needed for quorum, that is a quorate majority, and any two of these have a node in
-/// common. Where less is enough (`two_node`), two partitions can be quorate at once; one alone is primary only from when all
-/// others are known to be off: fenced, or stopped cleanly. Who comes back alone is then held by `wait_for_all` until it has
-/// met one that stayed.
+/// If quorum requires more than half of the votes, a quorate majority is primary, and any two such majorities share a
+/// node. If fewer votes suffice (`two_node`), two partitions can be quorate at once. A lone node is then primary only
+/// after all others are known to be down, by fencing or a clean shutdown. A node that restarts alone is held back by
+/// `wait_for_all` until it has rejoined one that stayed up.
 ///
-/// A quorum device makes a partition quorate beside which there is no other, but not always one that has a node in common with the
-/// next: that one's changes may be lost, as `isLasting` says.
+/// A quorum device ensures that only one partition is quorate, but not that it shares a node with the next one. Changes
+/// made in such a partition may be lost, which `isLasting` reports.
 ///
-/// A node whose disk is new is no such common node: it has forgotten which memberships it was in. So it counts only where nobody is
-/// missing, until it has been there when a number was drawn (see `CIBLineage`).
+/// A node with a new disk cannot serve as the shared node, because it has forgotten its earlier memberships. Until it
+/// has taken part in reserving a lineage number (see `CIBLineage`), it counts only if no node is missing.
 package struct PrimaryMembership {
-    /// The nodes that have a member.
+    /// The nodes whose resource manager is a member.
     private let nodes: [NodeID]
-    /// How many of them remember the primary memberships that they were in; in a new cluster, where there were none, all.
+    /// How many of them remember their past primary memberships. In a new cluster, all of them count.
     private let remembering: Int
-    /// Whether none of them remembers any, as in a new cluster.
+    /// Whether none of them remembers a primary membership, as in a new cluster.
     private let isNew: Bool
-    /// The votes of the ring that they are on.
+    /// The votes of their ring.
     private let view: QuorumView
-    /// Whether every configured node beside them is known to be off.
+    /// Whether all other configured nodes are known to be down.
     private let othersAreOff: Bool
 
     package init(nodes: [NodeID], remembering: Int, isNew: Bool = false, view: QuorumView, othersAreOff: Bool) {
@@ -34,18 +35,18 @@ package struct PrimaryMembership {
 
     package var isPrimary: Bool {
         guard view.isQuorate else { return false }
-        // A node with a new disk that the device has chosen may be new where the others are not.
+        // The quorum device may have chosen a node with a new disk while the other nodes still have an older CIB.
         if isNew, view.deviceVotes > 0, votesOfNodes * 2 <= expectedOfNodes { return false }
         let isWholeRing = view.members.allSatisfy(nodes.contains)
         if !isMajority(view.quorum) { return othersAreOff || isWholeRing && isMajority(view.votes) }
         if isWholeRing && (remembering == nodes.count || votesOfNodes >= expectedOfNodes) { return true }
-        // Some nodes of the ring have no member (theirs has just left, or is still to come), or no memory: the others count for
-        // themselves. What each has is known only where all have one vote.
+        // Some nodes in the ring have no resource manager (it just left or has not joined yet) or have a new disk, so
+        // count only the others. Their votes are known only if every node has one vote.
         return votesOfNodes == view.members.count && isMajority(remembering + view.deviceVotes)
     }
 
-    /// Whether every partition that can have quorum later has a node of this one, which is primary: only then can it promise that its
-    /// changes last. Without a quorum device that follows from the majority.
+    /// Whether this membership is primary and shares a node with every partition that can become quorate later. Only
+    /// then are its changes durable. Without a quorum device, this follows from the majority.
     package var isLasting: Bool {
         guard isPrimary, view.expectedDeviceVotes > 0 else { return isPrimary }
         let votesBesideDevice = max(0, view.expectedVotes / 2 + 1 - view.expectedDeviceVotes)
@@ -54,7 +55,7 @@ package struct PrimaryMembership {
         return votes + votesBesideDevice > expectedOfNodes
     }
 
-    /// Without those of a quorum device.
+    /// The votes excluding those of a quorum device.
     private var votesOfNodes: Int { view.votes - view.deviceVotes }
     private var expectedOfNodes: Int { view.expectedVotes - view.expectedDeviceVotes }
 

@@ -1,6 +1,6 @@
 package import ClusterTypes
 
-/// Names a request for a change; chosen by who asks, unique on its node while the request is open.
+/// Identifies a change request. The requester chooses it, and it is unique on its node while the request is pending.
 package struct CIBRequestID: Hashable, Sendable, RawRepresentable {
     package let rawValue: UInt64
 
@@ -8,28 +8,30 @@ package struct CIBRequestID: Hashable, Sendable, RawRepresentable {
     package init(_ rawValue: UInt64) { self.rawValue = rawValue }
 }
 
-/// Names a write to disk.
+/// Identifies a disk write.
 package struct CIBStoreID: Hashable, Sendable, RawRepresentable {
     package let rawValue: UInt64
 
     package init(rawValue: UInt64) { self.rawValue = rawValue }
 }
 
-/// How a request for a change ended.
+/// The result of a change request.
 package enum CIBOutcome: Sendable, Equatable {
-    /// Applied everywhere; a change of the configuration is also on the disk of every member that is not among the replica's
-    /// `diskFailures`. `isLasting`: there are none, and it was made in the
-    /// primary membership, so that no copy without it can win when nodes meet (docs/acknowledged.md). Otherwise it is lost when
-    /// the cluster goes on from the copy of nodes that are cut off now.
+    /// The change was applied on all members. A configuration change is also on the disk of every member that is not in
+    /// the replica's `diskFailures`.
+    ///
+    /// `isLasting` is true if there are no disk failures and the change was made in the primary membership, so that no
+    /// copy without it can win a merge (docs/acknowledged.md). Otherwise the change is lost if the cluster later
+    /// continues from the copy of nodes that are now unreachable.
     case done(CIBChangeSummary, isLasting: Bool)
     case refused(CIBFailure)
 }
 
-/// What the operator may want to read in the log.
+/// A replication event to log.
 package enum CIBReport: Sendable, Equatable, CustomStringConvertible {
-    /// This node replaces its document by the one of another member.
+    /// This node is replacing its CIB with another member's.
     case adopting(CIBVersion, instead: CIBVersion, from: GroupMember)
-    /// A document could not be written.
+    /// The CIB could not be written to disk.
     case notStored(String)
     /// A write succeeded after one had failed or was stuck.
     case storedAgain
@@ -37,7 +39,7 @@ package enum CIBReport: Sendable, Equatable, CustomStringConvertible {
     package var description: String {
         switch self {
         case .adopting(let version, let own, let sender):
-            "CIB \(version) of member \(sender) replaces the CIB \(own) of this node"
+            "replacing this node's CIB (version \(own)) with version \(version) from member \(sender)"
         case .notStored(let reason): "CIB could not be written to disk: \(reason)"
         case .storedAgain: "CIB can be written to disk again"
         }

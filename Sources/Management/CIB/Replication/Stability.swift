@@ -1,43 +1,44 @@
 internal import ClusterTypes
 
-/// Knows which changes of the configuration are on which member's disk, and which requests wait for that.
+/// Tracks which configuration changes each member has written to disk, and which requests are waiting for that.
 ///
-/// Changes of the configuration are counted from the moment the members were synchronised: all members count alike.
+/// Changes are counted from the last synchronization, so all members use the same numbers.
 struct Stability: Sendable {
-    /// What is on a disk, or should be.
+    /// A state of the CIB that is or should be on disk.
     private struct Progress: Equatable {
-        /// Changes of the configuration that this replica ever saw; says nothing to others.
+        /// A local counter of all configuration changes that this replica has seen. It has no meaning on other nodes.
         var generation: UInt64
         var lineage: CIBLineage
     }
 
     private struct MemberProgress {
         var member: GroupMember
-        /// How many changes since the members were synchronised are on its disk; `nil` before it has said so.
+        /// The number of changes since the last synchronization that are on the member's disk, or `nil` before its
+        /// first report.
         var index: UInt64?
         var lineage = CIBLineage.none
-        /// Why it cannot write, and up to which change nobody should wait for it; `nil` while its disk works.
+        /// The last change not to wait for and the reason why the member cannot write, or `nil` if its disk works.
         var failure: (index: UInt64, reason: String)?
     }
 
-    /// Why this node's disk does not have what it should.
+    /// A failure of this node's disk.
     private struct Failure: Equatable {
-        /// What could not be written; `nil` while a write is stuck, which holds up all later ones too.
+        /// The generation that could not be written, or `nil` if a write is stuck, which also blocks all later ones.
         var generation: UInt64?
         var reason: String
     }
 
     private var present: Progress
-    /// What is on this node's disk.
+    /// The state on this node's disk.
     private var stored: Progress
     private var underway: (id: CIBStoreID, progress: Progress)?
     private var nextID: UInt64 = 1
-    /// What could not be written: not tried again before another change, or `retry`.
+    /// The state that could not be written. It is not tried again until another change or a call to `retry`.
     private var failed: Progress?
     private var failure: Failure?
     private var reportedFailure: Failure?
 
-    /// The generation that the members agreed on when they were synchronised last.
+    /// The generation at the last synchronization.
     private var base: UInt64 = 0
     private var reported: Progress?
     private var members: [MemberProgress] = []
@@ -49,29 +50,29 @@ struct Stability: Sendable {
     }
 }
 
-// MARK: - The document
+// MARK: - The CIB
 
 extension Stability {
     var lineage: CIBLineage { present.lineage }
 
     mutating func take(_ lineage: CIBLineage) { present.lineage = lineage }
 
-    /// The members draw this number, which is higher than all that they know.
+    /// Reserves a lineage number, which is higher than any that the members know.
     mutating func draw(_ number: UInt64) { present.lineage.draw(number) }
 
-    /// The number that the members have drawn is that of their copy.
+    /// Adopts the reserved number as the lineage of this copy.
     mutating func takeDrawn() { present.lineage.number = present.lineage.drawn }
 
     mutating func configurationChanged() { present.generation += 1 }
 
     mutating func documentReplaced() { present.generation += 1 }
 
-    /// The request of this node that made the last change of the configuration waits for the disks.
+    /// Makes the local request behind the latest configuration change wait for all disks.
     mutating func await(_ request: CIBRequestID, _ summary: CIBChangeSummary) {
         pending.append((request, summary, present.generation - base))
     }
 
-    /// Gives up waiting: the changes are not in the document any more.
+    /// Removes and returns all waiting requests, because their changes are no longer in the CIB.
     mutating func abandonPending() -> [CIBRequestID] {
         defer { pending = [] }
         return pending.map(\.request)
@@ -87,17 +88,17 @@ extension Stability {
         reportedFailure = nil
     }
 
-    /// All members hold the present document; what waits, waits for their disks from now on.
+    /// Records that all members have the current CIB. Waiting requests now wait for these members' disks.
     mutating func synchronised(members: [GroupMember]) {
         base = present.generation
-        // A write that failed is tried again: another member may wait for it.
+        // Retry a failed write, because another member may be waiting for it.
         failed = nil
         if failure?.generation != nil { failure = nil }
         self.members = members.map { MemberProgress(member: $0) }
         for position in pending.indices { pending[position].index = 0 }
     }
 
-    /// A member has that many changes on disk, and this lineage.
+    /// Records that a member has written `index` changes and the given lineage to disk.
     mutating func memberStored(_ member: GroupMember, _ index: UInt64, _ lineage: CIBLineage) {
         for position in members.indices where members[position].member == member {
             members[position].index = max(members[position].index ?? 0, index)
@@ -106,7 +107,7 @@ extension Stability {
         }
     }
 
-    /// Ends the waiting of the requests that every member has stored or failed to store, and returns them in their order.
+    /// Removes and returns, in order, the waiting requests that every member has stored or failed to store.
     mutating func takeStored() -> [(CIBRequestID, CIBChangeSummary)] {
         var everywhere = UInt64.max
         for member in members {
@@ -118,22 +119,22 @@ extension Stability {
         return done.map { ($0.request, $0.summary) }
     }
 
-    /// Whether a request waits for disks.
+    /// Whether any request is waiting for disk writes.
     var isAwaited: Bool { !pending.isEmpty }
 
-    /// Whether a number has been drawn that is not that of the copy yet.
+    /// Whether a lineage number has been reserved but not yet adopted.
     var hasDrawn: Bool { present.lineage.number != present.lineage.drawn }
 
-    /// Whether every member has the number drawn last on disk.
+    /// Whether every member has the latest reserved number on disk.
     var isDrawnEverywhere: Bool { members.allSatisfy { $0.lineage.drawn >= present.lineage.drawn } }
 
-    /// Whether that is the number of every copy on disk.
+    /// Whether every member has adopted that number on disk.
     var isLineageEverywhere: Bool { members.allSatisfy { $0.lineage.number >= present.lineage.drawn } }
 
-    /// Whether another member has drawn or taken a number that this one has not.
+    /// Whether another member has reserved or adopted a number that this one has not.
     var isBehind: Bool { members.contains { $0.lineage > present.lineage } }
 
-    /// A member could not write that many changes.
+    /// Records that a member failed to write the changes up to `index`.
     mutating func memberFailed(_ member: GroupMember, _ index: UInt64, reason: String) {
         for position in members.indices where members[position].member == member {
             members[position].failure = (index, reason)
@@ -149,8 +150,8 @@ extension Stability {
 // MARK: - This node's disk
 
 extension Stability {
-    /// The write to begin now, and whether the document is to be written too: none while one is under way, or while the
-    /// disk has everything.
+    /// Returns the write to start now and whether it includes the CIB itself. Returns `nil` if a write is in progress
+    /// or the disk is up to date.
     mutating func nextStore() -> (id: CIBStoreID, needsDocument: Bool)? {
         guard underway == nil, stored != present, failed != present else { return nil }
         let id = CIBStoreID(rawValue: nextID)
@@ -159,10 +160,11 @@ extension Stability {
         return (id, stored.generation < present.generation)
     }
 
-    /// A write ended; one that is not under way is ignored.
+    /// Records the end of a write. An unknown write ID is ignored.
     ///
-    /// - Parameter reason: why it failed; `nil` when it succeeded.
-    /// - Returns: whether this is news for the log: the first failure for that reason, or the first success after one.
+    /// - Parameter reason: Why the write failed, or `nil` if it succeeded.
+    /// - Returns: Whether to log the result, which is true for the first failure with that reason and the first success
+    ///   after a failure.
     mutating func storeEnded(_ id: CIBStoreID, failure reason: String?) -> Bool {
         guard let write = underway, write.id == id else { return false }
         underway = nil
@@ -172,7 +174,7 @@ extension Stability {
         return isNews
     }
 
-    /// Declares the write under way stuck. Returns `false` when there is none, or it was declared so already.
+    /// Marks the current write as stuck. Returns `false` if there is none or it was already marked.
     mutating func markStuck(reason: String) -> Bool {
         let stuck = Failure(generation: nil, reason: reason)
         guard underway != nil, failure != stuck else { return false }
@@ -180,10 +182,10 @@ extension Stability {
         return true
     }
 
-    /// Allows a write that failed to be tried again.
+    /// Allows a failed write to be retried.
     mutating func retry() { failed = nil }
 
-    /// What to report as stored, when there is something new to say. The report withdraws one of a failure.
+    /// Returns the write progress to report, if it has changed. The report supersedes an earlier failure report.
     mutating func nextReport() -> (index: UInt64, lineage: CIBLineage)? {
         if underway == nil, stored == present { failure = nil }
         let hasRecovered = failure == nil && reportedFailure != nil
@@ -195,7 +197,8 @@ extension Stability {
         return (stored.generation - base, stored.lineage)
     }
 
-    /// Up to which change the members should not wait for this disk and why, when there is something new to say.
+    /// Returns the last change that members should not wait for on this disk, and the reason, if that has not been
+    /// reported yet.
     mutating func nextFailureReport() -> (index: UInt64, reason: String)? {
         guard let failure, failure != reportedFailure else { return nil }
         reportedFailure = failure

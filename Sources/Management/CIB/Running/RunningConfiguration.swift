@@ -1,20 +1,21 @@
 package import XMLTree
 
-/// A configuration as the parts that run a cluster read it.
+/// The configuration in the normalized form that the daemon's components read.
 ///
-/// Whatever version of the language people wrote it in, it says the same in the words of today: so all decide as for the
-/// upgraded document, and none needs to know what was said formerly.
+/// Whatever schema it was written in, it is converted to current syntax. All components therefore behave as they would
+/// for the upgraded CIB, and none has to handle legacy syntax.
 package struct RunningConfiguration: Sendable {
-    /// The document without its status.
+    /// The normalized CIB without its status section.
     package let document: CIBDocument
-    /// The same with what each `id-ref` refers to in its place, for those who do not follow references.
+    /// The normalized CIB with every `id-ref` expanded, for components that do not follow references.
     package let plain: CIBDocument
-    /// Whether it says all in the words of today, and each section for itself: nothing refers to another.
+    /// Whether the CIB needed no conversion and contains no references, so that each section can be examined on its
+    /// own.
     private let isAsWritten: Bool
 
-    /// Made for every change of the configuration.
+    /// Normalizes a CIB. This runs on every configuration change.
     ///
-    /// - Parameter former: what was in effect before: only what has changed since is looked at, where that is enough.
+    /// - Parameter former: The previous configuration. Where possible, only the differences from it are examined.
     package init(_ original: CIBDocument, after former: RunningConfiguration? = nil) {
         let written = original.withoutStatus
         if let former, former.isAsWritten, former.document.schemaName == written.schemaName {
@@ -37,7 +38,7 @@ package struct RunningConfiguration: Sendable {
         plain = present
     }
 
-    /// The whole document as it is now, status and all, with this configuration.
+    /// Returns the current CIB, including its status, with the normalized configuration.
     package func snapshot(of current: CIBDocument) -> XMLElement {
         var root = current.root
         root["validate-with"] = document.schemaName
@@ -47,7 +48,7 @@ package struct RunningConfiguration: Sendable {
 }
 
 extension CIBDocument {
-    /// The document in the words of today. What conforms to no version stays as it is.
+    /// The CIB converted to current syntax. An invalid CIB skips the upgrades before pacemaker-4.
     fileprivate var translated: CIBDocument {
         var result = self
         if let present = try? Self.presentForm(of: root) {
@@ -55,7 +56,7 @@ extension CIBDocument {
         } else {
             _ = Self.useWordsOf4(&result.root)
         }
-        // Most documents say nothing in old words: they then share their memory.
+        // Most CIBs have no legacy syntax. Return the original so that storage stays shared.
         return result == self ? self : result
     }
 }

@@ -1,4 +1,4 @@
-/// A version of the CIB's language, as `validate-with` names it.
+/// A version of the CIB schema, as named in `validate-with`.
 ///
 /// - Source: Pacemaker Explained, "Configuration Versions"; Pacemaker's `xml/` directory.
 package struct SchemaVersion: Hashable, Sendable, Comparable, CustomStringConvertible {
@@ -14,7 +14,7 @@ package struct SchemaVersion: Hashable, Sendable, Comparable, CustomStringConver
         (left.major, left.minor) < (right.major, right.minor)
     }
 
-    /// All versions that there are, oldest first.
+    /// All known versions, oldest first.
     package static let all: [SchemaVersion] =
         [0, 2, 3].map { SchemaVersion(1, $0) } + (0...10).map { SchemaVersion(2, $0) }
         + (0...10).map { SchemaVersion(3, $0) } + [SchemaVersion(4, 0)]
@@ -28,15 +28,15 @@ package struct SchemaVersion: Hashable, Sendable, Comparable, CustomStringConver
     package var name: String { "pacemaker-\(major).\(minor)" }
     package var description: String { name }
 
-    /// The version of that name, in either case; `nil` for others, those of before 1.0 included.
+    /// Looks up a version by name, ignoring case. Returns `nil` for unknown names, including those older than 1.0.
     package init?(named name: String) {
         let name = name.lowercased()
         guard let version = Self.all.first(where: { $0.name == name }) else { return nil }
         self = version
     }
 
-    /// Values of `validate-with` that say little about the language: drafts and forerunners of 1.0 and 1.2, and the draft
-    /// of what comes next. A document that states one is read as the oldest version that it conforms to.
+    /// The `validate-with` values of draft and pre-1.0 schemas, which do not identify a definite syntax. A CIB with one
+    /// of these is read as the oldest version for which it is valid.
     package static let vagueNames: Set<String> = [
         "pacemaker-0.6", "transitional-0.6", "pacemaker-0.7", "pacemaker-1.1", "pacemaker-next",
     ]

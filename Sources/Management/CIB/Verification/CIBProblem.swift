@@ -1,19 +1,19 @@
 package import XMLTree
 
-/// Something in a CIB that is wrong (error) or probably not meant (warning).
+/// A problem in a CIB: either an error, or a warning about something that is probably unintended.
 package struct CIBProblem: Sendable, Equatable, CustomStringConvertible {
     package enum Severity: String, Sendable { case error, warning }
 
-    /// Which part of the incumbents' software reports it; empty for what only we report.
+    /// The Pacemaker function that reports the same problem, or an empty string if only Lockstep reports it.
     package var origin = ""
-    /// Whether the configuration counts as faulty because of it; what is not is only logged.
+    /// Whether the problem makes the configuration fail verification. Other problems are only logged.
     package var isFault = true
 
     package var severity: Severity
     package var message: String
-    /// The line in the parsed text, from 1; 0 when unknown.
+    /// The line number in the input, starting at 1, or 0 if it is unknown.
     package var line: Int
-    /// The `id` of the element concerned.
+    /// The `id` of the affected element.
     package var elementID: String?
 
     package init(_ severity: Severity, _ message: String, line: Int = 0, elementID: String? = nil) {
@@ -27,22 +27,23 @@ package struct CIBProblem: Sendable, Equatable, CustomStringConvertible {
 }
 
 extension CIBProblem {
-    /// What in a configuration, or in a part of one, has no effect, or not the one that its text promises: options that do not
-    /// exist, values that cannot be read, and what nothing carries out yet.
+    /// Finds the settings in a configuration fragment that are ineffective or misleading: unknown options, invalid
+    /// values and unsupported features.
     ///
-    /// Needs no other part, so that it can be said of what is about to be stored.
+    /// It needs no other part of the CIB, so it can check a fragment before it is stored.
     package static func withoutEffect(in part: XMLElement) -> [CIBProblem] {
         OptionCheck(part).problems + UnsupportedPart.problems(in: part)
     }
 
-    /// What keeps a cluster with this configuration from starting anything.
+    /// Finds the fencing problems that prevent the cluster from starting any resources.
     package static func withoutFencing(in configuration: XMLElement) -> [CIBProblem] {
         FencingCheck.problems(in: configuration)
     }
 
-    /// What has no effect of what a change has set in a document, however little of it the change names.
+    /// Finds ineffective settings among the elements that an edit has set, checking them in the context of the whole
+    /// CIB.
     ///
-    /// - Parameter document: as it is with the change.
+    /// - Parameter document: The CIB with the edit applied.
     package static func withoutEffect(of operation: CIBOperation, in document: CIBDocument) -> [CIBProblem] {
         let edited = operation.editedElements
         return edited.isEmpty ? [] : withoutEffect(in: document.root).filter { edited.contains($0.elementID) }
@@ -50,7 +51,7 @@ extension CIBProblem {
 }
 
 extension CIBOperation {
-    /// The ids of all elements that the operation sets; `nil` for the root of a document, which has none.
+    /// The IDs of all elements that the operation sets. `nil` stands for the root, which has no ID.
     fileprivate var editedElements: Set<String?> {
         var ids: Set<String?> = []
         func add(_ element: XMLElement) {
@@ -75,11 +76,11 @@ extension CIBOperation {
 }
 
 extension CIBDocument {
-    /// Checks what is in the configuration: the schema, and what a schema cannot check: that ids are unique, references
-    /// lead somewhere, values can be read, and resources can be started at all.
+    /// Validates the configuration against the schema, and checks that IDs are unique, references resolve, values are
+    /// valid and resources can be started at all.
     ///
-    /// - Returns: all problems found: that of the schema first, then in the order of the document.
-    /// - Complexity: linear in the size of the configuration.
+    /// - Returns: All problems found. The schema violation comes first, followed by the rest in document order.
+    /// - Complexity: Linear in the size of the configuration.
     package func verify() -> [CIBProblem] {
         var problems: [CIBProblem] = []
         do { problems += try Self.checkSchema(root).1 } catch {
@@ -90,7 +91,7 @@ extension CIBDocument {
         found += OptionCheck(configuration).problems + UnsupportedPart.problems(in: root)
         found += (configuration.child("resources")?.children("master") ?? []).map { master in
             CIBProblem(
-                .warning, "\(master.title): a clone with the meta attribute promotable=true is the form of today",
+                .warning, "\(master.title) uses deprecated syntax: use a clone with the meta-attribute promotable=true instead",
                 line: Int(master.line), elementID: master.id)
         }
         let ordered = found.enumerated().sorted { ($0.element.line, $0.offset) < ($1.element.line, $1.offset) }
@@ -98,7 +99,8 @@ extension CIBDocument {
         return problems + objections(besides: problems)
     }
 
-    /// What the incumbents would object to at elements where nothing was found yet: as warnings, since the cluster runs.
+    /// Returns the problems that Pacemaker would report for elements that have none yet. They are only warnings,
+    /// because the cluster can still run.
     private func objections(besides problems: [CIBProblem]) -> [CIBProblem] {
         guard !problems.contains(where: { $0.severity == .error }) else { return [] }
         let known = Set(problems.compactMap(\.elementID))

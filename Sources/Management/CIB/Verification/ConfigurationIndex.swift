@@ -1,12 +1,12 @@
 internal import ClusterTypes
 internal import XMLTree
 
-/// The ids of a configuration, by what they name.
+/// An index of the IDs in a configuration.
 struct ConfigurationIndex {
-    /// The name of the element of each id.
+    /// The element name for each ID.
     private(set) var elements: [String: String] = [:]
     private(set) var fencingDevices: Set<String> = []
-    /// The names of nodes, of remote nodes and of guest nodes.
+    /// The names of all cluster, remote and guest nodes.
     private(set) var nodeNames: Set<NodeName> = []
     private(set) var hasNodes = false
     private(set) var duplicates: [CIBProblem] = []
@@ -34,7 +34,7 @@ struct ConfigurationIndex {
                 elements[id] = first
                 duplicates.append(
                     CIBProblem(
-                        .error, "\(element.title) has the id of another element, a \(first)", line: Int(element.line),
+                        .error, "\(element.title) has the same id as another element (\(first))", line: Int(element.line),
                         elementID: id))
             }
         }
@@ -44,6 +44,6 @@ struct ConfigurationIndex {
         "primitive", "group", "clone", "master", "bundle", "template", "tag",
     ]
 
-    /// Whether constraints may name it: a resource, a template, or a tag for several.
+    /// Whether an ID is valid in a constraint, which is true for a resource, a template or a tag.
     func isResource(_ id: String) -> Bool { elements[id].map(Self.resourceNames.contains) ?? false }
 }

@@ -1,7 +1,7 @@
 internal import ClusterTypes
 internal import XMLTree
 
-/// Says when nothing can be started because there is no way to make a failed node safe.
+/// Detects that no resources can start because fencing is enabled but no fence device is configured.
 enum FencingCheck {
     static func problems(in configuration: XMLElement) -> [CIBProblem] {
         let options = configuration.child("crm_config")?.children("cluster_property_set").flatMap {
@@ -20,8 +20,8 @@ enum FencingCheck {
         return [
             CIBProblem(
                 .error,
-                "there is no fence device, so nothing is started: crm fencing setup gives each node one. For a cluster without "
-                    + "shared data set \(enabled?["name"] ?? "stonith-enabled")=false")
+                "no fence device is configured, so no resources will be started. To configure fencing, run: crm fencing setup. "
+                    + "Only if the cluster has no shared data, you can set \(enabled?["name"] ?? "stonith-enabled")=false instead")
         ]
     }
 }

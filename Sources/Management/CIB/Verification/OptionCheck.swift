@@ -1,10 +1,10 @@
 internal import ClusterTypes
 internal import XMLTree
 
-/// Finds options that do not exist, and values that cannot be read as what they are for: cluster options, meta-attributes,
-/// operations, the parameters of fence devices, and attributes of nodes that look like one with a meaning.
+/// Finds unknown options and invalid values in cluster options, meta-attributes, operations and fence device
+/// parameters. It also finds node attributes that look like a misspelled special attribute.
 ///
-/// Needs no whole document: a part that is about to be added can be checked by itself.
+/// It does not need the whole CIB, so it can check a fragment before it is added.
 struct OptionCheck {
     private(set) var problems: [CIBProblem] = []
 
@@ -18,15 +18,15 @@ struct OptionCheck {
         case "cluster_property_set": check(element, .cluster, "cluster option")
         case "meta_attributes":
             switch parent?.name {
-            case "op", "op_defaults": check(element, .operationMeta, "meta-attribute of operations")
-            case "alert", "recipient": check(element, .alertMeta, "meta-attribute of alerts")
+            case "op", "op_defaults": check(element, .operationMeta, "operation meta-attribute")
+            case "alert", "recipient": check(element, .alertMeta, "alert meta-attribute")
             default:
-                check(element, .resourceMeta, "meta-attribute of resources")
+                check(element, .resourceMeta, "resource meta-attribute")
                 checkOverriddenNames(element.children, .resourceMeta)
             }
         case "instance_attributes" where parent?.name == "node": checkNodeAttributes(element)
         case "instance_attributes" where parent?["class"] == "stonith":
-            check(element, .fenceDevice, "parameter of fence devices") { $0.hasPrefix("pcmk_") }
+            check(element, .fenceDevice, "fence device parameter") { $0.hasPrefix("pcmk_") }
             checkOverriddenNames(element.children, .fenceDevice)
             checkFenceAction(element)
         case "operations": checkOperations(element)
@@ -39,7 +39,7 @@ struct OptionCheck {
         problems.append(CIBProblem(severity, message, line: Int(element.line), elementID: element.id))
     }
 
-    // MARK: - Sets of values
+    // MARK: - Attribute sets
 
     private mutating func check(
         _ set: XMLElement, _ table: OptionTable, _ what: String, where isOurs: (String) -> Bool = { _ in true }
@@ -50,7 +50,7 @@ struct OptionCheck {
                 reportUnknown(name, value, pair, in: set, among: table.names, what)
                 continue
             }
-            // `default` and `#default` take a value back.
+            // `default` and `#default` reset an option to its default value.
             guard !option.kind.accepts(value), !["default", "#default"].contains(value.lowercased()) else { continue }
             report(.error, "\(name)=\"\(value)\": expected \(option.kind.description)", pair)
         }
@@ -82,7 +82,7 @@ struct OptionCheck {
     private mutating func reportUnknown(
         _ name: String, _ value: String, _ pair: XMLElement, in set: XMLElement, among known: [String], _ what: String
     ) {
-        // Of older versions: an upgrade knows what becomes of them.
+        // Options from older versions are handled by the schema upgrade.
         switch OptionsBefore3.fate(of: name, value: value) {
         case .dropped(let reason):
             report(.warning, "\(name)=\"\(value)\" has no effect: \(reason)", pair)
@@ -91,13 +91,13 @@ struct OptionCheck {
         case nil: if ValueUpgradeTo4.renamedOptions[name] != nil { return }
         }
         let near = nearest(to: name, among: known)
-        // Agents keep notes of their own among the options of the cluster, with names like `hana_ha1_glob_srmode`.
+        // Some agents store their own data among the cluster options, with names like `hana_ha1_glob_srmode`.
         if near.isEmpty, name.contains("_"), set.name == "cluster_property_set" { return }
-        let hint = near.isEmpty ? "" : ": did you mean \(near.joined(separator: " or "))?"
-        report(.warning, "\(name)=\"\(value)\" has no effect, there is no such \(what)\(hint)", pair)
+        let hint = near.isEmpty ? "" : ". Did you mean \(near.joined(separator: " or "))?"
+        report(.warning, "\(name)=\"\(value)\" has no effect: there is no such \(what)\(hint)", pair)
     }
 
-    /// Nodes may have any attribute, so only what is nearly one that counts is named.
+    /// Checks node attributes. Any name is allowed, so only names that are close to a special attribute are reported.
     private mutating func checkNodeAttributes(_ set: XMLElement) {
         for pair in set.children where pair.name == "nvpair" {
             guard let name = pair["name"], let value = pair["value"] else { continue }
@@ -109,7 +109,7 @@ struct OptionCheck {
             {
                 report(
                     .warning,
-                    "\(name)=\"\(value)\" is an attribute without a meaning to the cluster: did you mean \(near)?", pair
+                    "node attribute \(name)=\"\(value)\" has no special meaning to the cluster. Did you mean \(near)?", pair
                 )
             }
         }
@@ -129,7 +129,7 @@ struct OptionCheck {
                 guard let value = operation[name], let option = OptionTable.operationMeta[name],
                     !option.kind.accepts(value)
                 else { continue }
-                let effect = name == "interval" ? ", so that it would never recur" : ""
+                let effect = name == "interval" ? ", so it would never recur" : ""
                 report(
                     .error, "\(operation.title) has \(name)=\"\(value)\"\(effect): expected \(option.kind.description)",
                     operation)
@@ -137,7 +137,7 @@ struct OptionCheck {
             guard let interval = Duration(intervalText: operation["interval"] ?? "0") else { continue }
             if !seen.insert(OperationKey(name: operation["name"] ?? "", interval: interval)).inserted {
                 report(
-                    .error, "\(operation.title) has the name and interval of another operation of the resource",
+                    .error, "\(operation.title) has the same name and interval as another operation of the resource",
                     operation)
             }
         }

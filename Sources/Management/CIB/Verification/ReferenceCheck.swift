@@ -1,10 +1,10 @@
 internal import ClusterTypes
 internal import XMLTree
 
-/// Finds references to what is not there.
+/// Finds references to elements that do not exist or are of the wrong kind.
 struct ReferenceCheck {
     private let index: ConfigurationIndex
-    /// Whether a tag may name what is not there, as from pacemaker-3.3 on.
+    /// Whether a tag may refer to an unknown ID, which is allowed since pacemaker-3.3.
     private let allowsUnknownTagMembers: Bool
 
     init(_ index: ConfigurationIndex, allowsUnknownTagMembers: Bool = false) {
@@ -16,19 +16,19 @@ struct ReferenceCheck {
         var problems: [CIBProblem] = []
         configuration.forEachDescendant { element in
             for (attribute, id) in resourceReferences(of: element) where !index.isResource(id) {
-                let what = index.elements[id].map { ", a \($0)" } ?? ", which does not exist"
+                let what = index.elements[id].map { ", which is a \($0) element" } ?? ", which does not exist"
                 problems.append(
-                    error("\(element.title) names \(attribute)=\"\(id)\"\(what): expected a resource", element))
+                    error("\(element.title) refers to \(attribute)=\"\(id)\"\(what): expected a resource", element))
             }
             if let problem = otherReference(of: element) { problems.append(problem) }
         }
         return problems
     }
 
-    /// The first reference to an id that nothing in the configuration has.
+    /// Returns the first reference to an ID that does not exist in the configuration.
     func firstDangling(in element: XMLElement) -> CIBProblem? {
         for (attribute, id) in references(of: element) where index.elements[id] == nil {
-            return error("\(element.title) names \(attribute)=\"\(id)\", which does not exist", element)
+            return error("\(element.title) refers to \(attribute)=\"\(id)\", which does not exist", element)
         }
         for child in element.children {
             if let problem = firstDangling(in: child) { return problem }
@@ -68,15 +68,15 @@ struct ReferenceCheck {
 
     private func otherReference(of element: XMLElement) -> CIBProblem? {
         if let reference = element["id-ref"], index.elements[reference] != element.name {
-            return error("\(element.title) refers to id-ref=\"\(reference)\", which is no \(element.name)", element)
+            return error("\(element.title) refers to id-ref=\"\(reference)\", but no \(element.name) has that id", element)
         }
         switch element.name {
         case "primitive":
             if let template = element["template"], index.elements[template] != "template" {
-                return error("\(element.title) is made from template=\"\(template)\", which does not exist", element)
+                return error("\(element.title) refers to template=\"\(template)\", which does not exist", element)
             }
         case "obj_ref":
-            // The schema says whether that is an error.
+            // Whether this is an error depends on the schema version, which is checked elsewhere.
             if let id = element.id, index.elements[id] == nil, !index.nodeNames.contains(NodeName(id)) {
                 return CIBProblem(
                     .warning, "a tag refers to id=\"\(id)\", which does not exist", line: Int(element.line),
@@ -84,18 +84,18 @@ struct ReferenceCheck {
             }
         case "role":
             if let id = element.id, index.elements[id] != "acl_role" {
-                return error("access is granted by role id=\"\(id)\", which does not exist", element)
+                return error("an ACL refers to role id=\"\(id)\", which does not exist", element)
             }
         case "rsc_location":
             if let node = element["node"], index.hasNodes, !index.nodeNames.contains(NodeName(node)) {
                 return CIBProblem(
-                    .warning, "\(element.title) names node=\"\(node)\", which is not in the cluster",
+                    .warning, "\(element.title) refers to node=\"\(node)\", which is not in the cluster",
                     line: Int(element.line), elementID: element.id)
             }
         case "fencing-level":
             let devices = element["devices"]?.split(separator: ",") ?? []
             if let unknown = devices.first(where: { !index.fencingDevices.contains(String($0)) }) {
-                return error("\(element.title) names the device \"\(unknown)\", which is no fencing device", element)
+                return error("\(element.title) refers to \"\(unknown)\", which is not a fence device", element)
             }
         default: break
         }

@@ -1,94 +1,96 @@
 internal import ClusterTypes
 internal import XMLTree
 
-/// Something that a configuration may hold, and that means nothing here.
+/// A setting that the schema allows but Lockstep does not support.
 ///
-/// It is stored as it is, so that a configuration can be brought along, and named whenever it is: on every load, by every check,
-/// and in the log of each node. All else that the language has is carried out: `NothingSilentTests` looks for what is neither.
+/// It is stored unchanged so that existing configurations can be imported, but it is reported on every load, by every
+/// check and in each node's log. Everything else in the schema is implemented, and `NothingSilentTests` looks for
+/// settings that are neither implemented nor reported.
 struct UnsupportedPart: Sendable {
-    /// The names of the elements that can be it.
+    /// The names of the elements in which the setting can appear.
     var elements = ["nvpair"]
-    /// What of the element is meant, when it is not all of it.
+    /// The unsupported attribute or child, if it is not the whole element.
     var aspect: String?
-    /// What happens instead.
+    /// An explanation of what happens instead.
     var effect: String
-    /// Whether an element is that part; the others are what it is in, and what that is in, where they are known.
+    /// Whether an element is this setting. The other arguments are its parent and grandparent, if known.
     var matches: @Sendable (_ element: XMLElement, _ parent: XMLElement?, _ owner: XMLElement?) -> Bool
 
     static let all: [UnsupportedPart] =
         [
-            // What somebody may rely on for safety.
+            // Settings that an administrator might rely on for safety.
             option(
                 ["fencing-watchdog-timeout", "stonith-watchdog-timeout"], unless: ["0", "0s"],
                 unlessOn: "have-watchdog",
-                instead: "without watchdog_fencing in corosync.conf a lost node is NOT taken to be off after that time"),
+                instead: "without watchdog_fencing in corosync.conf, an unclean node is NOT assumed to be fenced after this timeout"),
 
-            // What Pacemaker 3 has dropped, too.
-            resource("nagios", instead: "there is no such class of agents any more"),
-            resource("upstart", instead: "there is no such class of agents any more"),
+            // Features that Pacemaker 3 has also dropped.
+            resource("nagios", instead: "this resource class is no longer supported"),
+            resource("upstart", instead: "this resource class is no longer supported"),
             UnsupportedPart(
                 elements: ["bundle"], aspect: "rkt",
-                effect: "there are no such containers any more, and the bundle never runs"
+                effect: "rkt containers are no longer supported, so the bundle will never run"
             ) {
                 bundle, _, _ in bundle.child("rkt") != nil
             },
             option(
                 ["remove-after-stop"], unless: ["false", "no", "off", "n", "0"],
-                instead: "nodes remember the last result of what they stopped"),
-            UnsupportedPart(effect: "only an order of kind Mandatory restarts what comes after") { pair, parent, _ in
+                instead: "the history of a stopped resource is always kept"),
+            UnsupportedPart(effect: "only an ordering constraint with kind=Mandatory restarts dependent resources") { pair, parent, _ in
                 let isSaid = parent?.name == "meta_attributes" && pair["name"] == "restart-type"
                 return isSaid && pair["value"]?.lowercased() == "restart"
             },
-            attribute("moon", of: "date_spec", instead: "it holds in every phase of the moon"),
-            attribute("remote-clear-port", instead: "nothing listens there: ask through ssh"),
-            attribute("remote-tls-port", instead: "nothing listens there: ask through ssh"),
+            attribute("moon", of: "date_spec", instead: "the date specification matches in every moon phase"),
+            attribute("remote-clear-port", instead: "remote CIB access is not supported; use ssh instead"),
+            attribute("remote-tls-port", instead: "remote CIB access is not supported; use ssh instead"),
             option(
                 ["election-timeout", "join-integration-timeout", "join-finalization-timeout"],
-                instead: "there are no elections that could take too long"),
+                instead: "Lockstep chooses the DC without an election"),
             option(["cluster-ipc-limit"], instead: "the limit for slow clients is fixed"),
         ] + misplaced + unreadDates
 
-    /// Every node asks at every change, of every element of a section that changed.
+    /// The parts indexed by element name. This must be fast, because every node checks every element of each changed
+    /// section.
     private static let byElement = Dictionary(
         all.flatMap { part in part.elements.map { ($0, [part]) } }, uniquingKeysWith: +)
 
-    /// What the language allows in places where no cluster has ever heeded it.
+    /// Settings that the schema allows in places where Pacemaker has always ignored them.
     private static let misplaced: [UnsupportedPart] = [
-        UnsupportedPart(effect: "it counts as an attribute of the op itself only") { pair, set, owner in
+        UnsupportedPart(effect: "it must be set as an attribute of the op element itself") { pair, set, owner in
             isMeta(of: ["op", "op_defaults"], set, owner) && ["enabled", "interval", "role"].contains(pair["name"])
         },
-        UnsupportedPart(effect: "it is a meta-attribute of the resource") { pair, set, owner in
-            // Before pacemaker-3.0, starts and promotions could require something themselves.
+        UnsupportedPart(effect: "it must be set as a meta-attribute of the resource") { pair, set, owner in
+            // Before pacemaker-3.0, start and promote operations could have their own `requires`.
             isMeta(of: ["op", "op_defaults"], set, owner) && pair["name"] == "requires"
                 && !["start", "promote"].contains(owner?["name"])
         },
-        UnsupportedPart(effect: "members are always asked what runs there, unlike remote nodes") { pair, _, owner in
+        UnsupportedPart(effect: "it applies only to remote nodes; cluster nodes are always probed") { pair, _, owner in
             let isMember = owner?.name == "node" && owner?["type"] != "remote"
             return isMember && pair["name"] == "resource-discovery-enabled"
                 && Bool(flagText: pair["value"] ?? "") == false
         },
-        UnsupportedPart(elements: ["fencing-level"], effect: "the levels of a node have the numbers 1 to 9") {
+        UnsupportedPart(elements: ["fencing-level"], effect: "fencing levels must be numbered from 1 to 9") {
             level, _, _ in
             !(1...9).contains(Int(level["index"] ?? "") ?? 1)
         },
     ]
 
-    /// What the language allows of dates, and no cluster has ever read.
+    /// Date fields that the schema allows but Pacemaker has never read.
     private static let unreadDates: [UnsupportedPart] = {
-        let units = "a duration has years, months, weeks, days, hours, minutes and seconds"
-        return [attribute("yearsdays", of: "date_spec", instead: "days of the year are yeardays")]
+        let units = "a duration can only use years, months, weeks, days, hours, minutes and seconds"
+        return [attribute("yearsdays", of: "date_spec", instead: "use yeardays for the day of the year")]
             + ["monthdays", "weekdays", "yearsdays", "weekyears", "moon"].map {
                 attribute($0, of: "duration", instead: units)
             }
     }()
 
-    /// What is said of a part.
+    /// Returns the warning for an element that contains this setting.
     func message(_ element: XMLElement) -> String {
         let name = element["name"].flatMap { name in element["value"].map { "\(name)=\"\($0)\"" } } ?? element.title
-        return "\(aspect.map { $0 + " of " } ?? "")\(name) has no effect: \(effect)"
+        return "\(aspect.map { $0 + " in " } ?? "")\(name) has no effect: \(effect)"
     }
 
-    /// Names the parts that an element is or holds.
+    /// Returns a warning for each unsupported setting in an element and its descendants.
     static func problems(in element: XMLElement) -> [CIBProblem] {
         var problems: [CIBProblem] = []
         collect(from: element, in: nil, of: nil, into: &problems)
@@ -107,14 +109,15 @@ struct UnsupportedPart: Sendable {
     }
 }
 
-// MARK: - How a part is recognised
+// MARK: - Matchers
 
 extension UnsupportedPart {
     private static func isMeta(of owners: [String], _ set: XMLElement?, _ owner: XMLElement?) -> Bool {
         set?.name == "meta_attributes" && owner.map { owners.contains($0.name) } ?? false
     }
 
-    /// A cluster option, by any of its names, unless it has one of these values, or another option is on.
+    /// Matches a cluster option by any of its names, unless it has one of the given values or the other option is
+    /// enabled.
     private static func option(
         _ names: [String], unless exceptions: [String] = [], unlessOn other: String? = nil, instead effect: String
     ) -> UnsupportedPart {
@@ -127,14 +130,14 @@ extension UnsupportedPart {
         }
     }
 
-    /// A resource, or a template of some, with an agent of that class.
+    /// Matches a resource or template of the given class.
     private static func resource(_ standard: String, instead effect: String) -> UnsupportedPart {
         UnsupportedPart(elements: ["primitive", "template"], effect: effect) { element, _, _ in
             element["class"]?.lowercased() == standard
         }
     }
 
-    /// An attribute of an element; by default of the document itself.
+    /// Matches an attribute of an element, by default of the root.
     private static func attribute(
         _ name: String, of owner: String = "cib", instead effect: String
     ) -> UnsupportedPart {

@@ -45,7 +45,7 @@ struct HTTPConnection: ~Copyable {
             let piece = try readPiece()
             if piece.isEmpty { return body }
             guard piece.count <= Self.bodyLimit - body.count else {
-                throw RequestFailure(.badAnswer, "the daemon's answer is too long")
+                throw RequestFailure(.badAnswer, "the daemon's response is too large")
             }
             body.append(contentsOf: piece)
         }
@@ -60,12 +60,12 @@ struct HTTPConnection: ~Copyable {
         while true {
             do throws(HTTPFailure) {
                 if let part = try reader.next() { return part }
-            } catch { throw RequestFailure(.badAnswer, "the daemon's answer is not HTTP: \(error)") }
+            } catch { throw RequestFailure(.badAnswer, "the daemon's response is not valid HTTP: \(error)") }
             let bytes = try socket.receive()
             if !bytes.isEmpty {
                 reader.append(bytes[...])
             } else if !reader.close() {
-                throw RequestFailure(.badAnswer, "the daemon closed the connection within its answer")
+                throw RequestFailure(.badAnswer, "the daemon closed the connection before completing its response")
             }
         }
     }

@@ -15,12 +15,12 @@ package struct UnixSocket: ~Copyable {
         let bytes = Array(path.utf8)
         let capacity = MemoryLayout.size(ofValue: address.sun_path) - 1
         guard bytes.count <= capacity, !bytes.contains(0) else {
-            throw RequestFailure(.invalid, "the path of a socket has at most \(capacity) bytes: \(path)")
+            throw RequestFailure(.invalid, "the socket path is longer than \(capacity) bytes: \(path)")
         }
         withUnsafeMutableBytes(of: &address.sun_path) { $0.copyBytes(from: bytes) }
         let type = Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue)
         let descriptor = socket(AF_UNIX, type, 0)
-        guard descriptor >= 0 else { throw RequestFailure(.failed, "no socket can be made: \(reason(errno))") }
+        guard descriptor >= 0 else { throw RequestFailure(.failed, "cannot create a socket: \(reason(errno))") }
         let size = socklen_t(MemoryLayout<sockaddr_un>.size)
         let result = withUnsafePointer(to: &address) { pointer in
             pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) { Glibc.connect(descriptor, $0, size) }
@@ -32,7 +32,7 @@ package struct UnixSocket: ~Copyable {
             throw RequestFailure(
                 isForbidden ? .forbidden : .notRunning,
                 isForbidden
-                    ? "this user may not connect to \(path)" : "no daemon answers at \(path): \(reason(code))")
+                    ? "this user is not permitted to connect to \(path)" : "cannot connect to the daemon at \(path): \(reason(code))")
         }
         return descriptor
     }
@@ -85,7 +85,7 @@ package struct UnixSocket: ~Copyable {
             var milliseconds: Int32 = -1
             if let deadline {
                 let now = Self.now()
-                guard now < deadline else { throw RequestFailure(.timedOut, "the daemon did not answer in time") }
+                guard now < deadline else { throw RequestFailure(.timedOut, "the daemon did not respond in time") }
                 milliseconds = Int32(clamping: (deadline - now) / 1_000_000 + 1)
             }
             var watched = pollfd(fd: descriptor, events: events, revents: 0)

@@ -1,24 +1,24 @@
 import ClusterTypes
 import XMLTree
 
-/// A small change of a document that a person could make, to see what would come of it.
+/// A small CIB change that an administrator could make. The what-if search simulates it to see its effect.
 struct Alteration: Sendable {
     enum Edit: Sendable, Hashable {
         case removeConstraint(String)
         case setInfluence(String)
-        /// A finite score of a constraint.
+        /// Sets a constraint's score to a finite value.
         case setScore(String, Score)
-        /// A meta-attribute of a primitive, stronger than whatever is configured.
+        /// Sets a meta-attribute of a primitive, overriding any configured value.
         case setMeta(String, String, String)
         case setOption(String, String)
-        /// Removes attributes of a node, permanent and transient.
+        /// Removes both permanent and transient attributes of a node.
         case removeNodeAttributes(String, [String])
-        /// A node that is down, or not trusted, is a clean member again.
+        /// Turns an offline or unclean node into a healthy member.
         case joinNode(String)
-        /// Failures of a resource on all nodes are forgotten.
+        /// Clears a resource's failures on all nodes.
         case clearFailures(String)
         case grantTicket(String)
-        /// Traces of a migration are forgotten.
+        /// Removes a resource's migration operations from its history.
         case forgetMigration(String)
         case prefer(String, String, Score)
         case removeUtilization(String)
@@ -27,15 +27,15 @@ struct Alteration: Sendable {
     }
 
     var edits: [Edit]
-    /// The word for programs.
+    /// The machine-readable kind of change, used in JSON output.
     var kind: String
     var object: String
-    /// As a condition: `without colocation with-db`.
+    /// The change as a condition, such as `without colocation constraint with-db`.
     var text: String
     var command: String?
-    /// Lower is smaller: what a person would try first.
+    /// How invasive the change is. Lower weights are tried first.
     var weight: Int
-    /// Named by the ledger as part of a score.
+    /// Whether the ledger lists the changed object as a contribution to a score.
     var isRecorded = false
 
     init(_ edit: Edit, _ kind: String, _ object: String, _ text: String, command: String? = nil, weight: Int) {
@@ -161,7 +161,7 @@ extension Alteration.Edit {
                 status.children[position]["crmd"] = "online"
                 status.children[position]["join"] = "member"
                 status.children[position]["expected"] = "member"
-                // What ran on a node that was away is not known to run any more.
+                // The history of a node that was offline is out of date.
                 if !wasMember { status.children[position].children.removeAll { $0.name == "lrm" } }
             }
         }
@@ -195,7 +195,7 @@ extension Alteration.Edit {
         }
     }
 
-    /// Edits the history entries of a resource on all nodes; those for which `keep` is false go.
+    /// Edits a resource's history entries on all nodes, and removes those for which `keep` returns false.
     private func editHistory(of resource: String, _ cib: inout XMLElement, _ keep: (inout XMLElement) -> Bool) {
         cib.withChild("status") { status in
             for state in status.children.indices {
@@ -214,7 +214,8 @@ extension Alteration.Edit {
 }
 
 extension XMLElement {
-    /// Edits the first element with that id, here or below; whether there was one.
+    /// Edits the first element with the given ID, searching this element and its descendants. Returns whether one was
+    /// found.
     fileprivate mutating func editDescendant(id: String, _ edit: (inout XMLElement) -> Void) -> Bool {
         if self.id == id {
             edit(&self)

@@ -2,11 +2,11 @@ import ClusterTypes
 import Scheduler
 import XMLTree
 
-/// The changes worth trying for some resources: what the ledger names first, then whatever touches them.
+/// Lists the changes worth simulating for some resources: first those that the ledger points to, then related ones.
 struct AlterationCandidates {
     private let cluster: ExplainedCluster
     private let leaves: [Int]
-    /// The resources that constraints tie to these, themselves included: names in the configuration.
+    /// The configuration IDs of the resources and of all resources that constraints connect to them.
     private let names: Set<String>
     private let recorded: Set<String>
 
@@ -38,7 +38,7 @@ struct AlterationCandidates {
         self.recorded = recorded
     }
 
-    /// What the named resources are in, and what is in them.
+    /// Returns the named resources together with their parents and members.
     private static func relatives(_ names: Set<String>, _ cluster: ExplainedCluster) -> Set<String> {
         var result: Set<String> = []
         for index in cluster.ledger.resources.indices
@@ -50,7 +50,7 @@ struct AlterationCandidates {
         return result
     }
 
-    /// All of them, the smallest first.
+    /// Returns all candidate changes, least invasive first.
     func all() -> [Alteration] {
         var result = constraintAlterations() + resourceAlterations() + nodeAlterations() + clusterAlterations()
         for position in result.indices where recorded.contains(result[position].object) {
@@ -67,7 +67,8 @@ struct AlterationCandidates {
     // MARK: - Constraints
 
     private func constraintAlterations() -> [Alteration] {
-        // What is not tied to the resources counts as well: by what it leaves of capacity, or by the number of resources.
+        // Constraints on unrelated resources matter too, because they affect each node's free capacity and resource
+        // count.
         let all = cluster.configuration.constraints
         let tied = cluster.configuration.constraints(naming: names)
         let related = Set(tied.compactMap(\.id))
@@ -76,8 +77,8 @@ struct AlterationCandidates {
             let kind: String
             switch constraint.name {
             case "rsc_location": kind = "location constraint"
-            case "rsc_colocation": kind = "colocation"
-            case "rsc_order": kind = "order"
+            case "rsc_colocation": kind = "colocation constraint"
+            case "rsc_order": kind = "ordering constraint"
             case "rsc_ticket": kind = "ticket constraint"
             default: return []
             }
@@ -93,7 +94,7 @@ struct AlterationCandidates {
             if isUninfluential {
                 result.append(
                     Alteration(
-                        .setInfluence(id), "influence", id, "if colocation \(id) had influence=true", weight: 2))
+                        .setInfluence(id), "influence", id, "if colocation constraint \(id) had influence=true", weight: 2))
             }
             return result
         }
@@ -103,7 +104,7 @@ struct AlterationCandidates {
 
     private var subjects: [String] { unique(leaves.map { cluster.ledger.resources[$0].configurationID }) }
 
-    /// The subjects, and what they are tied to when that is not too much.
+    /// The resources being explained, their competitors for capacity, and up to 30 related primitives.
     private var involved: [String] {
         let others = cluster.ledger.resources.filter {
             $0.kind == .primitive && names.contains($0.configurationID) && !$0.state.contains(.internal)
@@ -111,7 +112,7 @@ struct AlterationCandidates {
         return unique(subjects + competitors + others.prefix(30).map(\.configurationID))
     }
 
-    /// Resources that take the room which others lack.
+    /// The resources that use capacity, if one of the resources being explained lacks it.
     private var competitors: [String] {
         let isShort = cluster.ledger.contributions.contains {
             if case .utilization = $0.cause { leaves.contains($0.resource) } else { false }
@@ -145,7 +146,7 @@ struct AlterationCandidates {
             if hasFailures {
                 result.append(
                     Alteration(
-                        .clearFailures(name), "cleanup", name, "once the failures of \(name) are cleaned up",
+                        .clearFailures(name), "cleanup", name, "if the failures of \(name) were cleaned up",
                         command: "crm resource cleanup \(name)", weight: far))
             }
             if cluster.hasMigrationHistory(name) || resource.migrationSource != nil {
@@ -158,7 +159,7 @@ struct AlterationCandidates {
             if cluster.ledger.cluster.usesUtilization, !resource.utilization.isEmpty {
                 result.append(
                     Alteration(
-                        .removeUtilization(name), "utilization", name, "if \(name) needed no capacity",
+                        .removeUtilization(name), "utilization", name, "if \(name) had no utilization attributes",
                         weight: 2 + far))
             }
         }
@@ -174,14 +175,14 @@ struct AlterationCandidates {
                     command: command ?? "crm resource meta \(name) set \(meta) \(value)", weight: weight + far))
         }
         if resource.stickiness > .zero {
-            add("resource-stickiness", "0", "if resource-stickiness of \(name) were 0", 0)
+            add("resource-stickiness", "0", "if \(name) had resource-stickiness=0", 0)
         }
         if resource.stickiness < .infinity, !resource.activeNodes.isEmpty {
-            add("resource-stickiness", "INFINITY", "if resource-stickiness of \(name) were INFINITY", 2)
+            add("resource-stickiness", "INFINITY", "if \(name) had resource-stickiness=INFINITY", 2)
         }
         if resource.nextRole == .stopped || resource.nextRole == .unpromoted {
             add(
-                "target-role", "Started", "if target-role of \(name) were Started", 1,
+                "target-role", "Started", "if \(name) had target-role=Started", 1,
                 command: "crm resource start \(name)")
         }
         if !resource.state.contains(.managed) {
@@ -191,11 +192,11 @@ struct AlterationCandidates {
                     command: "crm resource manage \(name)", weight: far))
             result.append(
                 Alteration(
-                    .setMeta(name, "maintenance", "false"), "maintenance", name, "if \(name) were not in maintenance",
+                    .setMeta(name, "maintenance", "false"), "maintenance", name, "if \(name) were not in maintenance mode",
                     command: "crm resource maintenance \(name) off", weight: far))
         }
         if resource.threshold < .infinity, resource.threshold > .zero {
-            add("migration-threshold", "INFINITY", "without migration-threshold of \(name)", 1)
+            add("migration-threshold", "INFINITY", "if \(name) had no migration-threshold", 1)
         }
         return result
     }
@@ -216,12 +217,12 @@ struct AlterationCandidates {
                 result.append(
                     Alteration(
                         .removeNodeAttributes(node.name, ["maintenance"]), "maintenance", node.name,
-                        "if \(node.name) were not in maintenance", command: "crm node ready \(node.name)", weight: 0))
+                        "if \(node.name) were not in maintenance mode", command: "crm node ready \(node.name)", weight: 0))
             }
             if !node.isRemote, !state.isDisjoint(with: [.unclean, .pending, .shutdown]) || !state.contains(.online) {
                 result.append(
                     Alteration(
-                        .joinNode(node.name), "node", node.name, "if \(node.name) were a healthy member", weight: 1))
+                        .joinNode(node.name), "node", node.name, "if \(node.name) were online and healthy", weight: 1))
             }
         }
         for element in cluster.input.cib.child("status")?.child("tickets")?.children ?? [] {
@@ -249,7 +250,7 @@ struct AlterationCandidates {
         if options.isInMaintenance { add("maintenance-mode", "false", 0) }
         if options.stopsAll { add("stop-all-resources", "false", 0) }
         if !options.isQuorate {
-            // That it need not have any is no advice: those who have it would be shot.
+            // Never suggest ignoring quorum: this partition would then fence the nodes that have it.
             result.append(Alteration(.regainQuorum, "quorum", "quorum", "if this partition had quorum", weight: 0))
         }
         if !options.isSymmetric { add("symmetric-cluster", "true", 3) }

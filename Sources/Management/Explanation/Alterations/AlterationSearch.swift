@@ -2,15 +2,15 @@ import ClusterTypes
 import Scheduler
 import XMLTree
 
-/// What a search looks for.
+/// The result that a what-if search tries to reach.
 enum SearchGoal: Sendable, Equatable {
-    /// Another decision, whichever.
+    /// Any decision other than the current one.
     case differs
-    /// Some of the resources runs on that node.
+    /// At least one of the resources runs on the given node.
     case runs(on: Int)
 }
 
-/// Finds the smallest changes that alter a decision, by scheduling again with each.
+/// Finds the smallest changes that alter a decision by running the scheduler again with each change applied.
 struct AlterationSearch {
     struct Result {
         var alterations: [FoundAlteration] = []
@@ -19,7 +19,7 @@ struct AlterationSearch {
         var triedCount = 0
     }
 
-    /// What is decided for the resources in question, free of the numbers of interchangeable instances.
+    /// The scheduler's decision for the resources, ignoring the instance numbers of anonymous clones.
     struct Decision: Equatable {
         var parts: [Part]
 
@@ -27,7 +27,7 @@ struct AlterationSearch {
             var resource: String
             var node: String
             var role: Role
-            /// Whether it is not promoted yet, although it is to be.
+            /// Whether the resource should be promoted but cannot be yet.
             var awaitsPromotion: Bool
             var outcome: String
 
@@ -43,7 +43,7 @@ struct AlterationSearch {
     private let goal: SearchGoal
     private var budget: Int
     private let present: Decision
-    /// Alterations shown at most.
+    /// The maximum number of changes to report.
     private static let shownLimit = 8
 
     init(_ cluster: ExplainedCluster, _ leaves: [Int], goal: SearchGoal, limit: Int) {
@@ -59,7 +59,7 @@ struct AlterationSearch {
     consuming func run() -> Result {
         var result = Result()
         if case .runs(let node) = goal, leaves.contains(where: { cluster.ledger.resources[$0].assigned == node }) {
-            return result  // It is there already, or will be.
+            return result  // The resource is already assigned to that node.
         }
         let candidates = AlterationCandidates(cluster, leaves).all()
         var found: [(Alteration, ExplainedCluster)] = []
@@ -79,9 +79,9 @@ struct AlterationSearch {
         return result
     }
 
-    // MARK: - Trying
+    // MARK: - Simulating changes
 
-    /// The schedule after some changes; `nil` when the budget is spent.
+    /// Runs the scheduler with the changes applied. Returns `nil` if the search budget is used up.
     private mutating func altered(by alterations: [Alteration]) -> ExplainedCluster? {
         guard budget > 0 else { return nil }
         budget -= 1
@@ -111,7 +111,7 @@ struct AlterationSearch {
         return Decision(parts: parts.sorted())
     }
 
-    /// What counts of one primitive: a place that it does not get to does not.
+    /// Returns the decision for one primitive. A node that the resource is assigned to but will not reach is ignored.
     private static func part(_ reasoning: Reasoning, _ outcome: Outcome) -> Decision.Part {
         let resource = reasoning.resource
         let place: Int?
@@ -119,7 +119,7 @@ struct AlterationSearch {
         switch outcome {
         case .stops, .staysStopped: (place, role) = (nil, .stopped)
         case .unmanaged: (place, role) = (reasoning.current, .unknown)
-        // Kept where it is: where it would begin again counts only when nothing else is in its way.
+        // The resource cannot stop. Its new node matters only if the start there is runnable.
         case .cannotStop where reasoning.unstarted?.isRunnable == false: (place, role) = (nil, .stopped)
         case .stays, .starts, .moves, .migrates, .completesMigration, .restarts, .recovers, .reloads, .promotes,
             .demotes, .cannotStart, .cannotStop:
@@ -130,7 +130,7 @@ struct AlterationSearch {
             awaitsPromotion: reasoning.unpromoted != nil, outcome: outcome.rawValue)
     }
 
-    /// What happens instead: the subjects whose part of the decision is another.
+    /// Describes what happens to the resources whose decision differs in `other`.
     private func outcomeText(_ other: ExplainedCluster) -> String {
         var texts: [String] = []
         var before = present.parts
@@ -143,15 +143,16 @@ struct AlterationSearch {
                 continue
             }
             if outcome == .staysStopped, resource.parent != nil, resource.state.isDisjoint(with: .unique) { continue }
-            texts.append("\(resource.id) \(SubjectText.verb(outcome, reasoning, other))")
+            texts.append("\(resource.id) \(SubjectText.verb(outcome, reasoning, other, modal: "would"))")
         }
-        if texts.isEmpty { return "fewer instances run" }
+        if texts.isEmpty { return "fewer instances would run" }
         return texts.prefix(3).joined(separator: ", ") + (texts.count > 3 ? " …" : "")
     }
 
-    // MARK: - How much
+    // MARK: - Score thresholds
 
-    /// For a finite score whose removal alters the decision: the score nearest to it that does too.
+    /// For a constraint with a finite score whose removal alters the decision, returns the closest score that also
+    /// alters it.
     private mutating func threshold(of alteration: Alteration) -> Score? {
         guard case .removeConstraint(let id) = alteration.edits.first,
             let constraint = cluster.configuration[id]?.constraint
@@ -160,7 +161,7 @@ struct AlterationSearch {
         guard let text, let value = Int32(text), abs(value) > 1, abs(value) < 1_000_000,
             constraint.children("rule").count <= 1
         else { return nil }
-        // The decision differs at `other` and not at `same`.
+        // Binary search. The decision differs at score `other` and is unchanged at score `same`.
         var same = value
         var other: Int32 = 0
         while abs(same - other) > 1 {
@@ -173,9 +174,10 @@ struct AlterationSearch {
         return other == 0 ? nil : Score(other)
     }
 
-    /// The smallest preference that brings the resource to the node asked about (or to the next best one).
+    /// Returns the lowest location score that moves the resource to the requested node, or else to the second-best
+    /// node.
     ///
-    /// Where none of its own does, one of a resource that it must be with may.
+    /// If no score on the resource itself is enough, the resources that it is colocated with are tried.
     private mutating func neededPreference() -> NeededPreference? {
         guard let leaf = leaves.first, let target = preferenceTarget(leaf) else { return nil }
         let name = cluster.nodeName(target)
@@ -188,18 +190,18 @@ struct AlterationSearch {
                 return NeededPreference(resource: id, node: name, score: score)
             }
         }
-        // Who asks for no node need not hear which ones are out of the question.
+        // Report an impossible node only if the user asked about it.
         if goal == .differs, cluster.ledger.choices[leaf]?.rule == .onlyNode { return nil }
         return NeededPreference(
             resource: cluster.ledger.resources[subjects[0]].configurationID, node: name, score: nil)
     }
 
-    /// What a preference for a resource is given to: the whole that it is in.
+    /// Returns the resource that the location constraint should name: the outermost group or clone.
     private func preferred(_ resource: Int) -> Int {
         cluster.lineage(resource).last { cluster.ledger.resources[$0].kind != .bundle } ?? resource
     }
 
-    /// What a resource, or the whole that it is in, must be with, and what these must be with; the nearest first.
+    /// Returns the primaries of the mandatory colocations of a resource and its parents, transitively, nearest first.
     private func primaries(of resource: Int) -> [Int] {
         var result: [Int] = []
         var pending = cluster.lineage(resource)
@@ -219,18 +221,19 @@ struct AlterationSearch {
         return result
     }
 
-    /// Whether a preference brings some of the resources to a node; `nil` when the budget is spent.
+    /// Returns whether a location score moves any of the resources to the node, or `nil` if the search budget is used
+    /// up.
     private mutating func suffices(_ score: Score, for id: String, on node: String) -> Bool? {
         altered(by: [Alteration(.prefer(id, node, score), "prefer", id, "", weight: 0)]).map { other in
             Self.decision(other, names).parts.contains { $0.node == node }
         }
     }
 
-    /// The smallest preference that does what INFINITY does; `nil` when the budget is spent.
+    /// Returns the lowest score that has the same effect as INFINITY, or `nil` if the search budget is used up.
     private mutating func smallest(for id: String, on node: String) -> Score? {
         var fails: Int32 = 0
         var works: Int32 = 1_000_000
-        // Most preferences that people write are small: look there first.
+        // Most configured scores are small, so start the binary search low.
         var middle: Int32 = 10_000
         while works - fails > 1 {
             guard let suffices = suffices(Score(middle), for: id, on: node) else { return nil }
@@ -249,16 +252,16 @@ struct AlterationSearch {
             !cluster.lineage(leaf).contains(where: { cluster.ledger.resources[$0].kind == .clone })
         else { return nil }
         guard choice.rule == .onlyNode else { return choice.runnerUp }
-        // What it goes with may be brought elsewhere.
+        // The resource may be able to follow its colocation primary to another node.
         return cluster.ledger.nodeOrder.first { node in
             node != choice.chosen && cluster.ledger.nodes[node].host == nil
                 && cluster.ledger.nodes[node].state.contains(.available)
         }
     }
 
-    // MARK: - Several together
+    // MARK: - Combinations
 
-    /// Everything the ledger names, less what is superfluous.
+    /// Applies all promising changes at once, then drops those that are not needed to reach the goal.
     private mutating func combination(_ candidates: [Alteration]) -> FoundCombination? {
         var chosen = candidates.count <= 40 ? candidates : candidates.filter { $0.isRecorded || $0.weight <= 1 }
         guard chosen.count > 1, chosen.count <= 60, let all = altered(by: chosen), meetsGoal(all) else { return nil }

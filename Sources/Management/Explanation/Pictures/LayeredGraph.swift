@@ -1,11 +1,11 @@
-/// The order of a graph's vertices in layers: each vertex is after all that it depends on.
+/// Assigns the vertices of a graph to layers, so that each vertex comes after all its dependencies.
 struct LayeredGraph {
-    /// The direct predecessors of each vertex that are not implied by others.
+    /// The direct predecessors of each vertex, after transitive reduction.
     private(set) var inputs: [[Int]]
-    /// The layer of each vertex, from 0.
+    /// The layer of each vertex, starting at 0.
     private(set) var layer: [Int]
 
-    /// - Parameter inputs: the vertices that each depends on; edges that close a circle do not count.
+    /// - Parameter inputs: The dependencies of each vertex. Edges that close a cycle are ignored.
     init(inputs: [[Int]]) {
         let count = inputs.count
         let order = Self.topologicalOrder(inputs)
@@ -24,7 +24,7 @@ struct LayeredGraph {
 
     var layerCount: Int { (layer.max() ?? -1) + 1 }
 
-    /// Each vertex after its predecessors; what is left of a circle comes in order of number.
+    /// Sorts the vertices topologically. Cycles are broken at the lowest-numbered remaining vertex.
     private static func topologicalOrder(_ inputs: [[Int]]) -> [Int] {
         let count = inputs.count
         var outputs = [[Int]](repeating: [], count: count)
@@ -58,7 +58,8 @@ struct LayeredGraph {
         return order
     }
 
-    /// Leaves out edges that a longer way implies. Up to 2,000 vertices; beyond, the picture is too large to read anyway.
+    /// Computes the transitive reduction. Graphs with more than 2,000 vertices are too large to read and are not
+    /// reduced.
     private static func reduced(_ inputs: [[Int]], _ order: [Int]) -> [[Int]] {
         let count = inputs.count
         guard count <= 2000 else { return inputs }
@@ -82,7 +83,7 @@ struct LayeredGraph {
         return result
     }
 
-    /// Moves what nothing waits for early to just before what needs it, so that edges stay short.
+    /// Moves each vertex without inputs to the layer just before its first dependent, to keep edges short.
     private mutating func settleLate(_ order: [Int]) {
         var limit = [Int](repeating: Int.max, count: inputs.count)
         for vertex in order.reversed() {

@@ -1,6 +1,6 @@
-/// Which vertices of a large graph become one box: what is alike, on one node and in one layer.
+/// Merges similar vertices of a large graph into one box if they are on the same node and in the same layer.
 ///
-/// A picture of a thousand probes says no more than "probe × 1000".
+/// For example, a thousand probes are drawn as a single box labeled "probe × 1000".
 struct MergedBoxes {
     /// The vertices of each box, in order.
     private(set) var members: [[Int]] = []
@@ -9,8 +9,8 @@ struct MergedBoxes {
     private(set) var layer: [Int] = []
 
     /// - Parameters:
-    ///   - kind: what alike vertices have in common; `nil` for one that stays by itself.
-    ///   - threshold: how many alike ones make a box; fewer stay by themselves.
+    ///   - kind: Returns a key that similar vertices share, or `nil` for a vertex that is never merged.
+    ///   - threshold: The minimum number of similar vertices to merge.
     init(_ graph: LayeredGraph, threshold: Int, kind: (Int) -> String?) {
         var groups: [String: [Int]] = [:]
         for vertex in graph.inputs.indices {

@@ -1,15 +1,15 @@
-/// Removes vertices that only order others, and joins what they were between.
+/// Removes pseudo-actions from a graph and connects their predecessors directly to their successors.
 ///
-/// A point between many and many stays, since the edges that would replace it are more than those it has.
+/// A pseudo-action with many predecessors and many successors is kept, because removing it would add edges.
 struct OrderPoints {
     /// The vertices that remain.
     private(set) var kept: [Int]
-    /// For each vertex the remaining vertices that it waits for.
+    /// The remaining vertices that each vertex waits for.
     private(set) var inputs: [[Int]]
 
     /// - Parameters:
-    ///   - inputs: the vertices that each waits for.
-    ///   - isPoint: whether a vertex only orders others.
+    ///   - inputs: The vertices that each vertex waits for.
+    ///   - isPoint: Whether each vertex is a pseudo-action.
     init(inputs: [[Int]], isPoint: [Bool]) {
         let count = inputs.count
         var before = inputs.map { Set($0.filter { $0 >= 0 && $0 < count }) }

@@ -1,8 +1,8 @@
-/// A picture as text, element by element. Everything that comes from outside is escaped here.
+/// Builds an SVG document element by element, escaping all attribute values and text.
 struct SVGText {
     private(set) var lines: [String] = []
 
-    /// - Parameters: the size in pixels, and what a reader that cannot see it is told.
+    /// Starts a document with the given size in pixels. `title` is also used by screen readers.
     init(width: Int, height: Int, title: String) {
         lines = [
             #"<?xml version="1.0" encoding="UTF-8"?>"#,
@@ -12,7 +12,7 @@ struct SVGText {
         ]
     }
 
-    /// Adds an element; `content` is text, escaped.
+    /// Adds an element. `content` and `tip` are escaped.
     mutating func add(
         _ name: String, _ attributes: KeyValuePairs<String, String>, content: String? = nil, tip: String? = nil
     ) {
@@ -22,12 +22,12 @@ struct SVGText {
         lines.append(inner.isEmpty ? line + "/>" : "\(line)>\(inner)</\(name)>")
     }
 
-    /// Adds markup of our own as it is.
+    /// Adds trusted markup without escaping it.
     mutating func addRaw(_ markup: String) { lines.append(markup) }
 
     var document: String { lines.joined(separator: "\n") + "\n</svg>\n" }
 
-    /// Text that means itself, in content and in attributes; characters that XML forbids become a replacement mark.
+    /// Escapes text for use in content or attributes. Characters that XML forbids become U+FFFD.
     static func escaped(_ text: some StringProtocol) -> String {
         var result = ""
         for scalar in text.unicodeScalars {
@@ -44,7 +44,7 @@ struct SVGText {
         return result
     }
 
-    /// About how many pixels a text takes at a font size: close enough to make boxes that fit.
+    /// Estimates the width of text in pixels, accurately enough to size boxes.
     static func width(_ text: some StringProtocol, size: Double) -> Double {
         var units = 0.0
         for character in text.unicodeScalars {
@@ -59,12 +59,12 @@ struct SVGText {
         return units * size
     }
 
-    /// As much of a text as fits; where it is cut, beginning and end stay: names of one kind differ at the end.
+    /// Shortens text to fit a width by eliding the middle, because similar names usually differ at the end.
     static func fitted(_ text: String, size: Double, width limit: Double) -> String {
         if width(text, size: size) <= limit { return text }
         var (head, tail) = (Array(text), [Character]())
         while !head.isEmpty, width(String(head) + String(tail), size: size) + size > limit {
-            // A third of what is shown is the end.
+            // Take one third of the visible characters from the end.
             head.removeLast()
             let wanted = head.count / 2
             tail = Array(text.suffix(min(wanted, max(0, text.count - head.count - 1))))

@@ -1,7 +1,7 @@
 package import JSONText
 package import TransitionGraph
 
-/// The transition graph as a picture: a lane for each node, actions in columns from left to right by what they wait for.
+/// Draws a transition graph with one lane per node and the actions in dependency order from left to right.
 package struct TransitionPicture {
     private struct Box {
         var label: String
@@ -15,7 +15,7 @@ package struct TransitionPicture {
         var width = 0.0
     }
 
-    /// What an action does: one colour each.
+    /// The category of an action, which determines its color.
     private enum Kind: Int, CaseIterable {
         case start, stop, promote, demote, monitor, migrate, fence, order, other
 
@@ -28,12 +28,12 @@ package struct TransitionPicture {
             case .monitor: "monitor, probe"
             case .migrate: "migrate"
             case .fence: "fence, shut down"
-            case .order: "point in the order"
+            case .order: "pseudo-action"
             case .other: "other"
             }
         }
 
-        /// Fill and border: colours that people who confuse red and green tell apart (Okabe and Ito's, as tints).
+        /// The fill and border colors. They are tints of the colorblind-safe Okabe-Ito palette.
         var colours: (String, String) {
             switch self {
             case .start: ("#cdebdf", "#007a58")
@@ -54,7 +54,7 @@ package struct TransitionPicture {
     private static let boxHeight = 34.0
     private static let gap = 10.0
     private static let columnGap = 46.0
-    /// The names of nodes take what they need, within limits.
+    /// The width of the node name column, adjusted to the longest name within limits.
     private var labelWidth = 120.0
     private static let top = 64.0
 
@@ -65,15 +65,15 @@ package struct TransitionPicture {
     private let count: Int
     private var lanes: [String] = []
 
-    /// More boxes than this are too many to read: alike ones of a node become one.
+    /// If a graph has more boxes than this, similar actions on the same node are merged.
     private static let readableCount = 120
-    /// How many alike actions become one box then.
+    /// The minimum number of similar actions to merge into one box.
     private static let mergedCount = 4
 
     /// - Parameters:
-    ///   - title: such as the name of the file.
-    ///   - showsOrderPoints: whether every action is drawn by itself, and those that execute nothing, too. Default false:
-    ///     of these only those between many, and in a large graph alike actions of a node as one.
+    ///   - title: The heading, such as the file name.
+    ///   - showsOrderPoints: Whether to draw every action separately, including all pseudo-actions. By default, most
+    ///     pseudo-actions are omitted and similar actions in large graphs are merged.
     package init(_ graph: TransitionGraph, title: String, showsOrderPoints: Bool = false) {
         self.title = title
         var positions: [TransitionGraph.ActionID: Int] = [:]
@@ -105,7 +105,7 @@ package struct TransitionPicture {
         place()
     }
 
-    /// One box for several alike ones; their names are its tip.
+    /// Merges similar boxes into one whose tooltip lists their names.
     private static func joined(_ alike: [Box]) -> Box {
         guard var box = alike.first, alike.count > 1 else { return alike[0] }
         box.label += " × \(alike.count)"
@@ -114,7 +114,7 @@ package struct TransitionPicture {
         return box
     }
 
-    /// Digits in names count as numbers: n2 before n10.
+    /// Compares names in natural order, so that n2 sorts before n10.
     private static func isBefore(_ left: String, _ right: String) -> Bool {
         func parts(_ text: String) -> (Substring, Int) {
             let digits = text.reversed().prefix { $0.isASCII && $0.isNumber }.count
@@ -158,7 +158,7 @@ package struct TransitionPicture {
         milliseconds % 1000 == 0 ? "\(milliseconds / 1000)s" : "\(milliseconds)ms"
     }
 
-    // MARK: - Places
+    // MARK: - Layout
 
     private var laneTops: [Double] = []
     private var laneHeights: [Double] = []
@@ -201,7 +201,7 @@ package struct TransitionPicture {
         width = max(x, 760)
     }
 
-    /// Sorts each column so that what belongs together is at one height: by where its predecessors are, a few times.
+    /// Reduces edge crossings by repeatedly sorting each column by the average position of each box's neighbors.
     private mutating func orderColumns(_ columns: inout [[[Int]]]) {
         var height = [Double](repeating: 0, count: boxes.count)
         func settle(_ columns: [[[Int]]], _ height: inout [Double]) {
@@ -233,8 +233,8 @@ package struct TransitionPicture {
         }
     }
 
-    /// For whoever draws it himself: lanes, and boxes with their lane, column (`layer`), the boxes that they wait for, and the full names
-    /// of their actions.
+    /// The layout for clients that draw the graph themselves. It lists the lanes and, for each box, its lane, its
+    /// column (`layer`), the boxes that it waits for and the full names of its actions.
     package var json: JSON {
         .object([
             "lanes": .array(lanes.map(JSON.string)),
@@ -263,13 +263,13 @@ package struct TransitionPicture {
             "text", ["x": "16", "y": "26", "font-size": "16", "font-weight": "bold", "fill": "#1d2530"], content: title)
         if boxes.isEmpty {
             text.add(
-                "text", ["x": "16", "y": "52", "font-size": "13", "fill": "#4a5563"], content: "Nothing is to be done.")
+                "text", ["x": "16", "y": "52", "font-size": "13", "fill": "#4a5563"], content: "No actions are needed.")
             return text.document
         }
         text.add(
             "text", ["x": "16", "y": "46", "font-size": "11", "fill": "#4a5563"],
             content:
-                "\(count) action\(count == 1 ? "" : "s"), from left to right; each waits for those with an arrow to it")
+                "\(count) action\(count == 1 ? "" : "s"), run from left to right; an arrow points to the action that has to wait")
         drawLanes(&text)
         for index in boxes.indices { for input in inputs[index] { drawEdge(from: input, to: index, &text) } }
         for box in boxes { draw(box, &text) }
@@ -355,7 +355,7 @@ package struct TransitionPicture {
         }
     }
 
-    /// A coordinate to a tenth of a pixel.
+    /// Formats a coordinate, rounded to a tenth of a pixel.
     private func number(_ value: Double) -> String {
         let tenths = Int((value * 10).rounded())
         let rest = abs(tenths % 10)

@@ -1,6 +1,6 @@
 import ClusterTypes
 
-/// A placement table as a picture: resources down, nodes across, the chosen cell filled.
+/// Draws a placement table as SVG, with a row per resource, a column per node, and the chosen cell filled.
 package struct PlacementPicture {
     private let table: PlacementTable
     private let title: String
@@ -41,7 +41,7 @@ package struct PlacementPicture {
             "text", ["x": "16", "y": "28", "font-size": "16", "font-weight": "bold", "fill": "#1d2530"], content: title)
         text.add(
             "text", ["x": "16", "y": "47", "font-size": "11", "fill": "#4a5563"],
-            content: "What each node is worth to each resource; the chosen node is filled")
+            content: "Each resource's score on each node; the chosen node is highlighted")
         var x = 16 + nameWidth
         for (node, column) in zip(table.nodes, columns) {
             drawHeader(node, x, column, &text)
@@ -71,7 +71,7 @@ package struct PlacementPicture {
                 "text", ["x": "\(Int(x))", "y": "\(Int(y + 12))", "font-size": "11", "fill": "#4a5563"], content: words)
             x += SVGText.width(words, size: 11) + 22
         }
-        for (words, isChosen) in [("will be there", true), ("is there now", false)] {
+        for (words, isChosen) in [("assigned node", true), ("current node", false)] {
             text.add(
                 "rect",
                 [
@@ -82,7 +82,7 @@ package struct PlacementPicture {
             x += 30
             add(words)
         }
-        for words in ["-∞  never", "–  not a candidate", "★  promoted"] { add(words) }
+        for words in ["-∞  not allowed", "–  not a candidate", "★  promoted"] { add(words) }
     }
 
     private func drawHeader(_ node: PlacementTable.Node, _ x: Double, _ width: Double, _ text: inout SVGText) {
@@ -151,7 +151,7 @@ package struct PlacementPicture {
             ], content: score.map(PlacementTable.short) ?? "–")
     }
 
-    /// The picture in a page of its own, for a browser.
+    /// The picture as a standalone HTML page.
     package var html: String {
         let picture = svg.split(separator: "\n").dropFirst().joined(separator: "\n")
         return """

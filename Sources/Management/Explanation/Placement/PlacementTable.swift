@@ -2,31 +2,31 @@ package import ClusterTypes
 package import JSONText
 package import Scheduler
 
-/// Which node each resource gets, and what every node is worth to it.
+/// The assigned node of each resource and the resource's score on every node.
 package struct PlacementTable: Sendable {
     package struct Node: Sendable, Equatable {
         package var name: String
-        /// What keeps it from running anything: `offline`, `standby` …; `nil` when nothing does.
+        /// The state that prevents the node from running resources, such as `offline` or `standby`, if any.
         package var state: String?
     }
 
     package struct Row: Sendable, Equatable {
         package var resource: String
-        /// The group, clone or bundle that it is in, outermost.
+        /// The outermost group, clone or bundle that contains the resource.
         package var whole: String?
-        /// The positions of nodes in the table.
+        /// The index of the assigned node in `nodes`. `active` uses the same indices.
         package var chosen: Int?
         package var active: [Int]
         package var isPromoted: Bool
         package var outcome: Outcome
-        /// A score for each node; `nil` where the node was not considered.
+        /// The score on each node, or `nil` if the node was not a candidate.
         package var scores: [Score?]
     }
 
     package var nodes: [Node]
     package var rows: [Row]
 
-    /// - Parameter resource: only this resource and what is in it; `nil` for all.
+    /// - Parameter resource: Restricts the table to this resource and its members. Pass `nil` for all resources.
     package init(_ input: SchedulerInput, resource: String? = nil) throws(ExplanationFailure) {
         let cluster = ExplainedCluster(input)
         let ledger = cluster.ledger
@@ -34,11 +34,11 @@ package struct PlacementTable: Sendable {
         if let resource {
             roots = ledger.resources(named: resource)
             guard !roots.isEmpty else {
-                throw ExplanationFailure("there is no resource \"\(resource)\"", known: ledger.resources.map(\.id))
+                throw ExplanationFailure("resource \"\(resource)\" does not exist", known: ledger.resources.map(\.id))
             }
         }
         let leaves = roots.flatMap { cluster.leaves(of: $0) }.filter { index in
-            // Spare instances of anonymous clones, which run nowhere, say nothing.
+            // Omit inactive, unassigned instances of anonymous clones.
             let entry = ledger.resources[index]
             let isSpare = entry.parent != nil && entry.assigned == nil && entry.activeNodes.isEmpty
             let isClone = cluster.lineage(index).contains { ledger.resources[$0].kind == .clone }
@@ -67,7 +67,7 @@ package struct PlacementTable: Sendable {
             let reasoning = Reasoning(cluster, index)
             let whole = cluster.lineage(index).last.flatMap { $0 == index ? nil : cluster.name($0) }
             let outcome = reasoning.outcome
-            // What stops does not get to the place that it would have.
+            // A resource that is stopping does not reach its assigned node.
             let goal = outcome == .stops ? nil : entry.assigned
             return Row(
                 resource: entry.id, whole: whole, chosen: goal.flatMap { shown.firstIndex(of: $0) },
@@ -94,7 +94,7 @@ package struct PlacementTable: Sendable {
         ])
     }
 
-    /// A cell as people read it: the score, marked when the resource is there now (·) or will be (→).
+    /// Formats a cell: the score, marked with → on the assigned node and · on the current node.
     func cell(_ row: Row, _ node: Int) -> String {
         let score = row.scores[node].map(Self.short) ?? "–"
         return row.chosen == node ? "→ " + score : row.active.contains(node) ? "· " + score : score

@@ -1,6 +1,6 @@
 import ClusterTypes
 
-/// A placement table for a terminal.
+/// Formats a placement table for a terminal.
 package struct PlacementText {
     private let table: PlacementTable
     private let style: (String, ExplanationStyle) -> String
@@ -36,7 +36,7 @@ package struct PlacementText {
             let remark = row.outcome.isChange ? "  " + row.outcome.rawValue : ""
             lines.append(padded(name(row), nameWidth) + "  " + cells.joined(separator: "  ") + remark)
         }
-        lines.append("→ will be there   · is there now   -∞ never   – not a candidate")
+        lines.append("→ assigned node   · current node   -∞ not allowed   – not a candidate")
         return lines.joined(separator: "\n") + "\n"
     }
 

@@ -1,11 +1,11 @@
 import XMLTree
 
-/// Constraints by id and by the resources that they name, as people wrote them.
+/// An index of the configured constraints, by ID and by the resources that they refer to.
 struct ConstraintIndex {
-    /// A constraint and the part of it that an id stands for.
+    /// The constraint that an ID belongs to.
     struct Entry {
         var constraint: XMLElement
-        /// The rule in it, when the id is a rule's.
+        /// The rule within the constraint, if the ID is that of a rule.
         var rule: XMLElement?
     }
 
@@ -28,7 +28,7 @@ struct ConstraintIndex {
         }
     }
 
-    /// The members of tags, and the users of templates.
+    /// Maps each tag to its members and each template to the resources that use it.
     private static func readTags(_ configuration: XMLElement?) -> [String: [String]] {
         var result: [String: [String]] = [:]
         for tag in configuration?.child("tags")?.children("tag") ?? [] {
@@ -54,7 +54,7 @@ struct ConstraintIndex {
 
     subscript(id: String) -> Entry? { entries[id] }
 
-    /// The constraints that name any of these resources.
+    /// Returns the constraints that refer to any of these resources or that use `rsc-pattern`.
     func constraints(naming names: Set<String>) -> [XMLElement] {
         constraints.indices.filter {
             !namesOfConstraint[$0].isDisjoint(with: names) || constraints[$0]["rsc-pattern"] != nil
@@ -62,12 +62,12 @@ struct ConstraintIndex {
         .map { constraints[$0] }
     }
 
-    /// The other resources that constraints tie to these.
+    /// Returns these resources and all others that share a constraint with one of them.
     func neighbours(of names: Set<String>) -> Set<String> {
         namesOfConstraint.filter { !$0.isDisjoint(with: names) }.reduce(into: names) { $0.formUnion($1) }
     }
 
-    /// The constraint of a kind between two sets of names (a resource and what it is in).
+    /// Returns the ID of a constraint of the given kind between two resources, each given with its parents' names.
     func constraint(_ kind: String, _ first: Set<String>, _ second: Set<String>) -> String? {
         for (constraint, names) in zip(constraints, namesOfConstraint)
         where constraint.name == kind && !names.isDisjoint(with: first) && !names.isDisjoint(with: second) {

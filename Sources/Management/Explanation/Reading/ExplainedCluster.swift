@@ -2,16 +2,16 @@ import ClusterTypes
 import Scheduler
 import XMLTree
 
-/// A schedule with its ledger, and look-ups in the document it came from.
+/// A scheduler result with its ledger, and lookups into the CIB that it was computed from.
 struct ExplainedCluster {
     let input: SchedulerInput
     let output: SchedulerOutput
     let ledger: Ledger
     let configuration: ConstraintIndex
     let history: FailureHistory
-    /// The contributions to each resource, in order.
+    /// The score contributions of each resource, in the order they were applied.
     private let contributions: [[Ledger.Contribution]]
-    /// The required or planned actions of each resource: positions in the ledger.
+    /// The ledger indices of each resource's actions.
     private let actions: [[Int]]
 
     init(_ input: SchedulerInput) {
@@ -36,11 +36,10 @@ struct ExplainedCluster {
 
     func node(named name: String) -> Int? { ledger.nodes.firstIndex { NodeName(name).matches($0.name) } }
 
-    /// The primitives in a resource: members, instances, itself.
+    /// Returns the primitives of a resource: its members or instances, or the resource itself.
     func leaves(of resource: Int) -> [Int] {
         let children = ledger.resources[resource].children
         if ledger.resources[resource].kind != .primitive {
-            // Instances of an anonymous clone that neither run nor will are all alike: they say nothing.
             return children.flatMap { leaves(of: $0) }
         }
         return [resource]
@@ -51,7 +50,7 @@ struct ExplainedCluster {
         ledger.resources[resource].assigned == node || ledger.resources[resource].activeNodes.contains(node)
     }
 
-    /// The node a resource counts as running on.
+    /// Returns the node on which a resource is considered to be running.
     func current(_ resource: Int) -> Int? {
         let entry = ledger.resources[resource]
         if let source = entry.migrationSource, entry.activeNodes.contains(source) { return source }
@@ -64,7 +63,7 @@ struct ExplainedCluster {
         contributions[resource].filter { $0.node == node }
     }
 
-    /// What is to be done with a resource, of one task, on a node when one is given.
+    /// Returns the ledger indices of a resource's non-recurring actions for one task, optionally on one node only.
     func actions(of resource: Int, _ task: String, on node: Int? = nil) -> [Int] {
         actions[resource].filter {
             ledger.actions[$0].task == task && ledger.actions[$0].interval == 0
@@ -72,17 +71,17 @@ struct ExplainedCluster {
         }
     }
 
-    /// All that is to be done with a resource, or would be: positions in the ledger.
+    /// Returns the ledger indices of all actions of a resource, including optional ones.
     func actions(of resource: Int) -> [Int] { actions[resource] }
 
-    /// The resource and all that it is in, innermost first.
+    /// Returns the resource and its ancestors, innermost first.
     func lineage(_ resource: Int) -> [Int] {
         var result = [resource]
         while let parent = ledger.resources[result[result.count - 1]].parent { result.append(parent) }
         return result
     }
 
-    /// The names of a resource and of all that it is in, as instances and as configured.
+    /// Returns the instance IDs and configuration IDs of a resource and its ancestors.
     func names(_ resource: Int) -> Set<String> {
         Set(lineage(resource).flatMap { [name($0), ledger.resources[$0].configurationID] })
     }
@@ -91,10 +90,10 @@ struct ExplainedCluster {
 
     func nodeName(_ node: Int) -> String { ledger.nodes[node].name }
 
-    /// Whether the history of a resource has a migration in it.
+    /// Whether the resource's history contains a live migration.
     func hasMigrationHistory(_ name: String) -> Bool { migrationTarget(name) != nil }
 
-    /// Where the migration in the history of a resource leads; `nil` when there is none.
+    /// Returns the target node of the migration in a resource's history, or `nil` if there is no migration.
     func migrationTarget(_ name: String) -> String? {
         for state in input.cib.child("status")?.children("node_state") ?? [] {
             for entry in state.child("lrm")?.child("lrm_resources")?.children ?? []
@@ -108,21 +107,21 @@ struct ExplainedCluster {
         return nil
     }
 
-    /// What concerns every resource.
+    /// Returns notes on conditions that affect every resource.
     func remarks(mentionsQuorum: Bool) -> [String] {
         var result: [String] = []
         let cluster = ledger.cluster
         if mentionsQuorum, !cluster.isQuorate, cluster.quorumPolicy != "ignore" {
             result.append(
-                "This partition has no quorum: with no-quorum-policy=\(cluster.quorumPolicy) "
-                    + (cluster.quorumPolicy == "freeze" ? "nothing new starts" : "nothing that needs quorum runs")
-                    + "; corosync-quorumtool -s shows the votes, the log what it waits for")
+                "This partition has no quorum. With no-quorum-policy=\(cluster.quorumPolicy), "
+                    + (cluster.quorumPolicy == "freeze" ? "no additional resources are started" : "resources that require quorum cannot run")
+                    + ". To see the votes, run: corosync-quorumtool -s (the log shows what the node is waiting for)")
         }
-        if cluster.isInMaintenance { result.append("maintenance-mode is on: the cluster leaves all resources alone") }
-        if cluster.stopsAll { result.append("stop-all-resources is on: everything is to be stopped") }
+        if cluster.isInMaintenance { result.append("maintenance-mode is enabled, so the cluster is not managing any resources") }
+        if cluster.stopsAll { result.append("stop-all-resources is enabled, so all resources will be stopped") }
         if cluster.isFencingEnabled, !cluster.hasFencing {
             result.append(
-                "There is no fence device, so nothing is started or stopped: crm fencing setup gives each node one")
+                "No fence device is configured, so no resources are started or stopped. To configure fencing, run: crm fencing setup")
         }
         for action in ledger.actions where action.task == "stonith" && action.isRequired && action.detail != "on" {
             guard let node = action.node, let reason = action.reason else { continue }

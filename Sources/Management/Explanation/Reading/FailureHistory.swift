@@ -1,10 +1,10 @@
 import Agents
 import XMLTree
 
-/// Failed operations in the status section, read as people would: what failed, where, how.
+/// The failed operations and fail counts recorded in the CIB status section.
 struct FailureHistory {
     struct Failure {
-        /// The name that the history is recorded under.
+        /// The resource ID under which the history is recorded.
         var resource: String
         var node: String
         var operation: String
@@ -19,7 +19,7 @@ struct FailureHistory {
     }
 
     let failures: [Failure]
-    /// `fail-count-NAME…` by node name.
+    /// The `fail-count-*` attributes by node name, with that prefix removed.
     private let failCounts: [String: [(name: String, value: String)]]
 
     init(_ cib: XMLElement) {
@@ -47,12 +47,12 @@ struct FailureHistory {
         failCounts = counts
     }
 
-    /// The failures of a resource on a node; instances are recorded with or without their number.
+    /// Returns a resource's failures on a node. Clone instances match with or without their instance number.
     func failures(of resource: String, on node: String) -> [Failure] {
         failures.filter { $0.node == node && Self.isSame($0.resource, resource) }
     }
 
-    /// The text of the fail counts of a resource on a node: `3`, `INFINITY`.
+    /// Returns a resource's total fail count on a node, such as `3` or `INFINITY`, or `nil` if it is zero.
     func failCount(of resource: String, on node: String) -> String? {
         let counts = (failCounts[node] ?? []).filter {
             Self.isSame(String($0.name.prefix { $0 != "#" }), resource) && $0.value != "0"

@@ -1,10 +1,10 @@
 import ClusterTypes
 import Scheduler
 
-// From an action to the first cause of its being needed, or of its being impossible.
+// Traces an action back to the root cause of its being required or blocked.
 
 extension Reasoning {
-    /// Why an action is needed: from it to the first cause.
+    /// Explains why an action is required, from the immediate cause to the root cause.
     func chain(_ action: Ledger.Action) -> [String] {
         var result: [String] = []
         var action = action
@@ -20,14 +20,14 @@ extension Reasoning {
         return result
     }
 
-    /// The first cause of a chain in words.
+    /// Describes the root cause of a chain of actions.
     private func rootReason(_ action: Ledger.Action) -> String? {
         let owner = action.resource.map { $0 == index ? "Its" : "\(cluster.name($0))'s" } ?? "Its"
         switch action.reason {
         case "resource definition change":
-            return "\(owner) parameters or operations differ from those it was started with."
+            return "\(owner) parameters or operations have changed since it was started."
         case "node availability":
-            return "\(action.resource.map { $0 == index ? "It" : cluster.name($0) } ?? "It") has no node to run on."
+            return "\(action.resource.map { $0 == index ? "It" : cluster.name($0) } ?? "It") cannot run on any node."
         case let reason?:
             return reason.hasPrefix("required ") || reason.hasPrefix("unrunnable ") ? nil : capitalised(reason) + "."
         case nil:
@@ -42,14 +42,14 @@ extension Reasoning {
         }
     }
 
-    /// Why an action cannot run: from it to the first cause.
+    /// Explains why an action cannot run, from the immediate cause to the root cause.
     func blockReasons(_ action: Ledger.Action?) -> [String] {
         guard var action else { return [] }
         var result: [String] = []
         var seen: Set<Int> = []
         while let other = action.blockedBy, seen.insert(other).inserted, result.count < 6 {
             let cause = cluster.ledger.actions[other]
-            result.append("It needs \(describe(cause))\(link(action, other)), which cannot be done.")
+            result.append("It depends on \(describe(cause))\(link(action, other)), which is blocked.")
             action = cause
         }
         if let root = unrunnableReason(action) { result.append(root) }
@@ -60,7 +60,7 @@ extension Reasoning {
         switch action.reason {
         case "no quorum":
             return "This partition has no quorum (no-quorum-policy=\(cluster.ledger.cluster.quorumPolicy))."
-        case "quorum freeze": return "This partition has no quorum, and no-quorum-policy is freeze."
+        case "quorum freeze": return "This partition has no quorum (no-quorum-policy=freeze)."
         default: break
         }
         if let resource = action.resource {
@@ -70,17 +70,17 @@ extension Reasoning {
                 return "\(name) is \(entry.state.contains(.blocked) ? "blocked" : "unmanaged")."
             }
             if action.task == "start", entry.assigned == nil {
-                return "\(name) has no node to run on\(homelessness(resource))."
+                return "\(name) cannot run on any node\(homelessness(resource))."
             }
         }
         if let node = action.node, let state = stateText(node) { return "\(cluster.nodeName(node)) is \(state)." }
         return nil
     }
 
-    /// Why a resource has no node, in few words.
+    /// Returns a short reason why a resource cannot run on any node, as a sentence suffix.
     private func homelessness(_ resource: Int) -> String {
         let other = Reasoning(cluster, resource)
-        if let place = other.placeReasons(other.outcome).first, place != "No node may run it." {
+        if let place = other.placeReasons(other.outcome).first, place != "It cannot run on any node." {
             return ": " + String(place.prefix(1).lowercased() + place.dropFirst().dropLast())
         }
         let reasons = other.rejections(otherThan: nil).map { "\(Self.joined($0.nodes, limit: 3)): \($0.text)" }
@@ -88,9 +88,9 @@ extension Reasoning {
             ? "" : ": " + reasons.prefix(3).joined(separator: "; ") + (reasons.count > 3 ? "; …" : "")
     }
 
-    // MARK: - Words
+    // MARK: - Wording
 
-    /// An action as a noun: `the start of db on n1`.
+    /// Describes an action as a noun phrase, such as `the start of db on n1`.
     func describe(_ action: Ledger.Action) -> String {
         let place = action.node.map { " on \(cluster.nodeName($0))" } ?? ""
         guard let resource = action.resource else {
@@ -113,14 +113,14 @@ extension Reasoning {
         return "\(noun) \(name)\(place)"
     }
 
-    /// The ordering behind one action depending on another, in parentheses.
+    /// Names the constraint or group that makes one action depend on another, in parentheses.
     func link(_ action: Ledger.Action, _ other: Int) -> String {
         guard let mine = action.resource, let theirs = cluster.ledger.actions[other].resource, mine != theirs else {
             return ""
         }
         let (my, their) = (cluster.names(mine), cluster.names(theirs))
-        if let id = cluster.configuration.constraint("rsc_order", my, their) { return " (order \(id))" }
-        if let id = cluster.configuration.constraint("rsc_colocation", my, their) { return " (colocation \(id))" }
+        if let id = cluster.configuration.constraint("rsc_order", my, their) { return " (ordering constraint \(id))" }
+        if let id = cluster.configuration.constraint("rsc_colocation", my, their) { return " (colocation constraint \(id))" }
         let shared = Set(cluster.lineage(mine)).intersection(cluster.lineage(theirs))
         if let whole = shared.min(), cluster.ledger.resources[whole].kind == .group {
             return " (in the same group)"

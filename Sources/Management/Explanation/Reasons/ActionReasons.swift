@@ -1,7 +1,7 @@
 import ClusterTypes
 import Scheduler
 
-// Why something happens to a resource now.
+// Explains why a resource is started, stopped, moved or restarted in this transition.
 
 extension Reasoning {
     func actionReasons(_ outcome: Outcome) -> [String] {
@@ -12,7 +12,7 @@ extension Reasoning {
         case .cannotStart: return startReasons().dropFirst() + blockReasons(unstarted)
         case .moves, .migrates: return moveReasons(outcome)
         case .completesMigration:
-            return ["A live migration ends with the stop on the node that the resource came from."]
+            return ["The last step of a live migration is a stop on the source node."]
         case .stops: return stopReasons()
         case .cannotStop: return stopReasons() + blockReasons(planned("stop"))
         case .restarts, .recovers, .reloads: return restartReasons(outcome)
@@ -27,21 +27,21 @@ extension Reasoning {
         let failures = cluster.ledger.nodeOrder.flatMap {
             cluster.history.failures(of: resource.id, on: cluster.nodeName($0))
         }
-        var result = ["It runs nowhere now."]
+        var result = ["It is not running on any node."]
         for failure in failures.suffix(2) { result.append("Its \(failure.text) on \(failure.node).") }
         if let unpromoted { return result + blockReasons(unpromoted) }
         return result + waits(planned("start")) + (resource.nextRole == .promoted ? predecessors() : [])
     }
 
-    /// What must happen before, where that is more than probing.
+    /// Describes the fencing that must complete before the action can run.
     private func waits(_ action: Ledger.Action?) -> [String] {
         guard resource.state.contains(.needsFencing), action != nil else { return [] }
         let fenced = cluster.ledger.actions.filter { $0.task == "stonith" && $0.isRequired }.compactMap(\.node)
         return fenced.flatMap { node in
             let name = cluster.nodeName(node)
             return [
-                "It waits until \(name) is fenced.",
-                "If no device manages that: switch \(name) off yourself, then type: stonith_admin --confirm=\(name)",
+                "It cannot start until \(name) has been fenced.",
+                "If fencing keeps failing, power off \(name) manually and only then run: stonith_admin --confirm=\(name)",
             ]
         }
     }
@@ -56,11 +56,11 @@ extension Reasoning {
         } else if let failure = failureThere(current) {
             result.append(failure)
             if let score = score(current), score < .zero {
-                result.append("It may not stay on \(cluster.nodeName(current)): \(plainRejection(current)).")
+                result.append("It cannot stay on \(cluster.nodeName(current)): \(plainRejection(current)).")
             }
         } else if let score = score(current) {
             if score < .zero {
-                result.append("It may not stay on \(cluster.nodeName(current)): \(plainRejection(current)).")
+                result.append("It cannot stay on \(cluster.nodeName(current)): \(plainRejection(current)).")
             } else {
                 result += attraction(current, score, next)
             }
@@ -73,25 +73,25 @@ extension Reasoning {
         return result + waits(planned("start"))
     }
 
-    /// Why not a node, without the word for how strongly.
+    /// Returns why a node was rejected, without the prefix that gives the severity.
     func plainRejection(_ node: Int) -> String {
         let text = rejection(of: node)
-        for start in ["never: ", "score below zero: "] where text.hasPrefix(start) {
+        for start in ["not allowed: ", "negative score: "] where text.hasPrefix(start) {
             return String(text.dropFirst(start.count))
         }
         return text
     }
 
-    /// Why the other node is better than one that is good enough.
+    /// Explains why the resource moves although it is allowed on its current node.
     private func attraction(_ current: Int, _ score: Score, _ next: Int) -> [String] {
         let (here, there) = (cluster.nodeName(current), cluster.nodeName(next))
         let hold = "its resource-stickiness is \(resource.stickiness)"
         guard let best = self.score(next), best != score else {
-            return ["\(here) is \(rejection(of: current)); \(hold), so nothing holds it there."]
+            return ["Nothing keeps it on \(here) (\(rejection(of: current))); \(hold)."]
         }
-        // Where the present node is the next best, the choice of the place says what makes the difference.
+        // If the current node is the runner-up, the placement reasons already list the decisive contributions.
         let difference = choice?.runnerUp == current ? [] : decisiveTerms(next, over: current).prefix(1)
-        return ["\(there) has a better score (\(best)) than \(here) (\(score)); \(hold)."] + difference
+        return ["\(there) has a higher score (\(best)) than \(here) (\(score)); \(hold)."] + difference
     }
 
     private func failureThere(_ node: Int) -> String? {
@@ -101,24 +101,24 @@ extension Reasoning {
             ?? "\(stateText(node).map { "\(cluster.nodeName(node)) is \($0)" } ?? "It failed on \(cluster.nodeName(node))")."
     }
 
-    /// A migration in the history that did not come to its end.
+    /// Describes an incomplete live migration in the resource's history, if there is one.
     private var interruptedMigration: String? {
         guard let target = cluster.migrationTarget(resource.id) else { return nil }
         return "Its migration to \(target) did not complete."
     }
 
-    /// Why a resource that may migrate is stopped and started instead.
+    /// Explains why a migratable resource is stopped and started instead of migrated live.
     private func whyNotLive(_ current: Int) -> [String] {
         let nodes = cluster.ledger.nodes
-        if nodes[current].state.contains(.unclean) { return ["Not live: \(cluster.nodeName(current)) is unclean."] }
-        if resource.state.contains(.failed) { return ["Not live: it failed."] }
+        if nodes[current].state.contains(.unclean) { return ["It cannot migrate live because \(cluster.nodeName(current)) is unclean."] }
+        if resource.state.contains(.failed) { return ["It cannot migrate live because it has failed."] }
         for task in ["start", "stop"] {
             if let action = planned(task), let other = action.unmigratableBy {
                 if cluster.ledger.actions[other].resource == index {
-                    return interruptedMigration.map { ["Not live: \($0.prefix(1).lowercased() + $0.dropFirst())"] }
+                    return interruptedMigration.map { ["It cannot migrate live because \($0.prefix(1).lowercased() + $0.dropFirst())"] }
                         ?? []
                 }
-                return ["Not live: \(describe(cluster.ledger.actions[other]))\(link(action, other))."]
+                return ["It cannot migrate live because of \(describe(cluster.ledger.actions[other]))\(link(action, other))."]
             }
         }
         return []
@@ -153,7 +153,7 @@ extension Reasoning {
     private func restartReasons(_ outcome: Outcome) -> [String] {
         var result: [String] = []
         if resource.activeNodes.count > 1 {
-            result.append("It is active on \(resource.activeNodes.count) nodes: all copies stop, then one starts.")
+            result.append("It is active on \(resource.activeNodes.count) nodes, so it will be stopped on all of them and then started on one.")
         }
         if outcome == .recovers || resource.state.contains(.failed), let node = current,
             let failure = failureThere(node)
@@ -165,7 +165,7 @@ extension Reasoning {
             $0.reason == ChoreReason.agentChanged.rawValue
         }) {
             let place = agent.node.map { " on \(cluster.nodeName($0))" } ?? ""
-            return ["Its agent is another than the one it was started with\(place)."]
+            return ["Its resource agent has changed since it was started\(place)."]
         }
         if let contained = failedContent { return [contained] }
         for task in ["start", "stop", "reload-agent", "demote", "promote"] {
@@ -174,55 +174,55 @@ extension Reasoning {
             if !reasons.isEmpty { return reasons }
         }
         if resource.state.contains(.startPending) {
-            return ["Its last start has not ended: whether it runs is not known."]
+            return ["Its last start has not completed, so its state is unknown."]
         }
         if resource.migrationSource != nil || resource.migrationTarget != nil
             || cluster.hasMigrationHistory(resource.id)
         {
             let what = interruptedMigration ?? "A migration was interrupted."
-            return [what + " So its state is uncertain: it is stopped, then started."]
+            return [what + " Its state is uncertain, so it will be stopped and started again."]
         }
-        return ["Its start must be done again."]
+        return ["Its start has to be repeated."]
     }
 
-    /// A failure of something in a container, which the container's restart repairs.
+    /// Describes the failure of a resource inside this container that causes the container to restart.
     private var failedContent: String? {
         for content in resource.launched where cluster.ledger.resources[content].state.contains(.failed) {
             let name = cluster.name(content)
             let failures = cluster.ledger.nodeOrder.flatMap {
                 cluster.history.failures(of: name, on: cluster.nodeName($0))
             }
-            let what = failures.last.map { "\(name)'s \($0.text) on \($0.node)" } ?? "\(name) in it failed"
-            return "\(what): its container is restarted."
+            let what = failures.last.map { "\(name)'s \($0.text) on \($0.node)" } ?? "\(name) failed"
+            return "\(what), so its container will be restarted."
         }
         return nil
     }
 }
 
-/// Short texts about what happens to a resource.
+/// Short verb phrases that describe an outcome.
 enum SubjectText {
-    static func verb(_ outcome: Outcome, _ reasoning: Reasoning, _ cluster: ExplainedCluster) -> String {
+    static func verb(_ outcome: Outcome, _ reasoning: Reasoning, _ cluster: ExplainedCluster, modal: String = "will") -> String {
         let to = reasoning.next.map { " to \(cluster.nodeName($0))" } ?? ""
         let at = (reasoning.next ?? reasoning.current).map { " on \(cluster.nodeName($0))" } ?? ""
         let from = reasoning.current.map { " on \(cluster.nodeName($0))" } ?? ""
         switch outcome {
-        case .stays: return "stays" + at
-        case .staysStopped: return "stays stopped"
-        case .unmanaged: return "is unmanaged"
+        case .stays: return "\(modal) stay" + at
+        case .staysStopped: return "\(modal) stay stopped"
+        case .unmanaged: return "\(modal) be unmanaged"
         case .starts:
-            return "starts" + at
-                + (reasoning.unpromoted == nil && reasoning.resource.nextRole == .promoted ? " and is promoted" : "")
-        case .stops: return "stops" + from
-        case .moves: return "moves" + to
-        case .migrates: return "migrates" + to
-        case .completesMigration: return "ends its migration" + to
-        case .restarts: return "restarts" + at
-        case .recovers: return "recovers" + at
-        case .reloads: return "reloads" + at
-        case .promotes: return "is promoted" + at
-        case .demotes: return "is demoted" + at
-        case .cannotStart: return "cannot start" + at
-        case .cannotStop: return "cannot stop" + from
+            return "\(modal) start" + at
+                + (reasoning.unpromoted == nil && reasoning.resource.nextRole == .promoted ? " and be promoted" : "")
+        case .stops: return "\(modal) stop" + from
+        case .moves: return "\(modal) move" + to
+        case .migrates: return "\(modal) migrate" + to
+        case .completesMigration: return "\(modal) finish migrating" + to
+        case .restarts: return "\(modal) restart" + at
+        case .recovers: return "\(modal) be recovered" + at
+        case .reloads: return "\(modal) be reloaded" + at
+        case .promotes: return "\(modal) be promoted" + at
+        case .demotes: return "\(modal) be demoted" + at
+        case .cannotStart: return "\(modal) be unable to start" + at
+        case .cannotStop: return "\(modal) be unable to stop" + from
         }
     }
 }

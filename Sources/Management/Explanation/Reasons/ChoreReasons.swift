@@ -1,7 +1,7 @@
 import ClusterTypes
 import Scheduler
 
-// What is done for a resource that does not change where or how it runs: probes, monitors, cleaning up.
+// Explains the actions that do not change where or how a resource runs: probes, recurring monitors and cleanups.
 
 extension Reasoning {
     func choreReasons() -> [String] {
@@ -14,13 +14,13 @@ extension Reasoning {
             let place = action.node.map { " on \(cluster.nodeName($0))" } ?? ""
             switch action.task {
             case "cancel":
-                result.append("Its \(action.detail ?? "monitor") every \(interval(action))\(place) ends\(why(action)).")
-            case "delete", "lrm_delete": result.append("Its history\(place) is removed\(why(action)).")
-            case "clear_failcount": result.append("Its fail count\(place) is set back\(why(action)).")
+                result.append("Its recurring \(action.detail ?? "monitor") (every \(interval(action)))\(place) will be cancelled\(why(action)).")
+            case "delete", "lrm_delete": result.append("Its operation history\(place) will be cleared\(why(action)).")
+            case "clear_failcount": result.append("Its fail count\(place) will be cleared\(why(action)).")
             default:
-                // A monitor that follows a start needs no reason of its own.
+                // A monitor that follows a start needs no explanation.
                 guard action.interval > 0, !starts.contains(action.node) else { continue }
-                result.append("Its \(action.task) every \(interval(action))\(place) begins\(why(action)).")
+                result.append("Its recurring \(action.task) (every \(interval(action)))\(place) will be started\(why(action)).")
             }
         }
         return result
@@ -28,7 +28,7 @@ extension Reasoning {
 
     private func probeSentence(_ nodes: [Int]) -> String {
         let names = Self.joined(nodes.map(cluster.nodeName), limit: 5)
-        return "It is probed on \(names): whether it is active there is not known."
+        return "It will be probed on \(names) because its state there is unknown."
     }
 
     private func interval(_ action: Ledger.Action) -> String {
@@ -42,20 +42,20 @@ extension Reasoning {
             return action.interval > 0 && action.task != "cancel" ? monitorReason(action) : ""
         }
         switch reason {
-        case .expired: return ": its failure is older than failure-timeout"
-        case .parametersChanged: return ": its parameters have changed since it failed"
-        case .removed: return ": it is not configured any more"
-        case .agentChanged: return ": its agent is another now"
-        case .notConfigured: return ": the configuration has no such operation any more"
-        case .otherRole: return ": it is for another role"
-        case .maintenance: return ": maintenance"
-        case .lockEnded: return ": its reservation for that node (shutdown-lock) has ended"
-        case .operationChanged: return " anew: its definition has changed, or its failure there has expired"
+        case .expired: return " because its failure has expired (failure-timeout)"
+        case .parametersChanged: return " because its parameters have changed since it failed"
+        case .removed: return " because the resource was removed from the configuration"
+        case .agentChanged: return " because its resource agent has changed"
+        case .notConfigured: return " because the operation was removed from the configuration"
+        case .otherRole: return " because the operation is configured for a different role"
+        case .maintenance: return " because of maintenance mode"
+        case .lockEnded: return " because its shutdown-lock on that node has ended"
+        case .operationChanged: return " again because its definition has changed or its failure there has expired"
         }
     }
 
     private func monitorReason(_ action: Ledger.Action) -> String {
-        if action.node != next { return ": the configuration wants it where the resource is stopped" }
-        return action.requiredBy != nil ? ": the operation before it is done again" : ": none runs there yet"
+        if action.node != next { return " because it is configured for the Stopped role" }
+        return action.requiredBy != nil ? " because the action before it is being repeated" : " because it is not active there yet"
     }
 }

@@ -2,14 +2,14 @@ import ClusterTypes
 import Scheduler
 import XMLTree
 
-// Why that node, or why none, in sentences.
+// Explains why a node was chosen for a resource, or why none was.
 
 extension Reasoning {
     func placeReasons(_ outcome: Outcome) -> [String] {
         guard let choice else { return next == nil && resource.kind == .primitive ? noNodeReasons() : [] }
         switch choice.rule {
         case .unmanaged: return [unmanagedReason]
-        case .stopAll: return ["stop-all-resources is on."]
+        case .stopAll: return ["stop-all-resources is enabled."]
         case .noNode: return noNodeReasons()
         case .onlyNode, .score, .stays, .preferred, .capacity, .load, .name:
             guard let chosen = choice.chosen else { return noNodeReasons() }
@@ -24,91 +24,92 @@ extension Reasoning {
                 cluster.history.failures(of: resource.id, on: cluster.nodeName($0))
             }
             let what =
-                failures.last.map { "its \($0.text) on \($0.node)" } ?? "it failed, or is active on several nodes"
-            return "It is blocked: \(what), and the cluster must not touch it until that is cleaned up."
+                failures.last.map { "its \($0.text) on \($0.node)" } ?? "it has failed or is active on more than one node"
+            return "It is blocked because \(what). The cluster will not act on it until it is cleaned up."
         }
         if cluster.ledger.cluster.isInMaintenance {
-            return "maintenance-mode is on: the cluster leaves it where it is."
+            return "maintenance-mode is enabled, so the cluster is not managing it."
         }
         if let node = resource.activeNodes.first(where: { cluster.ledger.nodes[$0].state.contains(.maintenance) }) {
-            return "\(cluster.nodeName(node)) is in maintenance: the cluster leaves it where it is."
+            return "\(cluster.nodeName(node)) is in maintenance mode, so the cluster is not managing resources there."
         }
         if cluster.ledger.cluster.isFencingEnabled, !cluster.ledger.cluster.hasFencing {
-            return "There is no fence device: the cluster leaves everything as it is."
+            return "No fence device is configured, so the cluster does not start or stop any resources."
         }
         for member in cluster.lineage(index) {
             for name in ["maintenance", "is-managed"] {
                 guard let (value, owner) = cluster.metaAttribute(name, of: member) else { continue }
                 let isOn = Bool(flagText: value) ?? false
                 if isOn == (name == "maintenance") {
-                    return "\(name)=\(value) \(owner): the cluster leaves it where it is."
+                    return "\(name)=\(value) is set \(owner), so the cluster is not managing it."
                 }
             }
         }
-        return "It is unmanaged: the cluster leaves it where it is."
+        return "It is unmanaged, so the cluster does not start, stop or move it."
     }
 
     // MARK: - A node was chosen
 
     private func chosenReasons(_ choice: Ledger.Choice, _ chosen: Int) -> [String] {
         let name = cluster.nodeName(chosen)
-        let others = choice.runnerUp.map { "\(cluster.nodeName($0))" } ?? "the others"
-        let equal = score(chosen).map { "\($0)" } ?? "0"
+        let others = choice.runnerUp.map { "\(cluster.nodeName($0))" } ?? "the other nodes"
+        let tie = "\(name) and \(others) have the same score (\(score(chosen).map { "\($0)" } ?? "0"))"
         switch choice.rule {
         case .onlyNode:
-            if cluster.ledger.nodes.count == 1 { return ["\(name) is the only node there is."] }
-            return ["\(name) is the only node that may run it\(exclusions(chosen))."] + furtherExclusions(chosen)
+            if cluster.ledger.nodes.count == 1 { return ["\(name) is the only node in the cluster."] }
+            return ["\(name) is the only node that can run it\(exclusions(chosen))."] + furtherExclusions(chosen)
         case .score:
             return [scoreReason(choice, chosen)] + (choice.runnerUp.map { decisiveTerms(chosen, over: $0) } ?? [])
-        case .stays: return ["\(name) and \(others) are equally good (\(equal)); it stays where it is."]
+        case .stays: return ["\(tie), so it stays on its current node."]
         case .preferred:
             return [
                 resource.migrationTarget == chosen
-                    ? "\(name) and \(others) are equally good (\(equal)); its migration to \(name) has begun."
-                    : "\(name) and \(others) are equally good (\(equal)); \(name) has most room for it."
+                    ? "\(tie), but its migration to \(name) has already begun."
+                    : "\(tie), but \(name) has the most capacity for it."
             ]
-        case .capacity: return ["\(name) and \(others) are equally good (\(equal)); \(name) has more capacity left."]
+        case .capacity: return ["\(tie), but \(name) has more free capacity."]
         case .load(let mine, let theirs):
             return [
-                "\(name) and \(others) are equally good (\(equal)); \(name) has been given \(mine) "
-                    + "resource\(mine == 1 ? "" : "s") so far, \(others) \(theirs)."
+                "\(tie), but \(name) has fewer resources assigned so far "
+                    + "(\(mine) compared with \(theirs))."
             ]
-        case .name: return ["\(name) and \(others) are equally good (\(equal)); the first name is taken."]
+        case .name: return ["\(tie), so the node whose name sorts first is chosen."]
         case .unmanaged, .stopAll, .noNode: return []
         }
     }
 
-    /// Why not the others, where that takes few words.
+    /// Returns why the other nodes were rejected, as a sentence suffix, or an empty string if that would be too long.
     private func exclusions(_ chosen: Int) -> String {
         let groups = rejections(otherThan: chosen)
         guard let first = groups.first, groups.count <= 2 else { return "" }
-        if groups.count == 1, first.nodes.count > 2 { return "; on every other: \(first.text)" }
+        if groups.count == 1, first.nodes.count > 2 { return " (all other nodes: \(first.text))" }
         guard groups.allSatisfy({ $0.nodes.count <= 2 }) else { return "" }
         return " (" + groups.map { "\(Self.joined($0.nodes)): \($0.text)" }.joined(separator: "; ") + ")"
     }
 
-    /// The same where it takes more: a sentence for each reason.
+    /// Returns one sentence per rejection reason, if the reasons were too long for `exclusions`.
     private func furtherExclusions(_ chosen: Int) -> [String] {
         exclusions(chosen).isEmpty ? rejections(otherThan: chosen).prefix(4).map(Self.sentence) : []
     }
 
     private static func sentence(_ group: Rejection) -> String {
-        "On \(joined(group.nodes, limit: 4)): \(group.text)."
+        "Cannot run on \(joined(group.nodes, limit: 4)): \(group.text)."
     }
 
-    /// A reason against nodes, and their names.
+    /// A reason for rejecting nodes, and the nodes that it applies to.
     struct Rejection {
         var text: String
         var nodes: [String]
     }
 
-    /// Why not each node but one, equal reasons joined; nodes inside containers only where the resource could be.
+    /// Returns why each node other than `chosen` was rejected, grouped by reason. Guest and bundle nodes are included
+    /// only if the resource is or will be on them.
     func rejections(otherThan chosen: Int?) -> [Rejection] {
         var result: [Rejection] = []
         for node in cluster.ledger.nodeOrder where node != chosen {
             guard cluster.ledger.nodes[node].host == nil || cluster.isOn(index, node) else { continue }
             let text = plainRejection(node)
-            // What belongs into a container has no other place.
+            // A resource that belongs in a container has no other candidate nodes.
             if text.isEmpty || (score(node) == nil && chosen.map { cluster.ledger.nodes[$0].host != nil } ?? false) {
                 continue
             }
@@ -121,7 +122,7 @@ extension Reasoning {
         return result
     }
 
-    /// Location constraints for it whose rules apply to no node now.
+    /// Describes the resource's location constraints whose rules currently match no node.
     private var idleConstraints: [String] {
         let names = cluster.names(index)
         let counting = Set(
@@ -133,7 +134,7 @@ extension Reasoning {
                 constraint.child("rule") != nil, constraint["rsc-pattern"] == nil,
                 constraint["rsc"].map(names.contains) ?? false
             else { return nil }
-            return "Location constraint \(id) does not count: its rule is true for no node now."
+            return "Location constraint \(id) has no effect because its rule does not currently match any node."
         }
     }
 
@@ -142,11 +143,11 @@ extension Reasoning {
         guard let runnerUp = choice.runnerUp, let second = score(runnerUp) else {
             return "\(cluster.nodeName(chosen)) has the highest score (\(best))."
         }
-        return "\(cluster.nodeName(chosen)) has the highest score (\(best)); the next is \(cluster.nodeName(runnerUp)) "
+        return "\(cluster.nodeName(chosen)) has the highest score (\(best)), followed by \(cluster.nodeName(runnerUp)) "
             + "(\(second))."
     }
 
-    /// The terms that make the difference between the chosen node and the next, the largest first.
+    /// Describes the score contributions that separate the chosen node from the runner-up, largest first.
     func decisiveTerms(_ chosen: Int, over runnerUp: Int) -> [String] {
         let mine = placeTerms(chosen)
         let theirs = placeTerms(runnerUp)
@@ -161,11 +162,11 @@ extension Reasoning {
         }
         return sorted.prefix(3).map { item in
             let (term, node) = item.element
-            return "On \(cluster.nodeName(node)): \(term.amount > .zero ? "+" : "")\(term.amount), \(term.text)."
+            return "Score \(term.amount > .zero ? "+" : "")\(term.amount) on \(cluster.nodeName(node)): \(term.text)."
         }
     }
 
-    // MARK: - None was
+    // MARK: - No node was chosen
 
     private func noNodeReasons() -> [String] {
         let groups = rejections(otherThan: nil)
@@ -177,17 +178,17 @@ extension Reasoning {
         let hasOthers = cluster.ledger.nodeOrder.contains { $0 != current && cluster.ledger.nodes[$0].host == nil }
         var result: [String] = []
         switch (here, common) {
-        case (let here?, let common?) where hasOthers: result.append("\(here); on every other node: \(common).")
+        case (let here?, let common?) where hasOthers: result.append("\(here), and no other node can run it: \(common).")
         case (let here?, _) where !hasOthers || rest.isEmpty: result.append("\(here), and there is no other node.")
-        case (let here?, _): result.append("\(here), and no other node may run it.")
-        case (nil, let common?): result.append("On every node: \(common).")
-        case (nil, nil): result.append("No node may run it.")
+        case (let here?, _): result.append("\(here), and no other node can run it.")
+        case (nil, let common?): result.append("It cannot run on any node: \(common).")
+        case (nil, nil): result.append("It cannot run on any node.")
         }
         if common == nil { result += rest.prefix(5).map(Self.sentence) }
         return result + unmovedPrimaries
     }
 
-    /// Resources that it must be with and that do not go elsewhere for its sake.
+    /// Describes the mandatory colocations whose primary does not move for this resource's sake.
     private var unmovedPrimaries: [String] {
         var seen: Set<String> = []
         return cluster.contributions(to: index).compactMap { contribution in
@@ -195,12 +196,12 @@ extension Reasoning {
                 !colocation.hasInfluence, !colocation.id.hasPrefix("#"), seen.insert(colocation.id).inserted
             else { return nil }
             return
-                "\(cluster.name(colocation.primary)) does not go elsewhere for it: colocation \(colocation.id) has no "
+                "\(cluster.name(colocation.primary)) will not move to accommodate it, because colocation constraint \(colocation.id) has no "
                 + "influence (influence or critical is false)."
         }
     }
 
-    /// What bans every node (apart from one that it must leave anyway).
+    /// Returns a ban that applies to every node, ignoring the current node if that is unavailable anyway.
     private func commonBan() -> String? {
         let others = cluster.ledger.nodeOrder.filter { node in
             cluster.ledger.nodes[node].host == nil && !(node == current && stateText(node) != nil)

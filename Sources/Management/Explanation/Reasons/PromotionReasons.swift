@@ -1,10 +1,10 @@
 import ClusterTypes
 import Scheduler
 
-// Why an instance of a promotable clone is promoted, or is not.
+// Explains why an instance of a promotable clone is or is not promoted.
 
 extension Reasoning {
-    /// The promotable clone it belongs to, and the instance of it that is judged (a cloned group is judged as a whole).
+    /// The promotable clone that contains the resource, and the clone instance. A cloned group is promoted as a whole.
     private var promotable: (clone: Int, instance: Int)? {
         let lineage = cluster.lineage(index)
         guard
@@ -17,28 +17,28 @@ extension Reasoning {
     func promotionReasons() -> [String] {
         guard let (clone, instance) = promotable, let chosen = resource.assigned else { return [] }
         let priority = cluster.ledger.resources[instance].promotionPriority
-        // Infinite parts of a finite priority were outweighed or withdrawn: they say nothing.
+        // If the priority is finite, any infinite contributions were overridden or withdrawn, so omit them.
         let terms = promotionTerms(instance, clone, chosen).filter {
             ($0.amount.isInfinite || $0.amount.isMinusInfinite) == (priority.isInfinite || priority.isMinusInfinite)
         }
         let made = terms.isEmpty ? "" : " (\(terms.map(Self.signed).joined(separator: ", ")))"
         if resource.nextRole == .promoted {
             if priority.isInfinite {
-                return ["It is promoted\(terms.first.map { ": \($0.text)" } ?? ", as it is unmanaged and was before")."]
+                return ["It is promoted\(terms.first.map { ": \($0.text)" } ?? " because it is unmanaged and was already promoted")."]
             }
             return [
-                "It is promoted: its promotion priority \(priority) is the highest"
+                "It is promoted because its promotion priority (\(priority)) is the highest"
                     + "\(rivals(clone, instance, than: priority))\(made)."
             ]
         }
         if let role = configuredRole(clone) {
-            return ["It is not promoted: target-role=\(role.value) \(role.owner)."]
+            return ["It is not promoted because target-role=\(role.value) is set \(role.owner)."]
         }
         if priority < .zero {
             if let against = terms.first(where: { $0.amount.isMinusInfinite }) {
                 return ["It is not promoted: \(against.text)."]
             }
-            return ["It is not promoted: its promotion priority is \(priority)\(made)."]
+            return ["It is not promoted because its promotion priority is \(priority)\(made)."]
         }
         let promoted = siblings(clone).filter { cluster.ledger.resources[$0].nextRole == .promoted }
         let limit = cluster.ledger.resources[clone].promotedMaximum
@@ -50,12 +50,12 @@ extension Reasoning {
         }
         let most = limit == 1 ? "one instance" : "\(limit) instances"
         return [
-            "It is not promoted: \(Self.joined(names)) \(names.count == 1 ? "has" : "have") the higher priority, its own is "
-                + "\(priority)\(made), and \(most) may be promoted (promoted-max)."
+            "It is not promoted because \(Self.joined(names)) \(names.count == 1 ? "has" : "have") a higher priority. Its own priority is "
+                + "\(priority)\(made), and only \(most) can be promoted (promoted-max)."
         ]
     }
 
-    /// Who had the promoted role and loses it, for one that gets it.
+    /// Describes the instances that lose the promoted role, for an instance that gains it.
     func predecessors() -> [String] {
         guard let (clone, instance) = promotable else { return [] }
         return siblings(clone).filter { sibling in
@@ -67,7 +67,7 @@ extension Reasoning {
             let outcome = reasoning.outcome
             let reason = reasoning.stateText(reasoning.current ?? -1).map { " (\($0))" } ?? ""
             return
-                "\(cluster.name(sibling)), promoted until now, \(SubjectText.verb(outcome, reasoning, cluster))\(reason)."
+                "The currently promoted instance, \(cluster.name(sibling)), \(SubjectText.verb(outcome, reasoning, cluster))\(reason)."
         }
     }
 
@@ -77,36 +77,38 @@ extension Reasoning {
 
     private func siblings(_ clone: Int) -> [Int] { cluster.ledger.resources[clone].children }
 
-    /// What makes up the priority: the instance's own parts, and what others that are to be with the promoted one prefer.
+    /// Returns the contributions to the promotion priority: the instance's own, and those of resources colocated with
+    /// the promoted role.
     private func promotionTerms(_ instance: Int, _ clone: Int, _ node: Int) -> [ScoreTerm] {
         let own = cluster.terms(of: instance, on: node).filter(\.isForPromotion)
         let others = cluster.dependentTerms(of: clone, on: node)
         return own + others
     }
 
-    /// How many others want the role as much.
+    /// Names an unpromoted instance with the same priority, as a sentence suffix.
     private func rivals(_ clone: Int, _ instance: Int, than priority: Score) -> String {
         let equal = siblings(clone).filter {
             $0 != instance && cluster.ledger.resources[$0].promotionPriority == priority
                 && cluster.ledger.resources[$0].assigned != nil && cluster.ledger.resources[$0].nextRole != .promoted
         }
         guard let first = equal.first else { return "" }
-        let was = resource.currentRole == .promoted ? ", and it is promoted already" : ""
-        return ", as is that of \(cluster.name(first))\(was)"
+        let was = resource.currentRole == .promoted ? ", and it is already promoted" : ""
+        return ", tied with \(cluster.name(first))\(was)"
     }
 
-    /// Why one with a good priority is not promoted although there would be room.
+    /// Explains why an instance with a sufficient priority is not promoted although `promoted-max` has not been
+    /// reached.
     private func obstacle(_ made: String) -> String {
-        if !cluster.ledger.cluster.isQuorate { return "It is not promoted: this partition has no quorum." }
+        if !cluster.ledger.cluster.isQuorate { return "It is not promoted because this partition has no quorum." }
         if let promote = cluster.actions(of: index, "promote").first.map({ cluster.ledger.actions[$0] }),
             let reason = promote.reason
         {
             return "It is not promoted: \(reason)."
         }
-        return "It is not promoted: as many as allowed on that node are\(made)."
+        return "It is not promoted because its node already has as many promoted instances as promoted-node-max allows\(made)."
     }
 
-    /// A `target-role` that keeps it from being promoted.
+    /// Returns a `target-role` setting that prevents promotion, if there is one.
     private func configuredRole(_ clone: Int) -> (owner: String, value: String)? {
         for member in cluster.lineage(index) {
             guard let (value, owner) = cluster.metaAttribute("target-role", of: member) else { continue }

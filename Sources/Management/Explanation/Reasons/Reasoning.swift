@@ -1,10 +1,10 @@
 import ClusterTypes
 import Scheduler
 
-/// The reasons for what happens to one primitive or instance.
+/// Works out why the scheduler treats one primitive or clone instance as it does.
 struct Reasoning {
     let cluster: ExplainedCluster
-    /// Its position in the ledger.
+    /// The resource's index in the ledger.
     let index: Int
     let resource: Ledger.Resource
     let choice: Ledger.Choice?
@@ -20,7 +20,7 @@ struct Reasoning {
         let outcome = self.outcome
         let place = placeReasons(outcome)
         let actions = actionReasons(outcome)
-        // A change of role is reason enough to say why in the first place.
+        // For a role change, the action reasons already include the promotion reasons.
         let promotion = outcome == .promotes || outcome == .demotes ? [] : promotionReasons()
         return SubjectExplanation(
             name: resource.id, agent: resource.agent, outcome: outcome, headline: headline(outcome),
@@ -28,7 +28,7 @@ struct Reasoning {
             candidates: candidates(), follows: follows)
     }
 
-    /// The first reasons, in one or two sentences.
+    /// Returns the most important reasons, in one or two sentences.
     private func brief(_ outcome: Outcome, _ place: [String], _ actions: [String]) -> [String] {
         switch outcome {
         case .cannotStart, .cannotStop: return Array(actions.suffix(2))
@@ -37,7 +37,7 @@ struct Reasoning {
         case .starts: return Array(place.prefix(2))
         case .stops where next == nil: return Array(actions.prefix(1) + place.prefix(4))
         case .moves, .migrates:
-            // Where it is better, the first sentence has said it already.
+            // If the new node has the higher score, the first action reason already mentions that.
             let isSaid = !actions.isEmpty && choice?.rule == .score
             return Array(
                 actions.prefix(2) + place.dropFirst(isSaid ? 1 : 0).prefix(actions.count > 1 && isSaid ? 0 : 1))
@@ -46,13 +46,13 @@ struct Reasoning {
         }
     }
 
-    /// The member of its group that decides for it.
+    /// The group member that determines this resource's placement.
     private var follows: String? {
         guard next != nil, choice?.rule == .onlyNode else { return nil }
         return tie.flatMap { $0.id == "#group-members" ? cluster.name($0.primary) : nil }
     }
 
-    /// The colocation that keeps it from all nodes but the chosen one.
+    /// The mandatory colocation that bans the resource from all nodes except the chosen one.
     var tie: ColocationCause? {
         guard let next else { return nil }
         for contribution in cluster.contributions(to: index) where contribution.node != next {
@@ -64,23 +64,23 @@ struct Reasoning {
         return nil
     }
 
-    // MARK: - What happens
+    // MARK: - Outcome
 
     var current: Int? { cluster.current(index) }
 
     var next: Int? { resource.assigned }
 
-    /// The action of a task that is to be done, if any: on a node when given.
+    /// Returns the required action for a task, optionally on one node only.
     func planned(_ task: String, on node: Int? = nil) -> Ledger.Action? {
         cluster.actions(of: index, task, on: node).map { cluster.ledger.actions[$0] }.first { $0.isRequired }
     }
 
-    /// The start that would be needed but cannot be done.
+    /// The start action that is needed but blocked.
     var unstarted: Ledger.Action? {
         cluster.actions(of: index, "start", on: next).map { cluster.ledger.actions[$0] }.first { !$0.isInGraph }
     }
 
-    /// The promotion that would be needed after its start but cannot be done.
+    /// The promote action that is needed after the start but is blocked.
     var unpromoted: Ledger.Action? {
         guard resource.nextRole == .promoted, !done("promote") else { return nil }
         return cluster.actions(of: index, "promote", on: next).map { cluster.ledger.actions[$0] }.first {
@@ -121,37 +121,37 @@ struct Reasoning {
         let role =
             resource.nextRole == .promoted ? " (promoted)" : resource.nextRole == .unpromoted ? " (unpromoted)" : ""
         switch outcome {
-        case .stays: return "runs on \(places)\(role) and stays there"
-        case .staysStopped: return "runs nowhere and is not started"
+        case .stays: return "is running on \(places)\(role) and will stay there"
+        case .staysStopped: return "is stopped and will not be started"
         case .unmanaged:
             return current == nil
-                ? "runs nowhere and is left alone (unmanaged)" : "runs on \(places) and is left alone (unmanaged)"
+                ? "is stopped and unmanaged" : "is running on \(places) and is unmanaged"
         case .starts:
-            guard resource.nextRole == .promoted else { return "starts on \(to)" }
-            return "starts on \(to)" + (unpromoted == nil ? " and is promoted" : ", but cannot be promoted yet")
-        case .stops: return "stops on \(places)"
-        case .moves: return "moves from \(places) to \(to)" + (resource.state.contains(.failed) ? " (it failed)" : "")
-        case .migrates: return "migrates live from \(from) to \(to)"
+            guard resource.nextRole == .promoted else { return "will start on \(to)" }
+            return "will start on \(to)" + (unpromoted == nil ? " and be promoted" : ", but cannot be promoted yet")
+        case .stops: return "will stop on \(places)"
+        case .moves: return (resource.state.contains(.failed) ? "has failed and " : "") + "will move from \(places) to \(to)"
+        case .migrates: return "will migrate live from \(from) to \(to)"
         case .completesMigration:
             let source = planned("stop")?.node.map(cluster.nodeName) ?? "?"
-            return "runs on \(to)\(role) after its live migration, and is stopped on \(source)"
-        case .restarts: return "restarts on \(to)"
-        case .recovers: return "failed, and recovers on \(to)\(role)"
-        case .reloads: return "reloads its parameters on \(to)"
-        case .promotes: return "is promoted on \(to)"
-        case .demotes: return "is demoted on \(to)"
-        case .cannotStart: return "should start on \(to), but cannot yet"
-        case .cannotStop: return "should stop on \(places), but cannot"
+            return "is running on \(to)\(role) after its live migration and will be stopped on \(source)"
+        case .restarts: return "will restart on \(to)"
+        case .recovers: return "has failed and will be recovered on \(to)\(role)"
+        case .reloads: return "will reload its parameters on \(to)"
+        case .promotes: return "will be promoted on \(to)"
+        case .demotes: return "will be demoted on \(to)"
+        case .cannotStart: return "should start on \(to), but the start is blocked"
+        case .cannotStop: return "should stop on \(places), but the stop is blocked"
         }
     }
 
-    /// Where it is active.
+    /// The names of the nodes where the resource is active.
     private var places: String {
         let names = resource.activeNodes.map(cluster.nodeName)
         return names.isEmpty ? "?" : Self.joined(names)
     }
 
-    /// `a, b and c`; with a limit the rest is counted.
+    /// Joins names as `a, b and c`. Names beyond `limit` are replaced by a count.
     static func joined(_ names: [String], limit: Int = .max) -> String {
         if names.count > limit {
             return names.prefix(limit - 1).joined(separator: ", ") + " and \(names.count - limit + 1) others"
@@ -162,7 +162,7 @@ struct Reasoning {
 
     // MARK: - Candidates
 
-    /// All nodes as places for it, the best first.
+    /// Returns the candidate nodes, best first.
     private func candidates() -> [Candidate] {
         let ledger = cluster.ledger
         func rank(_ node: Int) -> (Int, Int32) {
@@ -171,7 +171,7 @@ struct Reasoning {
             return (state.contains(.available) ? 1 : 2, -(score(node)?.value ?? -1_000_001))
         }
         let shown = ledger.nodeOrder.filter { node in
-            // The node inside a container is a place for what belongs in there only.
+            // Show a guest or bundle node only if the resource can run on it or already does.
             guard ledger.nodes[node].host != nil else { return true }
             return score(node).map { $0 >= .zero } ?? false || cluster.isOn(index, node)
         }
@@ -190,7 +190,7 @@ struct Reasoning {
         }
     }
 
-    /// The score that counted when the choice was made.
+    /// Returns the node's score at the time the resource was assigned.
     func score(_ node: Int) -> Score? {
         guard let choice, choice.scores.indices.contains(node) else { return nil }
         return choice.scores[node]
@@ -199,80 +199,80 @@ struct Reasoning {
     private var chosenVerdict: String {
         switch choice?.rule {
         case .score: "highest score"
-        case .onlyNode: "the only node that may run it"
-        case .stays: "it is there already"
-        case .preferred: "preferred among equals"
-        case .capacity: "most capacity left among equals"
-        case .load: "fewest resources among equals"
-        case .name: "first by name among equals"
-        case .unmanaged: "unmanaged: it stays"
+        case .onlyNode: "the only node that can run it"
+        case .stays: "equal score, already running there"
+        case .preferred: "equal score, preferred node"
+        case .capacity: "equal score, most free capacity"
+        case .load: "equal score, fewest resources"
+        case .name: "equal score, name sorts first"
+        case .unmanaged: "unmanaged, so it stays there"
         case .stopAll, .noNode, nil: ""
         }
     }
 
-    /// Why not that node, in few words.
+    /// Returns a short reason why a node was not chosen.
     func rejection(of node: Int) -> String {
         if let state = stateText(node) { return state }
         guard let score = score(node) else {
             if choice == nil {
                 let bans = placeTerms(node).filter { $0.amount.isMinusInfinite }
-                return bans.first.map { "never: \($0.text)" } ?? ""
+                return bans.first.map { "not allowed: \($0.text)" } ?? ""
             }
             return cluster.ledger.cluster.isSymmetric
-                ? "not a place for it" : "no location constraint allows it (symmetric-cluster=false)"
+                ? "not a candidate" : "no location constraint allows it (symmetric-cluster=false)"
         }
         let terms = placeTerms(node)
         if score.isMinusInfinite {
             let bans = terms.filter { $0.amount.isMinusInfinite }.map(\.text)
-            return "never: " + (bans.first ?? "score -INFINITY")
+            return "not allowed: " + (bans.first ?? "score -INFINITY")
         }
         if score < .zero {
             let against = terms.filter { $0.amount < .zero }.sorted { $0.amount < $1.amount }
-            return "score below zero: " + (against.first.map { "\($0.text)" } ?? "")
+            return "negative score: " + (against.first.map { "\($0.text)" } ?? "")
         }
         guard let next, let best = self.score(next) else {
-            if resource.nextRole == .stopped || choice?.rule == .stopAll { return "it is to be stopped" }
+            if resource.nextRole == .stopped || choice?.rule == .stopAll { return "the resource must be stopped" }
             return choice?.rule == .unmanaged ? "unmanaged" : ""
         }
         let name = cluster.nodeName(next)
         if score < best {
-            return best.isInfinite ? "less than \(name)'s INFINITY" : "\(best.value - score.value) less than \(name)"
+            return best.isInfinite ? "lower score than \(name) (INFINITY)" : "score is \(best.value - score.value) lower than on \(name)"
         }
-        if choice?.rule == .stays { return "as good, but it runs on \(name)" }
-        if choice?.rule == .capacity { return "as good, but has less capacity left" }
+        if choice?.rule == .stays { return "equal score, but it is already running on \(name)" }
+        if choice?.rule == .capacity { return "equal score, but less free capacity" }
         let (mine, theirs) = (load(node), load(next))
         if mine > theirs {
             return
-                "as good, but has \(mine) resource\(mine == 1 ? "" : "s") already, \(name) \(theirs == 0 ? "none" : "\(theirs)")"
+                "equal score, but already has \(mine) resource\(mine == 1 ? "" : "s"), while \(name) has \(theirs == 0 ? "none" : "\(theirs)")"
         }
-        return choice?.rule == .name ? "as good, but its name comes later" : "as good"
+        return choice?.rule == .name ? "equal score, but its name sorts later" : "equal score"
     }
 
-    /// How many resources a node had been given when the choice was made.
+    /// Returns the number of resources already assigned to a node when this resource was assigned.
     func load(_ node: Int) -> Int {
         guard let choice, choice.loads.indices.contains(node) else { return 0 }
         return choice.loads[node]
     }
 
-    /// What keeps a node from running anything, if so.
+    /// Describes the state that prevents a node from running resources, or returns `nil` if it is available.
     func stateText(_ node: Int) -> String? {
         guard cluster.ledger.nodes.indices.contains(node) else { return nil }
         let state = cluster.ledger.nodes[node].state
         if state.contains(.unclean) {
-            return state.contains(.online) ? "unclean: it is to be fenced" : "unclean and offline: it is to be fenced"
+            return state.contains(.online) ? "unclean and must be fenced" : "unclean (offline) and must be fenced"
         }
         if !state.contains(.online) {
-            if let host = cluster.ledger.nodes[node].host { return "offline (in \(cluster.name(host)))" }
+            if let host = cluster.ledger.nodes[node].host { return "offline (hosted by \(cluster.name(host)))" }
             return "offline"
         }
-        if state.contains(.pending) { return "has not joined the cluster yet" }
+        if state.contains(.pending) { return "pending (has not joined the cluster yet)" }
         if state.contains(.failureStandby) { return "in standby after a failure (on-fail=standby)" }
         if state.contains(.standby) { return "in standby" }
         if state.contains(.shutdown) { return "shutting down" }
-        if state.contains(.maintenance) { return "in maintenance" }
+        if state.contains(.maintenance) { return "in maintenance mode" }
         return nil
     }
 
-    /// The parts that count for the place.
+    /// Returns the score contributions that affect placement, as opposed to promotion.
     func placeTerms(_ node: Int) -> [ScoreTerm] { cluster.terms(of: index, on: node).filter { !$0.isForPromotion } }
 }

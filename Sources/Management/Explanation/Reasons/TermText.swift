@@ -2,10 +2,10 @@ import ClusterTypes
 import Scheduler
 import XMLTree
 
-// What a contribution is called.
+// Describes score contributions in words.
 
 extension ExplainedCluster {
-    /// The parts of a resource's score on a node, equal ones joined.
+    /// Returns the contributions to a resource's score on a node, without duplicates.
     func terms(of resource: Int, on node: Int) -> [ScoreTerm] {
         var result: [ScoreTerm] = []
         for contribution in contributions(to: resource, on: node) {
@@ -21,7 +21,7 @@ extension ExplainedCluster {
         return result
     }
 
-    /// What others that are to be with (or apart from) a resource add to its score on a node.
+    /// Returns what colocated and anti-colocated dependents add to a resource's score on a node.
     func dependentTerms(of resource: Int, on node: Int) -> [ScoreTerm] {
         contributions(to: resource, on: node).compactMap { contribution in
             guard case .dependent = contribution.cause else { return nil }
@@ -33,7 +33,7 @@ extension ExplainedCluster {
 
     private func isSum(_ term: ScoreTerm) -> Bool { !term.amount.isInfinite && !term.amount.isMinusInfinite }
 
-    /// The constraint's id in the configuration.
+    /// Returns the configuration ID of the constraint behind a contribution, if any.
     func constraint(of cause: ScoreCause) -> String? {
         switch cause {
         case .location(let id): configuration[id]?.constraint.id
@@ -51,31 +51,31 @@ extension ExplainedCluster {
         switch contribution.cause {
         case .symmetricCluster: return "symmetric cluster"
         case .nodeScore:
-            return contribution.amount.isMinusInfinite ? "the node is down" : "the node's own score"
+            return contribution.amount.isMinusInfinite ? "the node is down" : "the node's base score"
         case .location(let id): return locationText(id)
         case .nodeHealth: return "the node's health attributes"
-        case .stickiness: return "it runs there (resource-stickiness)"
+        case .stickiness: return "already running there (resource-stickiness)"
         case .colocation(let colocation): return colocationText(colocation, contribution.amount)
         case .dependent(let colocation, let source, _): return dependentText(colocation, source, contribution)
         case .failureThreshold: return thresholdText(resource, node)
         case .failure(let kind): return failureText(kind, resource, node)
-        case .ticket(let name): return "ticket \(name) is not granted, or in standby"
+        case .ticket(let name): return "ticket \(name) is not granted or is in standby"
         case .targetRole: return targetRoleText(resource)
-        case .unmanaged: return "it is unmanaged and runs there"
-        case .removed: return "it is not configured any more"
+        case .unmanaged: return "it is unmanaged and running there"
+        case .removed: return "it was removed from the configuration"
         case .utilization(let shortages): return utilizationText(shortages, resource, node)
-        case .nodeUnavailable: return "the node cannot run anything now"
-        case .instanceLimit: return "another instance is there already (clone-node-max)"
-        case .collectiveLimit: return "there are as many instances as allowed (clone-max)"
+        case .nodeUnavailable: return "the node cannot currently run resources"
+        case .instanceLimit: return "the node already has its maximum number of instances (clone-node-max)"
+        case .collectiveLimit: return "the maximum number of instances has been reached (clone-max)"
         case .wholeBanned: return wholeText(resource, node)
-        case .shutdownLock: return "it is reserved for the node that shut down with it (shutdown-lock)"
-        case .leftRunning: return "it was left running on a node in maintenance"
-        case .exclusiveDiscovery: return "resource-discovery is exclusive to other nodes"
+        case .shutdownLock: return "it is locked to a node that was shut down (shutdown-lock)"
+        case .leftRunning: return "it was left running on a node in maintenance mode"
+        case .exclusiveDiscovery: return "resource-discovery=exclusive restricts it to other nodes"
         case .remoteNode: return "it cannot run on a remote node"
-        case .container: return "its place follows from its container"
-        case .promotionScore: return "promotion score of the agent"
-        case .noPromotionScore: return "no promotion score: not to be promoted by itself"
-        case .multiplyActive: return "active on several nodes (multiple-active=stop_only)"
+        case .container: return "it is placed with its container"
+        case .promotionScore: return "promotion score set by the resource agent"
+        case .noPromotionScore: return "no promotion score is set"
+        case .multiplyActive: return "it is active on more than one node (multiple-active=stop_only)"
         }
     }
 
@@ -85,8 +85,8 @@ extension ExplainedCluster {
         }
         var text = "location constraint \(constraint)"
         if entry.rule != nil, id != constraint { text += ", rule \(id)" }
-        if constraint.hasPrefix("cli-ban-") { text += " (left by a ban)" }
-        if constraint.hasPrefix("cli-prefer-") { text += " (left by a move)" }
+        if constraint.hasPrefix("cli-ban-") { text += " (created by a ban command)" }
+        if constraint.hasPrefix("cli-prefer-") { text += " (created by a move command)" }
         return text
     }
 
@@ -97,33 +97,34 @@ extension ExplainedCluster {
         let primary = ledger.resources[colocation.primary]
         let place: String
         if primary.kind == .primitive {
-            place = primary.assigned.map { ", which goes to \(nodeName($0))" } ?? ", which runs nowhere"
+            place = primary.assigned.map { ", which is assigned to \(nodeName($0))" } ?? ", which is not assigned to any node"
         } else if colocation.score.isInfinite, amount < .zero {
             let isPromoted = colocation.primaryRole == .promoted
             let names = hosts(of: colocation.primary, promotedOnly: isPromoted).map(nodeName)
-            let verb = isPromoted ? "is promoted" : "runs"
+            let verb = isPromoted ? "promoted on" : "assigned to"
             place =
                 names.isEmpty
-                ? ", which \(verb) nowhere"
-                : ", which \(isPromoted ? "is promoted on" : "goes to") \(Reasoning.joined(names, limit: 4))"
+                ? ", which is not \(verb) any node"
+                : ", which is \(verb) \(Reasoning.joined(names, limit: 4))"
         } else {
-            place = ", which is there"
+            place = ", which is on that node"
         }
         switch colocation.id {
-        case "#group-members": return "goes with \(other), before it in the group\(place)"
-        case "#resource-with-container": return "goes with its container \(other)\(place)"
+        case "#group-members": return "follows the previous group member \(other)\(place)"
+        case "#resource-with-container": return "follows its container \(other)\(place)"
         default: break
         }
         let relation =
             colocation.score.isInfinite
-            ? "must be with \(other)\(place)"
+            ? "must run with \(other)\(place)"
             : colocation.score.isMinusInfinite
-                ? "must not be with \(other)\(place)"
-                : colocation.score > .zero ? "should be with \(other)\(place)" : "should not be with \(other)\(place)"
-        return colocation.id.hasPrefix("#") ? relation : "\(relation) (colocation \(colocation.id))"
+                ? "must not run with \(other)\(place)"
+                : colocation.score > .zero ? "prefers to run with \(other)\(place)" : "prefers not to run with \(other)\(place)"
+        return colocation.id.hasPrefix("#") ? relation : "\(relation) (colocation constraint \(colocation.id))"
     }
 
-    /// The nodes that a collection's parts go to and work on; for what is in a container the node that this is on.
+    /// Returns the nodes assigned to a collective resource's unblocked members. For a member in a container, this is
+    /// the container's host.
     private func hosts(of resource: Int, promotedOnly: Bool) -> [Int] {
         var nodes: Set<Int> = []
         for leaf in leaves(of: resource) {
@@ -143,14 +144,14 @@ extension ExplainedCluster {
         let name = self.name(source)
         let via =
             colocation.id == "#group-members"
-            ? "in the same group" : colocation.id.hasPrefix("#") ? "with it" : "colocation \(colocation.id)"
+            ? "in the same group" : colocation.id.hasPrefix("#") ? "implicit colocation" : "colocation constraint \(colocation.id)"
         let opinion: String
         if colocation.score < .zero {
             opinion =
                 contribution.amount > .zero
-                ? "kept apart from it, would rather not be there" : "kept apart from it, wants to be there"
+                ? "is anti-colocated with it and avoids that node" : "is anti-colocated with it and prefers that node"
         } else {
-            opinion = contribution.amount > .zero ? "wants to be there" : "cannot or would rather not be there"
+            opinion = contribution.amount > .zero ? "prefers that node" : "avoids or cannot run on that node"
         }
         let causes = ownPreferences(
             source, contribution.node, isFor: (contribution.amount > .zero) == (colocation.score > .zero))
@@ -158,7 +159,7 @@ extension ExplainedCluster {
         return "\(name) \(opinion) (\(via)\(detail))"
     }
 
-    /// What a resource's own opinion of a node comes from, in few words.
+    /// Returns short names for the causes of a resource's own preference for or against a node.
     private func ownPreferences(_ resource: Int, _ node: Int, isFor: Bool) -> [String] {
         var result: [String] = []
         for contribution in contributions(to: resource, on: node) where (contribution.amount > .zero) == isFor {
@@ -166,8 +167,8 @@ extension ExplainedCluster {
             switch contribution.cause {
             case .location(let id): text = configuration[id]?.constraint.id ?? id
             case .stickiness: text = "resource-stickiness"
-            case .failureThreshold: text = "failures there"
-            case .failure: text = "a failure there"
+            case .failureThreshold: text = "failures on that node"
+            case .failure: text = "a failure on that node"
             case .nodeHealth: text = "node health"
             default: continue
             }
@@ -184,13 +185,13 @@ extension ExplainedCluster {
             let owner = member == resource ? "it" : name(member)
             let reason = history.failures(of: name(member), on: nodeName(node)).last { $0.reason != nil }?.reason
             return
-                "\(owner) failed there\(reason.map { " (\($0))" } ?? ""), fail count \(count) of migration-threshold "
+                "\(owner) failed there\(reason.map { " (\($0))" } ?? "") and its fail count (\(count)) has reached migration-threshold="
                 + "\(ledger.resources[member].threshold)"
         }
-        return "failures there reached migration-threshold"
+        return "its fail count there has reached migration-threshold"
     }
 
-    /// The resource, what is in it and (for instances) its fellows: whose failures ban it.
+    /// Returns the primitives whose failures can ban a resource: its own, and all others under its outermost parent.
     private func failing(_ resource: Int) -> [Int] {
         leaves(of: resource) + (lineage(resource).last.map { leaves(of: $0) } ?? [])
     }
@@ -204,15 +205,15 @@ extension ExplainedCluster {
         }
         switch kind {
         case .stop: return "\(what ?? "its stop failed") there"
-        case .hardError: return "\(what ?? "an operation failed") there, and cannot succeed on that node"
-        case .fatalError: return anywhere(resource) ?? "an operation failed in a way that no node can help"
+        case .hardError: return "\(what ?? "an operation failed") there, a hard error that bans it from that node"
+        case .fatalError: return anywhere(resource) ?? "an operation failed with a fatal error, which bans it from all nodes"
         case .maskedProbe: return "\(what ?? "its probe failed") there"
         case .banned: return "\(what ?? "an operation failed") there (on-fail)"
         case .stopped: return (anywhere(resource) ?? "an operation failed") + " (on-fail=stop)"
         }
     }
 
-    /// The latest failure of a resource on any node.
+    /// Describes a resource's most recent failure on any node.
     private func anywhere(_ resource: Int) -> String? {
         for member in failing(resource) {
             if let failure = history.failures.last(where: { FailureHistory.isSame($0.resource, name(member)) }) {
@@ -222,21 +223,21 @@ extension ExplainedCluster {
         return nil
     }
 
-    // MARK: - Others
+    // MARK: - Other contributions
 
     private func targetRoleText(_ resource: Int) -> String {
         for member in lineage(resource) {
             if let (value, owner) = metaAttribute("target-role", of: member), value.lowercased() == "stopped" {
-                return "target-role=Stopped \(owner)"
+                return "target-role=Stopped is set \(owner)"
             }
         }
         if let node = node(named: name(resource)), ledger.nodes[node].state.contains(.shutdown) {
-            return "the node \(name(resource)), which it connects, shuts down"
+            return "its remote node \(name(resource)) is shutting down"
         }
-        return anywhere(resource).map { "it is to be stopped: \($0)" } ?? "it is to be stopped"
+        return anywhere(resource).map { "it must be stopped because \($0)" } ?? "it must be stopped"
     }
 
-    /// The value that the configuration gives a meta-attribute, ignoring rules, and whose it is (`of web`).
+    /// Returns the configured value of a meta-attribute, ignoring rules, and where it is set (such as `on web`).
     func metaAttribute(_ name: String, of resource: Int) -> (value: String, owner: String)? {
         func value(in element: XMLElement?) -> String? {
             for set in element?.children("meta_attributes") ?? [] {
@@ -246,11 +247,11 @@ extension ExplainedCluster {
         }
         let configuration = input.cib.child("configuration")
         let element = element(of: resource)
-        if let own = value(in: element) { return (own, "of \(ledger.resources[resource].configurationID)") }
+        if let own = value(in: element) { return (own, "on \(ledger.resources[resource].configurationID)") }
         if let template = element?["template"],
             let found = value(in: configuration?.child("resources")?.firstDescendant(id: template))
         {
-            return (found, "of template \(template)")
+            return (found, "in template \(template)")
         }
         return value(in: configuration?.child("rsc_defaults")).map { ($0, "in rsc_defaults") }
     }
@@ -262,8 +263,8 @@ extension ExplainedCluster {
 
     private func utilizationText(_ shortages: [ScoreCause.Shortage], _ resource: Int, _ node: Int) -> String {
         let details = shortages.map { shortage in
-            "\(shortage.name): needs \(shortage.needed)\(shortage.isTogether ? " with what goes with it" : ""), "
-                + "\(shortage.left) left"
+            "\(shortage.name): \(shortage.needed) needed\(shortage.isTogether ? " including colocated resources" : ""), "
+                + "\(shortage.left) free"
         }
         let names = Set(shortages.map(\.name))
         let takers = ledger.resources.indices.filter { other in
@@ -272,16 +273,16 @@ extension ExplainedCluster {
         }.map { name($0) }
         let taken =
             takers.isEmpty
-            ? "" : "; taken by " + takers.prefix(3).joined(separator: ", ") + (takers.count > 3 ? " …" : "")
-        return "not enough room (\(details.joined(separator: "; "))\(taken))"
+            ? "" : "; used by " + takers.prefix(3).joined(separator: ", ") + (takers.count > 3 ? " …" : "")
+        return "not enough capacity (\(details.joined(separator: "; "))\(taken))"
     }
 
-    /// Why the clone (or group, bundle) that an instance belongs to may not be there.
+    /// Explains why an instance's parent clone, group or bundle cannot run on a node.
     private func wholeText(_ resource: Int, _ node: Int) -> String {
-        guard let parent = ledger.resources[resource].parent else { return "it may not run there" }
+        guard let parent = ledger.resources[resource].parent else { return "it cannot run there" }
         let causes = contributions(to: parent, on: node).filter { $0.amount < .zero && !$0.isForPromotion }
         guard let cause = causes.first(where: { $0.amount.isMinusInfinite }) ?? causes.first else {
-            return "\(name(parent)) may not run there"
+            return "\(name(parent)) cannot run there"
         }
         return text(of: cause)
     }

@@ -2,7 +2,7 @@ import ClusterTypes
 package import JSONText
 
 extension Explanation {
-    /// The answer for programs; scores are numbers, or the words INFINITY and -INFINITY.
+    /// The explanation as JSON. Scores are numbers, or the strings INFINITY and -INFINITY.
     package var json: JSON {
         .object([
             "resource": .string(resource), "why-not": absentFrom.map(JSON.string),

@@ -1,17 +1,17 @@
 import ClusterTypes
 
-/// How a piece of an explanation stands out where colours are wanted.
+/// The highlighting for a piece of text in color output.
 package enum ExplanationStyle: Sendable { case heading, chosen, rejected, quiet }
 
-/// An explanation for a person.
+/// Formats an explanation for a terminal.
 package struct ExplanationText {
     private let explanation: Explanation
     private let style: (String, ExplanationStyle) -> String
     private let width: Int
 
     /// - Parameters:
-    ///   - width: columns of the terminal.
-    ///   - style: colours a piece; returns it as it is where there are no colours.
+    ///   - width: The terminal width in columns.
+    ///   - style: Adds color to a piece of text, or returns it unchanged if color is disabled.
     package init(
         _ explanation: Explanation, width: Int = 100,
         style: @escaping (String, ExplanationStyle) -> String = { text, _ in text }
@@ -35,7 +35,7 @@ package struct ExplanationText {
         return lines.joined(separator: "\n") + "\n"
     }
 
-    /// The subjects; instances that say exactly the same are shown once.
+    /// Returns the subjects to show. Stopped ones are omitted; if all are stopped, only the first is shown.
     private func distinct() -> [SubjectExplanation] {
         guard explanation.subjects.count > 1 else { return explanation.subjects }
         let active = explanation.subjects.filter { $0.outcome != .staysStopped }
@@ -48,20 +48,20 @@ package struct ExplanationText {
         lines += wrapped(style(subject.name, .heading) + agent + " " + subject.headline + ".", indent: 0, hanging: 2)
         let isFollower = explanation.subjects.count > 1 && subject.follows != nil
         if isFollower, let leader = subject.follows {
-            lines += wrapped("Its place follows from \(leader), before it in the group.", indent: 2, hanging: 4)
+            lines += wrapped("It is placed with \(leader), the previous group member.", indent: 2, hanging: 4)
         } else if !subject.place.isEmpty {
             lines.append("")
-            lines += section(subject.candidates.contains { $0.isChosen } ? "Why there" : "Why nowhere", subject.place)
+            lines += section(subject.candidates.contains { $0.isChosen } ? "Why this node" : "Why it cannot run", subject.place)
         }
-        // A member that only goes where the one before it goes needs no second sentence.
-        let isOnlyFollowing = isFollower && subject.actions.count == 1 && subject.actions[0].contains(": goes with ")
+        // Do not repeat that a group member only follows the previous member.
+        let isOnlyFollowing = isFollower && subject.actions.count == 1 && subject.actions[0].contains(": follows ")
         if !subject.actions.isEmpty, !isOnlyFollowing {
             lines.append("")
             lines += section("Why now", subject.actions)
         }
         if !subject.besides.isEmpty {
             lines.append("")
-            lines += section("Besides", subject.besides)
+            lines += section("Other actions", subject.besides)
         }
         let table = isFollower ? [] : candidateTable(subject)
         if !table.isEmpty {
@@ -87,9 +87,9 @@ package struct ExplanationText {
             let mark = candidate.isChosen ? "→" : candidate.isCurrent ? "·" : " "
             let row = "  \(mark) \(padded(candidate.node, nodeWidth))  \(leading(score, scoreWidth))  "
             let indent = 4 + nodeWidth + 2 + scoreWidth + 2
-            // Several reasons are given once, for the first node that has them.
+            // If nodes share the same list of reasons, print it only for the first one.
             let like = subject.candidates[..<position].first { candidate.terms.count > 1 && candidate.resembles($0) }
-            let text = like.map { "the same as \($0.node)" } ?? verdict(candidate)
+            let text = like.map { "same as \($0.node)" } ?? verdict(candidate)
             var rows = wrapped(row + text, indent: 0, hanging: indent)
             if let first = rows.first {
                 rows[0] = candidate.isChosen ? style(first, .chosen) : first
@@ -113,10 +113,10 @@ package struct ExplanationText {
         return lines
     }
 
-    /// Reasons that the parts repeat are left to the parts.
+    /// Returns the verdict, without a reason that the list of contributions below it repeats.
     private func verdict(_ candidate: Candidate) -> String {
         guard candidate.terms.count > 1 else { return candidate.verdict }
-        for start in ["never", "score below zero"] where candidate.verdict.hasPrefix(start + ": ") { return start }
+        for start in ["not allowed", "negative score"] where candidate.verdict.hasPrefix(start + ": ") { return start }
         return candidate.verdict
     }
 
@@ -129,38 +129,38 @@ package struct ExplanationText {
         func title(_ text: String) {
             if lines.isEmpty { lines += ["", style(text, .heading)] }
         }
-        let heading = explanation.absentFrom.map { "What would bring it to \($0)" } ?? "What would change it"
+        let heading = explanation.absentFrom.map { "What would make it run on \($0)" } ?? "What would change this"
         for alteration in explanation.alterations {
             title(heading)
-            var text = "• \(capitalised(alteration.text)): \(alteration.result)."
-            if let threshold = alteration.threshold { text += " A score of \(threshold) has the same effect." }
+            var text = "• \(capitalised(alteration.text)), \(alteration.result)."
+            if let threshold = alteration.threshold { text += " Changing its score to \(threshold) would have the same effect." }
             lines += wrapped(text, indent: 2, hanging: 4)
             if let command = alteration.command { lines.append("      " + style(command, .quiet)) }
         }
         if let combination = explanation.combination {
             title(heading)
             lines += wrapped(
-                "• No single change. Together: \(combination.texts.joined(separator: "; ")): \(combination.result).",
+                "• No single change is enough. With all of these (\(combination.texts.joined(separator: "; "))), \(combination.result).",
                 indent: 2, hanging: 4)
         }
         if lines.isEmpty, explanation.triedCount > 0, explanation.neededPreference?.score == nil {
             title(heading)
-            lines.append("  None of the \(explanation.triedCount) changes that were tried.")
+            lines.append("  None of the \(explanation.triedCount) simulated changes made a difference.")
         }
         if let preference = explanation.neededPreference {
             title(heading)
             if let score = preference.score {
                 let owner =
                     explanation.resource.split(separator: ":").first.map(String.init) == preference.resource
-                    ? "" : " of \(preference.resource)"
+                    ? "it" : preference.resource
                 lines += wrapped(
-                    "• A further preference of \(score)\(owner) for \(preference.node) brings it there.", indent: 2,
+                    "• Giving \(owner) an additional location score of \(score) on \(preference.node) would move it there.", indent: 2,
                     hanging: 4)
                 lines.append(
                     "      " + style("crm resource move \(preference.resource) \(preference.node)", .quiet))
             } else {
                 lines += wrapped(
-                    "• No preference brings it to \(preference.node), not even INFINITY.", indent: 2, hanging: 4)
+                    "• No location score would move it to \(preference.node), not even INFINITY.", indent: 2, hanging: 4)
             }
         }
         return lines
@@ -184,7 +184,7 @@ package struct ExplanationText {
 }
 
 extension Candidate {
-    /// Whether the same is to be said of both.
+    /// Whether two rejected nodes have the same score and reasons.
     fileprivate func resembles(_ other: Candidate) -> Bool {
         !isChosen && !other.isChosen
             && (score, verdict, terms, isUsable) == (other.score, other.verdict, other.terms, other.isUsable)

@@ -1,4 +1,4 @@
-/// Breaks a text at spaces so that it fits into `width` columns; lines after the first begin with `hanging` spaces.
+/// Wraps text at spaces to fit `width` columns. Lines after the first are indented by `hanging` spaces.
 package func wrappedLines(_ text: String, indent: Int = 0, hanging: Int, width: Int) -> [String] {
     var lines: [String] = []
     var line = String(repeating: " ", count: indent)
@@ -18,7 +18,7 @@ package func wrappedLines(_ text: String, indent: Int = 0, hanging: Int, width: 
     return lines
 }
 
-/// Columns a text takes, without the codes that colour it.
+/// Returns the number of columns that text occupies, ignoring ANSI color codes.
 private func visibleCount(_ text: some StringProtocol) -> Int {
     var count = 0
     var isInCode = false

@@ -4,7 +4,7 @@ extension FencingAction {
     init(from reader: inout ByteReader) throws(DecodingFailure) {
         let name = try reader.readText()
         guard let action = FencingAction(rawValue: name) else {
-            throw reader.failure("there is no fencing action \"\(name)\"")
+            throw reader.failure("unknown fencing action \"\(name)\"")
         }
         self = action
     }
@@ -36,7 +36,7 @@ extension FencingRequest {
         let life = try TargetLife(from: &reader)
         let number = try reader.read(UInt8.self)
         guard let purpose = Purpose(rawValue: number) else {
-            throw reader.failure("the purpose \(number) of a fencing request is unknown")
+            throw reader.failure("unknown fencing request purpose \(number)")
         }
         let action = try FencingAction(from: &reader)
         let timeout = try reader.readDuration()
@@ -77,7 +77,7 @@ extension FencingStep.Result {
         case 1: self = .failed(reason: try reader.readText())
         case 2: self = .timedOut
         case 3: self = .unable(reason: try reader.readText())
-        default: throw reader.failure("the result \(form) of a fencing step is unknown")
+        default: throw reader.failure("unknown fencing step result \(form)")
         }
     }
 }
@@ -113,7 +113,7 @@ extension FencingOutcome.Result {
         case 2: self = .timedOut
         case 3: self = .failed(reason: try reader.readText())
         case 4: self = .spared
-        default: throw reader.failure("the fencing result \(form) is unknown")
+        default: throw reader.failure("unknown fencing result \(form)")
         }
     }
 }

@@ -51,7 +51,7 @@ package struct Answer: Sendable, Equatable {
                     "disk_failures": Self.json(failures),
                 ]))
         case .done: self.init(200, json: .object([:]))
-        case .groupsWanted: self.init(RouteFailure(500, "failed", "the user's groups are not known"))
+        case .groupsWanted: self.init(RouteFailure(500, "failed", "cannot determine the user's groups"))
         case .refused(let failure): self.init(RouteFailure(failure))
         }
     }

@@ -158,17 +158,17 @@ extension Connection {
         wantsHeadOnly = head.start.method == "HEAD"
         keepsAlive = isOldVersion ? head.lists("keep-alive", in: "connection") : !head.lists("close", in: "connection")
         guard head.values("host").count == 1 || isOldVersion else {
-            return refuse(RouteFailure(400, "invalid", "a request of HTTP/1.1 names one Host"))
+            return refuse(RouteFailure(400, "invalid", "an HTTP/1.1 request must have exactly one Host header"))
         }
         guard let identity = identity(head) else {
             return refuse(
                 RouteFailure(
-                    403, "forbidden", "only root, the daemon's user and group \(table.settings.group) may do that"))
+                    403, "forbidden", "permission denied: only root, the daemon's user and members of group \(table.settings.group) may use the cluster"))
         }
         request = Request(head: head, identity: identity)
         guard let expectation = head.values("expect").first, !isOldVersion else { return }
         guard expectation.lowercased() == "100-continue" else {
-            return refuse(RouteFailure(417, "invalid", "nobody knows how to meet the expectation \"\(expectation)\""))
+            return refuse(RouteFailure(417, "invalid", "unsupported Expect header \"\(expectation)\""))
         }
         outgoing.append(Array("HTTP/1.1 100 Continue\r\n\r\n".utf8))
         flush()
@@ -262,7 +262,7 @@ extension Connection {
     func answer(_ answer: Answer) {
         question = nil
         let text =
-            "this user has over \(ConnectionTable.unreadLimit) bytes of unread answers; read them or close those connections"
+            "this user has more than \(ConnectionTable.unreadLimit) bytes of unread responses; read them or close those connections"
         send(table.mayQueue(answer.body.count, for: peer) ? answer : Answer(RouteFailure(503, "unavailable", text)))
         proceed()
     }

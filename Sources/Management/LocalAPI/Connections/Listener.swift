@@ -14,7 +14,7 @@ final class Listener {
         self.loop = loop
         let place = SocketPlace.file(path)
         guard place.address != nil, !path.utf8.contains(0) else {
-            throw LocalServerFailure(path: path, reason: "the path of a socket has at most 107 bytes")
+            throw LocalServerFailure(path: path, reason: "a socket path must not be longer than 107 bytes")
         }
         Self.removeStaleSocket(path)
         do throws(SystemCallFailure) { descriptor = try place.listen(backlog: 1024) } catch {

@@ -7,7 +7,7 @@ enum AttributeReading {
     static func read(_ body: [UInt8], node: String) throws(RouteFailure) -> NodeAttributeChange {
         let json = try JSON(requestBody: body)
         guard let name = json["name"]?.string, !name.isEmpty else {
-            throw .invalid("the body has no \"name\" of an attribute")
+            throw .invalid("the request body is missing the attribute \"name\"")
         }
         let lifetime = json["lifetime"]?.string ?? "forever"
         guard let lifetime = NodeAttributeChange.Lifetime(rawValue: lifetime) else {
@@ -30,7 +30,7 @@ enum AttributeReading {
         change.mayBeForStranger = json["stranger"]?.bool ?? false
         let isPlain = part == .value && change.delay == nil && !change.isPrivate
         guard lifetime == .reboot || isPlain && !change.isUtilization else {
-            throw .invalid("an attribute with a delay, a private one, or one for utilization has the lifetime reboot")
+            throw .invalid("dampened, private and utilization attributes require the lifetime reboot")
         }
         return change
     }
@@ -39,7 +39,7 @@ enum AttributeReading {
     static func readSecret(_ body: [UInt8]) throws(RouteFailure) -> ClientRequest {
         let json = try JSON(requestBody: body)
         guard let resource = json["resource"]?.string, let parameter = json["parameter"]?.string else {
-            throw .invalid("the body has no \"resource\" or no \"parameter\"")
+            throw .invalid("the request body must contain \"resource\" and \"parameter\"")
         }
         return .setSecret(resource: resource, parameter: parameter, value: try value(json))
     }

@@ -11,12 +11,12 @@ enum ChangeReading {
     static func read(_ body: [UInt8]) throws(RouteFailure) -> ClientRequest {
         let json = try JSON(requestBody: body)
         guard let list = json["operations"]?.array, !list.isEmpty, list.count <= operationLimit else {
-            throw .invalid("the body has no \"operations\": expected a list of 1 to \(operationLimit) edits")
+            throw .invalid("\"operations\" is missing or invalid: expected a list of 1 to \(operationLimit) edits")
         }
         var version: CIBVersion?
         if let expected = json["expected_version"], expected != .null {
             version = expected.string.flatMap { CIBVersion($0) }
-            if version == nil { throw .invalid("\"expected_version\" is not like \"0.12.3\"") }
+            if version == nil { throw .invalid("\"expected_version\": expected a CIB version such as \"0.12.3\"") }
         }
         var operations: [CIBOperation] = []
         for (index, edit) in list.enumerated() {
@@ -58,7 +58,7 @@ enum ChangeReading {
     private static func element(_ edit: JSON) throws(RouteFailure) -> XMLElement {
         guard let text = edit["xml"]?.string else { throw .invalid("\"xml\" is missing") }
         do { return try XMLElement(parsingUntrusted: Array(text.utf8)) } catch {
-            throw .invalid("\"xml\" is not XML: \(error)")
+            throw .invalid("\"xml\" is not valid XML: \(error)")
         }
     }
 

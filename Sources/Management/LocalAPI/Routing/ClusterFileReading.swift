@@ -17,7 +17,7 @@ enum ClusterFileReading {
         if happening == .leaves { return ClusterFileChange(.remove(node), basis: basis) }
         let addresses = json["addresses"]?.array?.compactMap(\.string) ?? []
         guard !addresses.isEmpty, addresses.allSatisfy(isWord), isWord(name) else {
-            throw .invalid("\"addresses\": expected a list of addresses, and a name without spaces")
+            throw .invalid("\"addresses\" must be a list of addresses, and the node name must not contain spaces")
         }
         return ClusterFileChange(
             happening == .comes ? .add(node, addresses: addresses) : .setAddresses(node, addresses), basis: basis)
@@ -28,20 +28,20 @@ enum ClusterFileReading {
         let json = try JSON(requestBody: body)
         switch part {
         case "name":
-            guard let name = json["name"]?.string, isWord(name) else { throw .invalid("\"name\": expected a word") }
+            guard let name = json["name"]?.string, isWord(name) else { throw .invalid("\"name\": expected a name without spaces") }
             return ClusterFileChange(.setName(name), basis: try basis(json))
         case "key":
             guard let key = json["key"]?.string.flatMap(HexText.bytes), (128...4096).contains(key.count) else {
-                throw .invalid("\"key\": expected 128 to 4096 bytes in hexadecimal digits")
+                throw .invalid("\"key\": expected 128 to 4096 bytes in hexadecimal")
             }
             return ClusterFileChange(.setKey(key), basis: try basis(json))
-        default: throw .invalid("there is no \"\(part)\" of the cluster: expected name or key")
+        default: throw .invalid("unknown cluster setting \"\(part)\": expected name or key")
         }
     }
 
     private static func basis(_ json: JSON) throws(RouteFailure) -> UInt64 {
         guard let basis = json["basis"]?.string.flatMap({ UInt64($0, radix: 16) }) else {
-            throw .invalid("\"basis\": expected the digest of the present node list")
+            throw .invalid("\"basis\": expected the digest of the current node list")
         }
         return basis
     }

@@ -7,7 +7,7 @@ struct RequestTarget: Equatable {
 
     /// - Throws: `RouteFailure` 400 when it does not begin with `/`, or an escape is broken.
     init(_ text: String) throws(RouteFailure) {
-        let malformed = RouteFailure(400, "invalid", "the target of the request cannot be read")
+        let malformed = RouteFailure(400, "invalid", "the request URL is malformed")
         guard text.utf8.first == UInt8(ascii: "/") else { throw malformed }
         let parts = text.utf8.dropFirst().split(
             separator: UInt8(ascii: "?"), maxSplits: 1, omittingEmptySubsequences: false)

@@ -83,13 +83,13 @@ extension Route {
         }
         guard let route = candidates[method] else {
             let allowed = candidates.keys.sorted().joined(separator: ", ")
-            throw RouteFailure(405, "invalid", "\(method) is not possible here, only \(allowed)")
+            throw RouteFailure(405, "invalid", "method \(method) is not allowed for this path; use \(allowed)")
         }
         self = try route()
     }
 
     private static func unknownPlace(_ target: RequestTarget) -> RouteFailure {
-        RouteFailure(404, "not-found", "there is no /\(target.path.joined(separator: "/")) in the local API")
+        RouteFailure(404, "not-found", "/\(target.path.joined(separator: "/")) does not exist in the local API")
     }
 
     private static func changingHistory(
@@ -118,7 +118,7 @@ extension Route {
             }
             func seconds(_ name: String) throws(RouteFailure) -> String? {
                 if let text = target.query[name], Int64(text) == nil {
-                    throw .invalid("\(name) \"\(text)\": expected seconds")
+                    throw .invalid("\(name) \"\(text)\": expected a number of seconds")
                 }
                 return target.query[name]
             }
@@ -129,7 +129,7 @@ extension Route {
                     delay: FencingRequest.delay(seconds: try seconds("delay"))))
         case "check-device":
             guard let device = target.query["device"], let member = target.query["from"] else {
-                throw .invalid("expected device and from, the member that asks it")
+                throw .invalid("expected the parameters device and from (the node that queries the device)")
             }
             return .request(.checkDevice(device, target: name, from: member))
         case "confirm-fenced": return .request(.confirmFenced(node: name))
@@ -146,7 +146,7 @@ extension JSON {
     /// Parses the body of a request. The limit leaves room for the most edits that one change may have.
     init(requestBody body: [UInt8]) throws(RouteFailure) {
         do { try self.init(parsingUntrusted: body, valueLimit: 8 * ChangeReading.operationLimit) } catch {
-            throw .invalid("the body is not JSON: \(error)")
+            throw .invalid("the request body is not valid JSON: \(error)")
         }
     }
 }

@@ -3,40 +3,40 @@ import ClusterTypes
 import Executor
 import XMLTree
 
-/// What a program wants of the executor, concerning a resource of its own.
+/// A client's command to the executor for a resource that the client registered itself.
 enum ExecutorCommand: Sendable {
-    /// `dropsRecurring`: recurring operations end with the connection that ordered them.
+    /// If `dropsRecurring` is true, recurring operations are cancelled when the client that requested them disconnects.
     case register(String, AgentReference, dropsRecurring: Bool)
-    /// `isOfCluster`: the cluster has a resource of that name.
+    /// `isOfCluster` is true if the cluster has a resource with the same name.
     case unregister(String, isOfCluster: Bool = false)
     case describe(String)
     case execute(Order)
     case cancel(Order)
-    /// Of one resource, or of all.
+    /// Lists the recurring operations of one resource or of all.
     case listRecurring(String?)
-    /// Has all programs hear that the executor lives.
+    /// Notifies all clients that the executor is alive.
     case poke
 
-    /// An operation, in the program's words.
+    /// An operation as requested by a client.
     struct Order: Sendable {
         var resource: String
         var action: String
-        /// In milliseconds, as are the next two; 0 for an operation that runs once.
+        /// The interval, or 0 for a non-recurring operation. This and the next two values are in milliseconds.
         var interval: UInt32
         var timeout: UInt32
         var startDelay: UInt32
-        /// The element with the parameters, which comes back with each result.
+        /// The element that holds the parameters. It is returned with each result.
         var given: XMLElement?
-        /// Comes back with each result.
+        /// Client data that is returned with each result.
         var label: String?
-        /// Whether other programs do not hear of its results.
+        /// Whether results are sent only to the requesting client.
         var isPrivate: Bool
-        /// Whether a result that is as the last one is not told.
+        /// Whether a result is suppressed if it is the same as the previous one.
         var tellsOnlyChanges: Bool
 
-        /// `nil` without a resource or an action.
+        /// Returns `nil` if the resource or action is missing.
         ///
-        /// - Parameter options: the bits of `lrmd_callopt`.
+        /// - Parameter options: The bits of `lrmd_callopt`.
         init?(_ element: XMLElement?, options: Int) {
             guard let element, let resource = element["lrmd_rsc_id"], let action = element["lrmd_rsc_action"] else {
                 return nil
@@ -50,16 +50,16 @@ enum ExecutorCommand: Sendable {
         }
 
         var parameters: [XMLElement.Attribute] {
-            // A name that XML does not allow for an attribute has an element of its own.
+            // A parameter whose name is not a valid XML attribute name has its own element.
             let others = given?.children("param").compactMap { pair in
                 pair["name"].map { XMLElement.Attribute($0, pair["value"] ?? "") }
             }
             return (given?.attributes ?? []) + (others ?? [])
         }
 
-        /// The same for this node's executor, which finds its times among the parameters.
+        /// Converts the operation into an executor request, with the times passed as meta-attributes.
         ///
-        /// - Parameter call: names the order in all that comes of it.
+        /// - Parameter call: The call ID that identifies the operation in all its results.
         func request(of agent: AgentReference, call: Int32) -> OperationRequest {
             let times = [("interval", interval), ("timeout", timeout), ("start_delay", startDelay)].map {
                 XMLElement.Attribute("CRM_meta_\($0)", String($1))

@@ -3,13 +3,13 @@ import ClusterTypes
 import Executor
 import XMLTree
 
-/// What programs hear from the executor.
+/// Builds the executor's messages to clients.
 ///
-/// - Source: what `liblrmd` of Pacemaker 2.1.5 reads.
+/// - Source: The messages that `liblrmd` from Pacemaker 2.1.5 accepts.
 enum ExecutorMessage {
     static func reply(_ code: ReplyCode) -> XMLElement { reply(number: code.rawValue) }
 
-    /// - Parameter number: of an operation that was accepted, or a `ReplyCode`.
+    /// - Parameter number: The call ID of an accepted operation, or a `ReplyCode`.
     static func reply(number: Int) -> XMLElement {
         XMLElement("lrmd_reply", ["lrmd_origin": "lockstep", "lrmd_rc": String(number), "lrmd_callid": "0"])
     }
@@ -23,7 +23,7 @@ enum ExecutorMessage {
         return answer
     }
 
-    /// That a command was given.
+    /// Returns the notification that a command was received.
     static func notice(of command: String, resource: String? = nil, call: Int32 = 0) -> XMLElement {
         XMLElement(
             "lrmd_notify",
@@ -33,9 +33,9 @@ enum ExecutorMessage {
             ])
     }
 
-    /// That an operation has ended, or a run of a recurring one.
+    /// Returns the notification that an operation, or one run of a recurring operation, has finished.
     ///
-    /// - Parameter isOrphan: whether its resource has been unregistered.
+    /// - Parameter isOrphan: Whether the resource has been unregistered.
     static func notice(
         of result: OperationResult, _ order: ExecutorCommand.Order, call: Int32, isOrphan: Bool
     ) -> XMLElement {

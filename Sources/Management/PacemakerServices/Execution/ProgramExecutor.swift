@@ -4,16 +4,16 @@ import Executor
 import Fencing
 import XMLTree
 
-/// The resources that programs have registered with the executor, and their operations.
+/// Manages the resources that clients have registered with the executor, and their operations.
 ///
-/// They have an executor and a fencer of their own, so that no program can end or delay an operation of the cluster. Like those of
-/// Pacemaker's executor they are in no CIB, outlive the program's connection, and are forgotten with the daemon.
+/// It has its own executor and fencer, so that no client can cancel or delay a cluster operation. As in Pacemaker,
+/// these resources are not in the CIB, outlive the client's connection, and are lost when the daemon exits.
 struct ProgramExecutor: Sendable {
     enum Effect {
-        /// To one program, or to all that may use the executor.
+        /// Sends a notification to one client, or to all executor clients if the ID is `nil`.
         case tell(XMLElement, to: UInt64?)
         case work(ProgramWork)
-        /// A fence device has started or stopped: the cluster may use it, or no longer.
+        /// Registers a started fence device with the cluster, or unregisters a stopped one.
         case registerFencing(XMLElement)
     }
 
@@ -22,46 +22,47 @@ struct ProgramExecutor: Sendable {
         var dropsRecurring: Bool
     }
 
-    /// An operation that was accepted and has not ended.
+    /// An operation that was accepted and has not finished.
     private struct Call {
         var order: ExecutorCommand.Order
         var request: OperationRequest
         var key: OperationKey
         var program: UInt64
-        /// Of a recurring operation.
+        /// The last result of a recurring operation.
         var lastResult: OperationResult?
         var isOrphan = false
     }
 
-    /// Of resources, and of operations that have not ended: their agents take descriptors that the cluster's need, too.
+    /// The maximum number of resources and of unfinished operations. Their agents use file descriptors that cluster
+    /// operations also need.
     private static let limit = 1000
 
     private var executor: OperationExecutor
     private var fencer: Fencer
     private var resources: [String: Resource] = [:]
-    /// Fence devices, with the parameters of their last start.
+    /// The fence devices, with the parameters of their last start.
     private var devices: [FencingDevice] = []
     private var calls: [Int32: Call] = [:]
     private var lastCall: Int32 = 0
-    /// What the executor is told once it has done with the event before.
+    /// Events that are queued until the executor has finished handling the previous one.
     private var inbox: [OperationExecutor.Event] = []
-    /// The clocks, to be set before each event.
+    /// The current time. The caller must set both clocks before each event.
     var now = Instant.origin
     var wallTime = WallTime(seconds: 0)
-    /// What is to be done, in order; whoever does it empties this.
+    /// The pending effects, in order. The caller must clear them after performing them.
     var effects: [Effect] = []
 
     init(executor settings: ExecutorSettings, fencer fencerSettings: FencerSettings) {
         var settings = settings
         settings.isLiteral = true
         executor = OperationExecutor(settings: settings)
-        // Chance only delays fencing, which this one never does.
+        // Randomness is only used for fencing delays, and this fencer never fences.
         fencer = Fencer(settings: fencerSettings, generator: SeededGenerator(seed: 0))
     }
 
     // MARK: - Commands
 
-    /// Carries out a command, and returns the reply.
+    /// Performs a command and returns the reply.
     mutating func take(_ command: ExecutorCommand, by program: UInt64) -> XMLElement {
         switch command {
         case .register(let name, let agent, let dropsRecurring):
@@ -73,7 +74,7 @@ struct ProgramExecutor: Sendable {
             effects.append(.tell(ExecutorMessage.notice(of: "lrmd_rsc_register", resource: name), to: nil))
             return ExecutorMessage.reply(.ok)
         case .unregister(let name, let isOfCluster):
-            // The cluster may have got a resource of that name since the program registered its own.
+            // The cluster may have added a resource with the same name after the client registered its own.
             if isOfCluster, resources[name] == nil { return ExecutorMessage.reply(.busy) }
             forget(name)
             effects.append(.tell(ExecutorMessage.notice(of: "lrmd_rsc_unregister", resource: name), to: nil))
@@ -113,23 +114,23 @@ struct ProgramExecutor: Sendable {
         lastCall = lastCall == .max ? 1 : lastCall + 1
         let request = order.request(of: agent, call: lastCall)
         let key = request.key
-        // A recurring operation that is ordered again goes on under the new number.
+        // A recurring operation that is requested again continues under the new call ID.
         if order.interval > 0 { calls = calls.filter { $0.value.key != key } }
         calls[lastCall] = Call(order: order, request: request, key: key, program: program)
         tellExecutor(.executionRequested(request))
         return ExecutorMessage.reply(number: Int(lastCall))
     }
 
-    /// An operation that runs once and has begun goes on.
+    /// Cancels an operation. A non-recurring operation that has already started continues.
     private mutating func cancel(_ key: OperationKey) { tellExecutor(.cancellationRequested(key)) }
 
     private mutating func forget(_ name: String) {
         guard resources.removeValue(forKey: name) != nil else { return }
         let open = numbers(of: name)
         for number in open { calls[number]?.isOrphan = true }
-        // The last first: none that waits may begin because one before it is gone.
+        // Cancel in reverse order, so that cancelling one operation does not start the next.
         for number in open.reversed() { if let key = calls[number]?.key { cancel(key) } }
-        // A device that is still being asked goes when it has answered.
+        // A device with an operation in progress is removed when that operation finishes.
         if numbers(of: name).isEmpty { forgetDevice(name) }
     }
 
@@ -163,7 +164,8 @@ struct ProgramExecutor: Sendable {
 
     mutating func timerFired(_ timer: OperationExecutor.Timer) { tellExecutor(.timerFired(timer)) }
 
-    /// An operation that is answered at once lets the next begin, and so on: a loop, where calls within calls would use up the stack.
+    /// Queues an event for the executor. Events are handled in a loop, because a chain of immediately completing
+    /// operations would overflow the stack if handled recursively.
     private mutating func tellExecutor(_ event: OperationExecutor.Event) {
         inbox.append(event)
         guard inbox.count == 1 else { return }
@@ -183,13 +185,13 @@ struct ProgramExecutor: Sendable {
             case .operateDevice(let id, let request): operateDevice(id, request)
             case .delegate(let id, _):
                 let refusal = DelegatedOutcome(
-                    .notSupported, .unimplemented, exitReason: "only the cluster connects to remote nodes")
+                    .notSupported, .unimplemented, exitReason: "only the cluster can connect to remote nodes")
                 tellExecutor(.delegatedOperationFinished(id, refusal))
             case .began: break
             case .finished(let result): conclude(result)
             case .cancelled(let key) where key.interval > .zero:
                 if let number = calls.first(where: { $0.value.key == key })?.key { concludeCancelled(number) }
-            case .cancelled: break  // If it had not begun, it is abandoned too.
+            case .cancelled: break  // An operation that had not started also gets an `abandoned` effect.
             case .abandoned(let request): if let number = Int32(request.transitionKey) { concludeCancelled(number) }
             }
         }
@@ -205,7 +207,7 @@ struct ProgramExecutor: Sendable {
         if !(isKnown && call.order.tellsOnlyChanges) { tell(result, of: call, number) }
     }
 
-    /// A cancelled operation is told with the code of its last run.
+    /// Reports a cancelled operation with the exit code of its last run.
     private mutating func concludeCancelled(_ number: Int32) {
         guard let call = calls.removeValue(forKey: number) else { return }
         let last = call.lastResult
@@ -260,7 +262,7 @@ struct ProgramExecutor: Sendable {
             case .run(let id, let invocation): effects.append(.work(.run(.device(id), invocation)))
             case .terminate(let id): effects.append(.work(.terminate(.device(id))))
             case .deviceOperationFinished(let id, let outcome): tellExecutor(.deviceOperationFinished(id, outcome))
-            // Those of fencing, which nobody asks of this one.
+            // These effects occur only for fencing, which this fencer never does.
             case .arm, .cancel, .requestStep, .reportStep, .announce, .concluded, .reportCheck: break
             }
         }

@@ -3,7 +3,7 @@ import RegularExpressions
 import ResourceManager
 import XMLTree
 
-/// The words of Pacemaker's attribute daemon.
+/// Implements the protocol of Pacemaker's attribute manager (attrd).
 enum AttributeCalls {
     static func serve(_ call: ProgramCall) -> Step {
         switch call["task"] {
@@ -13,16 +13,16 @@ enum AttributeCalls {
             let updates = call.content.children("op")
             return update((updates.isEmpty ? [call.content] : updates)[...], call)
         case "refresh": return refresh(call)
-        // `peer-remove`: all members forget what the CIB has no longer.
+        // `peer-remove` needs no action, because all members drop nodes that are removed from the CIB.
         default: return answer
         }
     }
 
-    /// The most steps for matching all patterns of one message.
+    /// The maximum work for matching all patterns in one message.
     private static let matchingLimit = 20_000_000
 
     private static let answer = answer(status: 112)
-    /// Exit statuses: a parameter is not valid; insufficient privileges.
+    /// The replies with the exit statuses for an invalid parameter and for insufficient privileges.
     private static let invalid = answer(status: 2)
     private static let forbidden = answer(status: 4)
 
@@ -32,7 +32,7 @@ enum AttributeCalls {
         return .answer(element)
     }
 
-    /// Makes the changes one after the other, until one is forbidden or exceeds a limit.
+    /// Makes the changes in sequence, stopping at the first that is forbidden or exceeds a limit.
     private static func make(_ requests: ArraySlice<ClientRequest>) -> Step {
         guard let first = requests.first else { return answer }
         return .ask(first) { response in
@@ -42,7 +42,7 @@ enum AttributeCalls {
         }
     }
 
-    /// Values that wait for their delay enter the CIB now.
+    /// Writes dampened values to the CIB immediately.
     private static func refresh(_ call: ProgramCall) -> Step {
         .ask(.attributes) { response in
             let requests = Set(pairs(response).values.flatMap(\.keys)).sorted().map { name in
@@ -54,7 +54,7 @@ enum AttributeCalls {
         }
     }
 
-    /// All of a resource, or those of one operation: then nothing but its counts is forgotten.
+    /// Clears the failures of a resource. If an operation is given, only its fail count attributes are cleared.
     private static func forgetFailures(_ call: ProgramCall) -> Step {
         let (resource, node) = (call["attr_resource"], call["attr_host"])
         guard let operation = call["attr_clear_operation"] else {
@@ -75,9 +75,10 @@ enum AttributeCalls {
         }
     }
 
-    /// The program has its answer once every member knows the new values.
+    /// Updates attributes, and replies once every member has the new values.
     private static func update(_ asked: ArraySlice<XMLElement>, _ call: ProgramCall) -> Step {
-        // `attrd_updater -B` without `-d` warns, and asks all the same: the incumbent's daemon then keeps even the value.
+        // `attrd_updater -B` without `-d` prints a warning but still sends the request. Pacemaker then ignores the
+        // value too.
         let updates = asked.filter { update in
             let task = update["task"] ?? call["task"] ?? "update"
             return task == "update" || update["attr_dampening"] != nil
@@ -130,7 +131,7 @@ enum AttributeCalls {
 
     // MARK: Values
 
-    /// By node and name.
+    /// Returns the attribute values by node and name.
     private static func pairs(_ response: ClientResponse) -> [String: [String: String]] {
         guard case .elements(let states) = response else { return [:] }
         var result: [String: [String: String]] = [:]
@@ -149,7 +150,7 @@ enum AttributeCalls {
         let known = pairs(response).compactMapValues { $0[name] }
         guard !known.isEmpty else { return reply }
         reply["attr_name"] = name
-        // A node that never had it, or has it no longer, is named without a value. Programs show the last one first.
+        // A node without the attribute is listed without a value. Clients print the list in reverse order.
         for node in call["attr_host"].map({ [$0] }) ?? known.keys.sorted(by: >) {
             let value = known[NodeName(node).spelling(among: Array(known.keys)), default: ""]
             reply.children.append(XMLElement("node", ["attr_host": node, "attr_value": value.isEmpty ? nil : value]))

@@ -3,9 +3,9 @@ import ClusterTypes
 import ResourceManager
 import XMLTree
 
-/// The words of Pacemaker's CIB manager.
+/// Implements the protocol of Pacemaker's CIB manager.
 enum ConfigurationCalls {
-    /// Bits of `cib_callopt`.
+    /// The bits of `cib_callopt`.
     struct Options: OptionSet {
         let rawValue: Int
         static let expression = Options(rawValue: 0x2)
@@ -16,7 +16,7 @@ enum ConfigurationCalls {
         static let rehearsal = Options(rawValue: 0x200)
     }
 
-    /// What is said of every change, and when the whole document was exchanged.
+    /// The notification topic for every CIB change, including replacement of the whole CIB.
     static let changeTopic = "cib_diff_notify"
     static let topics: Set<String> = [changeTopic]
 
@@ -46,7 +46,8 @@ enum ConfigurationCalls {
         }
     }
 
-    /// A program of root's, or of the cluster's own user, may ask in another's name.
+    /// Returns the identity to use for a request. A client running as root or the cluster user may act on behalf of
+    /// another user.
     static func identity(of call: ProgramCall, _ identity: ClientIdentity) -> ClientIdentity {
         guard identity.subject == nil, call.program.service.tellsConfiguration, let user = call["cib_user"],
             let subject = AccessSubject(restricted: user, groups: [])
@@ -58,7 +59,7 @@ enum ConfigurationCalls {
         Options(rawValue: call["cib_callopt"].flatMap { Int($0) } ?? 0)
     }
 
-    // MARK: Questions
+    // MARK: Queries
 
     private static func query(_ call: ProgramCall) -> Step {
         .ask(.queryCIB(xpath: nil)) { response in
@@ -111,7 +112,7 @@ enum ConfigurationCalls {
         return reply(call, ReplyCode.ok, found.count == 1 ? found : [XMLElement("xpath-query", children: found)])
     }
 
-    /// The way to an element: a step for each element, with its id.
+    /// Returns the XPath of an element, with one step and ID for each ancestor.
     private static func address(of path: XMLIndexPath, in root: XMLElement) -> String {
         var element = root
         var text = "/" + root.name
@@ -156,7 +157,7 @@ enum ConfigurationCalls {
             scope = .xpath(place)
         } else if let section = CIBSection(rawValue: place) {
             scope = .section(section)
-            // Programs wrap what they mean in the section's own element.
+            // Clients wrap their content in the section's element.
             if input.name == place, operation != "cib_replace" { (elements, isInside) = (input.children, true) }
         } else if !["all", "cib"].contains(place) {
             throw .invalid
@@ -171,7 +172,7 @@ enum ConfigurationCalls {
         }
     }
 
-    /// Says of an element that exists already which one it is.
+    /// Returns the reply content that identifies an element that already exists.
     private static func failedUpdate(_ call: ProgramCall, _ operation: String, _ code: ReplyCode) -> [XMLElement] {
         guard code == .exists, let input = call.content.child("cib_calldata")?.children.first else { return [] }
         let update = XMLElement(
@@ -198,7 +199,7 @@ enum ConfigurationCalls {
         return found.first?["validate-with"]
     }
 
-    // MARK: Answers
+    // MARK: Replies
 
     private static func reply(_ call: ProgramCall, _ code: ReplyCode, _ content: [XMLElement] = []) -> Step {
         var reply = envelope(call, code)

@@ -3,7 +3,7 @@ import ClusterTypes
 import ResourceManager
 import XMLTree
 
-/// The words of Pacemaker's controller: nodes, the designated controller, and what is to be forgotten of resources.
+/// Implements the protocol of Pacemaker's controller: node information, the DC, and resource cleanup.
 enum ControllerCalls {
     static func serve(_ call: ProgramCall) -> Step {
         let task = call["crm_task"]
@@ -22,7 +22,7 @@ enum ControllerCalls {
             return .ask(.refresh(resource: nil, node: call["crm_host_to"])) { _ in
                 .tell(agentReply(call, system: "\(call.program.processID)_lrmd", []))
             }
-        // `rm_node_cache`, and what daemons say: a node that is deleted from the CIB is forgotten here.
+        // `rm_node_cache` and inter-daemon messages need no action. A node is dropped when it is removed from the CIB.
         default: return .end
         }
     }
@@ -44,7 +44,7 @@ enum ControllerCalls {
             let (id, name) = (call["id"], call["uname"])
             let isOwn = (id == nil || id == "0") && name == nil
             guard case .status(let status) = response else {
-                // Agents on a remote node need its name, whatever access rules it has.
+                // Agents on a remote node need the node name regardless of its ACLs.
                 guard isOwn, let remote = call.program.remote else { return .end }
                 let node = XMLElement(
                     "node",
@@ -91,13 +91,13 @@ enum ControllerCalls {
         }
     }
 
-    /// The nodes of the configuration.
+    /// Returns the configured nodes.
     private static func knownNodes(_ response: ClientResponse) -> [XMLElement] {
         guard case .elements(let found) = response else { return [] }
         return found.first?.child("configuration")?.child("nodes")?.children ?? []
     }
 
-    /// Asks the designated controller, or that of a node, what it does. Nobody answers for a node that is no member.
+    /// Reports the controller state of the DC or of a given node. There is no reply for a node that is not a member.
     private static func ping(_ call: ProgramCall) -> Step {
         .ask(.status) { response in
             guard case .status(let status) = response else { return .end }
@@ -113,7 +113,7 @@ enum ControllerCalls {
         }
     }
 
-    /// In the words of the incumbent's state machine.
+    /// Returns a node's controller state, using the state names of Pacemaker's controller.
     private static func state(of node: String, _ status: NodeStatus) -> String {
         guard status.controller == node else { return "S_NOT_DC" }
         return switch status.activity {
@@ -131,13 +131,13 @@ enum ControllerCalls {
         return (id, order?["on_node"] ?? call["crm_host_to"] ?? call.node)
     }
 
-    /// Everything about a resource on a node, so that it is probed again.
+    /// Deletes a resource's history on a node, so that it is probed again.
     private static func forget(_ call: ProgramCall) -> Step {
         guard let (id, node) = resource(call) else { return .end }
         return .ask(.refresh(resource: id, node: node)) { .tell(result(of: "delete", call, id, node, $0)) }
     }
 
-    /// As if the resource had failed on the node.
+    /// Injects a failure of a resource on a node.
     private static func fail(_ call: ProgramCall) -> Step {
         guard let (id, node) = resource(call) else { return .end }
         return .ask(.reportFailure(resource: id, node: node)) { .tell(result(of: "asyncmon", call, id, node, $0)) }
@@ -164,7 +164,7 @@ enum ControllerCalls {
             [XMLElement("node_state", ["uname": node], children: [XMLElement("lrm", children: [history])])])
     }
 
-    /// How the incumbent's executor reports.
+    /// Wraps content in the envelope that Pacemaker uses for executor results.
     private static func agentReply(_ call: ProgramCall, system: String, _ content: [XMLElement]) -> XMLElement {
         XMLElement(
             "create_request_adv",

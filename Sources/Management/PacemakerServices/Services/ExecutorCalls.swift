@@ -3,13 +3,13 @@ import ClusterTypes
 import ResourceManager
 import XMLTree
 
-/// The words of Pacemaker's executor, with which a program has agents run for resources of its own.
+/// Implements the protocol of Pacemaker's executor, which lets a client run agents for its own resources.
 enum ExecutorCalls {
-    /// What programs are told of: commands and results.
+    /// The notification topic for commands and results.
     static let topic = "lrmd_notify"
 
     static func serve(_ call: ProgramCall) -> Step {
-        // Whoever runs an agent is root in effect, and parameters may be secret.
+        // Running an agent is equivalent to root access, and parameters may be secret.
         let isTrusted = call.program.identity.subject == nil
         let subject = call.content.child("lrmd_calldata")?.child("lrmd_rsc")
         let options = call["lrmd_callopt"].flatMap { Int($0) } ?? 0
@@ -58,16 +58,18 @@ enum ExecutorCalls {
         return AgentReference(standard, provider: standard == .ocf ? element["lrmd_provider"] : nil, type)
     }
 
-    /// A resource of the cluster is the cluster's alone: what a program did to it would happen behind its back.
+    /// Runs a command unless the resource belongs to the cluster. Clients must not act on cluster resources without the
+    /// cluster's knowledge.
     ///
-    /// - Parameter instead: gets the element that names the agent, when the cluster has a resource or an instance of that name.
+    /// - Parameter instead: Called with the element that names the agent if the cluster has a resource or instance with
+    ///   that name.
     private static func unlessOfCluster(
         _ name: String, _ command: ExecutorCommand,
         instead: @escaping @Sendable (XMLElement) -> Step = { _ in refuse(.busy) }
     ) -> Step {
         let id = String(name.prefix { $0 != ":" })
         guard id.isXMLName else { return .execute(command) }
-        // What a bundle is made of stands only in the history.
+        // The implicit resources of a bundle appear only in the history.
         let places = "/cib/configuration/resources//primitive[@id='\(id)'] | /cib/status//lrm_resource[@id='\(id)']"
         return .ask(.queryCIB(xpath: places)) { response in
             if case .elements(let found) = response, let element = found.first { return instead(element) }

@@ -4,19 +4,19 @@ import Fencing
 import ResourceManager
 import XMLTree
 
-/// The words of Pacemaker's fencer: which devices there are, what was fenced, and orders to fence.
+/// Implements the protocol of Pacemaker's fencer: device queries, fencing history and fencing requests.
 enum FencingCalls {
-    /// Bits of `st_callopt`.
+    /// The bits of `st_callopt`.
     struct Options: OptionSet {
         let rawValue: Int
         static let confirmation = Options(rawValue: 0x8)
-        /// The target is given by its id.
+        /// The target is given as a node ID.
         static let nodeID = Options(rawValue: 0x200)
         static let synchronous = Options(rawValue: 0x1000)
         static let cleanup = Options(rawValue: 0x80000)
     }
 
-    /// What programs are told of.
+    /// The notification topics.
     enum Topic {
         static let outcome = "st_notify_fence"
         static let history = "st_notify_history"
@@ -42,7 +42,7 @@ enum FencingCalls {
         case "st_device_register", "st_device_remove", "st_level_add", "st_level_remove":
             guard let element = subject(call).map(registration) else { return reply(call, .unsupported) }
             return .ask(.registerFencing(element)) { reply(call, FencingResult($0)) }
-        case nil: return .acknowledge(acknowledgement())  // `rm_node_cache`: what the CIB has no longer is forgotten.
+        case nil: return .acknowledge(acknowledgement())  // `rm_node_cache` needs no action; the CIB decides.
         default: return reply(call, .unsupported)
         }
     }
@@ -51,12 +51,13 @@ enum FencingCalls {
         Options(rawValue: call["st_callopt"].flatMap { Int($0) } ?? 0)
     }
 
-    /// What the request is about.
+    /// Returns the payload of a request.
     private static func subject(_ call: ProgramCall) -> XMLElement? {
         call.content.child("st_calldata")?.children.first
     }
 
-    /// Finds the name of the node that is meant, which may be given by its id; `nil` for all nodes.
+    /// Resolves the target, which may be a node ID, to a node name. `body` receives `nil` if the request is for all
+    /// nodes.
     private static func withTarget(_ call: ProgramCall, _ body: @escaping @Sendable (String?) -> Step) -> Step {
         guard let target = subject(call)?["st_target"] else { return body(nil) }
         guard options(call).contains(.nodeID) else { return body(target) }
@@ -73,7 +74,7 @@ enum FencingCalls {
 
     // MARK: Devices
 
-    /// A device or a level that a program speaks of, as the configuration would have it.
+    /// Converts a client's device or level registration into a CIB element.
     private static func registration(_ element: XMLElement) -> XMLElement {
         guard element.name == "st_device_id" else { return element }
         let parameters = element.child("attributes")?.attributes ?? []
@@ -108,7 +109,8 @@ enum FencingCalls {
         }
     }
 
-    /// Of what a device can be asked, the nodes that it is configured for, and whether it works as far as its monitor knows.
+    /// Handles the two supported device actions. `list` returns the configured hosts, and `monitor` reports the state
+    /// recorded in the history.
     private static func execute(_ call: ProgramCall) -> Step {
         guard let id = subject(call)?["st_device_id"], let action = subject(call)?["st_device_action"],
             ["list", "monitor"].contains(action)
@@ -129,11 +131,11 @@ enum FencingCalls {
             let works = histories.contains { history in
                 history.children.contains { $0["rc-code"] == "0" && $0["operation"] != "stop" }
             }
-            return reply(call, works ? .succeeded : .failed("the device is not started, or its monitor fails"))
+            return reply(call, works ? .succeeded : .failed("the device is not started or its monitor is failing"))
         }
     }
 
-    // MARK: Orders
+    // MARK: Fencing requests
 
     private static func fence(_ call: ProgramCall) -> Step {
         withTarget(call) { target in
@@ -165,7 +167,7 @@ enum FencingCalls {
                         {
                             executor = outcome.executor
                             if case .failed = result { result = FencingResult(outcome) }
-                            // Scripts tell a refusal from time that ran out.
+                            // Scripts distinguish a failure from a timeout.
                             let spent = Duration.seconds(outcome.completed.seconds &- call.time.seconds)
                             if case .failed = result, let timeout, spent >= timeout + (delay ?? .zero) {
                                 result = .timedOut
@@ -199,7 +201,7 @@ enum FencingCalls {
         }
     }
 
-    /// What a program that follows fencing is told of an event.
+    /// Returns the notifications that a subscribed client receives for an event.
     static func notices(of event: ClusterEvent, for call: ProgramCall) -> Step {
         let news = XMLElement(
             "notify",

@@ -3,7 +3,8 @@ import Fencing
 import ResourceManager
 import XMLTree
 
-/// How a request to the fencer ended, in the incumbent's numbers: of execution, of the agent, and of the C library.
+/// The result of a fencer request in Pacemaker's terms: an execution status, an agent exit code and a legacy return
+/// code.
 enum FencingResult: Equatable {
     case succeeded
     case noDevice
@@ -44,7 +45,7 @@ enum FencingResult: Equatable {
         }
     }
 
-    /// Of an operation that has ended.
+    /// The `st_state` of a finished operation.
     var state: String { self == .succeeded ? "2" : "4" }
 
     func describe(_ element: inout XMLElement) {
@@ -55,7 +56,7 @@ enum FencingResult: Equatable {
         element["st_rc"] = String(numbers.reply.rawValue)
     }
 
-    /// The entry of the history.
+    /// Returns the fencing history entry for an outcome.
     func entry(of outcome: FencingOutcome) -> XMLElement {
         let isConfirmation = outcome.executor == nil && outcome.result == .succeeded
         var entry = XMLElement(
@@ -70,7 +71,7 @@ enum FencingResult: Equatable {
         return entry
     }
 
-    /// The entry of a fencing that is under way; `nil` where nobody calls a device now.
+    /// Returns the history entry for pending fencing, or `nil` if no device is currently running.
     static func entry(of progress: FencingProgress, since now: WallTime) -> XMLElement? {
         guard case .calling(_, let executor) = progress.state else { return nil }
         return XMLElement(

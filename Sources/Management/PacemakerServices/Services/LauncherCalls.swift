@@ -2,7 +2,7 @@ import ClusterTypes
 import ResourceManager
 import XMLTree
 
-/// The words of `pacemakerd`, which starts the other daemons and says how they are.
+/// Implements the protocol of `pacemakerd`, which starts Pacemaker's other daemons and reports their state.
 enum LauncherCalls {
     static func serve(_ call: ProgramCall) -> Step {
         switch call["crm_task"] {
@@ -33,9 +33,9 @@ enum LauncherCalls {
     }
 }
 
-/// The envelope in which Pacemaker's controller and launcher answer.
+/// The reply envelope of Pacemaker's controller and `pacemakerd`.
 enum ControllerMessage {
-    /// - Parameter source: the node that answers; `nil` where that is not said.
+    /// - Parameter source: The replying node, or `nil` to omit it.
     static func reply(
         to call: ProgramCall, from system: String, to receiver: String?, node source: String? = nil,
         _ content: XMLElement

@@ -3,26 +3,27 @@ import ResourceManager
 import TransitionGraph
 import XMLTree
 
-/// The words of Pacemaker's scheduler: a program brings a CIB, and gets the transition graph for it. Nothing of it is carried out.
+/// Implements the protocol of Pacemaker's scheduler. A client sends a CIB and receives its transition graph, which is
+/// not executed.
 enum SchedulerCalls {
     static func serve(_ call: ProgramCall) -> Step {
         guard call["crm_task"] == "pe_calc" else {
-            // Status 2: a parameter is not valid.
+            // Status 2 means an invalid parameter.
             return .acknowledge(call["crm_task"] == "hello" ? acknowledgement() : acknowledgement(2))
         }
-        // The scheduler runs as root. Status 4: insufficient privileges.
+        // The scheduler runs as root, so restricted users get status 4 (insufficient privileges).
         guard call.program.identity.subject == nil else { return .acknowledge(acknowledgement(4)) }
         let document = call.content.child("crm_xml")?.children.first ?? XMLElement("cib")
         return .acknowledge(acknowledgement(), then: .schedule(document) { .tell(reply(to: call, $0)) })
     }
 
     private static func reply(to call: ProgramCall, _ outcome: ScheduleOutcome) -> XMLElement {
-        // As Pacemaker answers a document that it cannot read: with a graph in which nothing happens.
+        // Like Pacemaker, reply to an unreadable CIB with an empty graph.
         var graph = XMLElement("transition_graph", ["transition_id": "0", "cluster-delay": "0"])
         var (hasErrors, hasWarnings) = (true, false)
         if case .computed(let schedule) = outcome {
             graph = schedule.graph.xml
-            // Its name before Pacemaker 3.0.2.
+            // This was the attribute's name before Pacemaker 3.0.2.
             graph["stonith-timeout"] = graph["fencing-timeout"]
             let errors = schedule.warnings.count { $0.hasPrefix("error: ") }
             (hasErrors, hasWarnings) = (errors > 0, schedule.warnings.count > errors)

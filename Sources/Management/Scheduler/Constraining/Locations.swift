@@ -24,7 +24,7 @@ extension ConstraintReader {
             for reference in set.children("resource_ref") {
                 guard let resource = constraintResource(reference.id) else {
                     notes.complain(
-                        "Ignoring the rest of \(element.id ?? "") because \(reference.id ?? "") is no resource")
+                        "Ignoring the rest of \(element.id ?? "") because \(reference.id ?? "") is not a resource")
                     return
                 }
                 readLocation(element, resource, role: set["role"], score: set["score"], captures: [])
@@ -40,7 +40,7 @@ extension ConstraintReader {
         guard let text = element["rsc-pattern"] else { return }
         guard let pattern = ResourcePattern(text) else {
             notes.complain(
-                "Ignoring constraint \(element.id ?? "") because \(text.trimmingPrefix("!")) is no regular expression")
+                "Ignoring constraint \(element.id ?? "") because \(text.trimmingPrefix("!")) is not a valid regular expression")
             return
         }
         for resource in placement.topLevel {
@@ -69,7 +69,7 @@ extension ConstraintReader {
             guard let value = TextValue.score(text, health: state.options.health),
                 let role = locationRole(role ?? element["role"])
             else {
-                notes.complain("Ignoring location constraint \(id) because of its score or role")
+                notes.complain("Ignoring location constraint \(id) because its score or role is invalid")
                 return
             }
             addLocation(
@@ -84,7 +84,7 @@ extension ConstraintReader {
         _ element: XMLElement, _ rule: XMLElement, _ resource: ResourceIndex, _ captures: [String]
     ) {
         guard let ruleID = rule.id, let role = locationRole(rule["role"]) else {
-            notes.complain("Ignoring location constraint \(element.id ?? "") because of its rule")
+            notes.complain("Ignoring location constraint \(element.id ?? "") because its rule is invalid")
             return
         }
         let attribute = rule["score-attribute"].map { expandCaptures($0, captures) }

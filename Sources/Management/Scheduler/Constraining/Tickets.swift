@@ -6,7 +6,7 @@ extension ConstraintReader {
         var element = original
         let id = original.id ?? ""
         guard let name = element["ticket"] else {
-            notes.complain("Ignoring constraint \(id) without ticket")
+            notes.complain("Ignoring constraint \(id) because it has no ticket")
             return
         }
         if constraints.tickets[name] == nil { constraints.tickets[name] = Ticket(id: name) }
@@ -23,7 +23,7 @@ extension ConstraintReader {
             let set = state.references.resolve(child)
             for reference in set.children("resource_ref") {
                 guard let resource = constraintResource(reference.id) else {
-                    notes.complain("Ignoring the rest of \(id) because \(reference.id ?? "") is no resource")
+                    notes.complain("Ignoring the rest of \(id) because \(reference.id ?? "") is not a resource")
                     return
                 }
                 addTicket(name, resource, set["role"], element["loss-policy"])

@@ -38,14 +38,14 @@ extension PlanReader {
     private func sentence(for obstacle: TransitionGraph.Obstacle) -> String {
         switch obstacle {
         case .circle(let ids) where ids.count == 1:
-            "\(described(ids[0])) would have to wait for itself: check the orderings. It is left out"
+            "Skipping \(described(ids[0])) because it would have to wait for itself. Check the ordering constraints"
         case .circle(let ids):
-            "Orderings contradict each other: \(ids.map(described).joined(separator: ", which waits for ")), "
-                + "which waits for the first. These actions, and those that wait for them, are left out"
+            "The ordering constraints form a loop: \(ids.map(described).joined(separator: ", which waits for ")), "
+                + "which waits for the first. Skipping these actions and all that depend on them"
         case .absent(let input, let action):
-            "\(described(action)) is left out: it waits for \(described(input)), which cannot run"
+            "Skipping \(described(action)) because it waits for \(described(input)), which cannot run"
         case .unreachable(let action):
-            "\(described(action)) is left out: the node through which it would be asked for is down"
+            "Skipping \(described(action)) because the cluster node that it would be routed through is down"
         }
     }
 

@@ -156,7 +156,7 @@ extension ClusterReader {
     private mutating func readNodes(_ element: XMLElement?) {
         for entry in element?.children("node") ?? [] {
             guard let id = entry.id else {
-                notes.complain("Ignoring a node without id")
+                notes.complain("Ignoring a node without an id")
                 continue
             }
             let kind: Node.Kind
@@ -168,7 +168,7 @@ extension ClusterReader {
                 continue
             }
             guard state.node(named: entry["uname"] ?? id) == nil else {
-                notes.complain("There are two nodes with the name \(entry["uname"] ?? id): ignoring the second")
+                notes.complain("Two nodes have the name \(entry["uname"] ?? id); ignoring the second")
                 continue
             }
             let node = addNode(

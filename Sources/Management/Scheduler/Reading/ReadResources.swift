@@ -158,7 +158,7 @@ extension ClusterReader {
         }
         let id = element["clone"].map { "\(configurationID):\($0)" } ?? configurationID
         guard mayShareID || state.resourceByID[id] == nil else {
-            notes.complain("There are two resources with the id \(id): ignoring the second")
+            notes.complain("Two resources have the id \(id); ignoring the second")
             return nil
         }
         let own = ResourceIndex(state.resources.count)
@@ -212,7 +212,7 @@ extension ClusterReader {
                 $0.name == "template" && $0.id == name
             })
         else {
-            notes.complain("Ignoring resource \(original.id ?? "") because there is no template \(name)")
+            notes.complain("Ignoring resource \(original.id ?? "") because template \(name) does not exist")
             return nil
         }
         var element = template

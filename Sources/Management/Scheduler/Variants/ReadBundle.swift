@@ -12,7 +12,7 @@ extension ClusterReader {
     mutating func readBundle(_ index: ResourceIndex) -> Bool {
         let element = state.resources[index].element
         guard let launcher = element.child("docker") ?? element.child("podman") else {
-            notes.complain("\(state.resources[index].id) names no container technology")
+            notes.complain("\(state.resources[index].id) does not specify a container technology")
             return false
         }
         var description = BundleDescription(prefix: state.resources[index].id, launcher: launcher, element)

@@ -1,7 +1,7 @@
 internal import ClusterTypes
 internal import XMLTree
 
-// The bytes of a change. The numbers of the cases are part of the format: never reuse one.
+// The wire format of a change. The case numbers are part of the format and must never be reused.
 
 extension ByteWriter {
     mutating func write(_ change: CIBChange) {
@@ -123,7 +123,7 @@ extension ByteReader {
             seconds: Int64(bitPattern: try read(UInt64.self)))
         let expected = try readOptionalVersion()
         let author = try read(UInt8.self)
-        guard author <= 3 else { throw failure("\(author) does not say whose change it is") }
+        guard author <= 3 else { throw failure("invalid author flags \(author) in a CIB change") }
         let subject = author >= 2 ? try readSubject() : nil
         var operations: [CIBOperation] = []
         for _ in 0..<(try readCount(eachAtLeast: 1)) { operations.append(try readOperation()) }
@@ -149,7 +149,7 @@ extension ByteReader {
         switch try read(UInt8.self) {
         case 0: return nil
         case 1: return try readVersion()
-        case let other: throw failure("\(other) is neither 0 nor 1")
+        case let other: throw failure("invalid flag \(other): expected 0 or 1")
         }
     }
 
@@ -170,7 +170,7 @@ extension ByteReader {
         case 10: return .bump
         case 11: return .upgrade(to: try readOptionalText())
         case 12: return .patch(try readPatch())
-        default: throw failure("\(kind) is not the number of an operation")
+        default: throw failure("unknown CIB operation type \(kind)")
         }
     }
 
@@ -179,10 +179,10 @@ extension ByteReader {
         case 1: return .document
         case 2:
             let name = try readText()
-            guard let section = CIBSection(rawValue: name) else { throw failure("\"\(name)\" is not a section") }
+            guard let section = CIBSection(rawValue: name) else { throw failure("unknown CIB section \"\(name)\"") }
             return .section(section)
         case 3: return .xpath(try readText())
-        case let other: throw failure("\(other) is not the number of a scope")
+        case let other: throw failure("unknown CIB scope type \(other)")
         }
     }
 
@@ -207,12 +207,12 @@ extension ByteReader {
             var attributes: [CIBPatch.Attribute] = []
             for _ in 0..<(try readCount(eachAtLeast: 5)) {
                 let name = try readText()
-                guard name.isXMLName else { throw failure("\"\(name)\" is not a name of XML") }
+                guard name.isXMLName else { throw failure("\"\(name)\" is not a valid XML name") }
                 attributes.append(CIBPatch.Attribute(name, try readOptionalText()))
             }
             return .modify(path: path, attributes)
         case 5: return .comment(path: path, position: Int(clamping: try read(UInt32.self)), try readText())
-        default: throw failure("\(kind) is not the number of a change")
+        default: throw failure("unknown patch change type \(kind)")
         }
     }
 }

@@ -1,7 +1,7 @@
 package import ClusterTypes
 package import XMLTree
 
-/// Set in the line number of an element with comments: lines are never counted that far.
+/// A flag in the encoded line number that marks an element with comments. Real line numbers never reach this bit.
 private let commentMark: UInt32 = 1 << 31
 
 extension ByteWriter {
@@ -20,7 +20,7 @@ extension ByteWriter {
         if hasComments { writeComments(of: element) }
     }
 
-    /// Each with its place among children and comments.
+    /// Writes each comment with its position among the element's child nodes.
     private mutating func writeComments(of element: XMLElement) {
         write(UInt32(clamping: element.comments.count))
         for (place, node) in element.nodes.enumerated() {
@@ -33,7 +33,7 @@ extension ByteWriter {
 
 extension ByteReader {
     package mutating func readElement(depth: Int = 0) throws(DecodingFailure) -> XMLElement {
-        guard depth < XMLLimits.depth else { throw failure("elements are nested deeper than \(XMLLimits.depth)") }
+        guard depth < XMLLimits.depth else { throw failure("elements are nested more than \(XMLLimits.depth) levels deep") }
         let name = try readName()
         let text = try readText()
         let mark = try read(UInt32.self)
@@ -51,7 +51,7 @@ extension ByteReader {
         for _ in 0..<childCount { children.append(try readElement(depth: depth + 1)) }
         var element = XMLElement(name: name, attributes: attributes, children: children, text: text, line: line)
         if mark & commentMark != 0 {
-            // Places ascend, so one pass merges comments and children.
+            // The positions are in ascending order, so one pass merges comments and children.
             var (nodes, rest) = ([XMLNode](), children[...])
             for _ in 0..<(try readCount(eachAtLeast: 8)) {
                 let (comment, place) = (try readText(), Int(clamping: try read(UInt32.self)))
@@ -65,7 +65,7 @@ extension ByteReader {
 
     private mutating func readName() throws(DecodingFailure) -> String {
         let name = try readText()
-        guard name.isXMLName else { throw failure("\"\(name)\" is not a name of XML") }
+        guard name.isXMLName else { throw failure("\"\(name)\" is not a valid XML name") }
         return name
     }
 }

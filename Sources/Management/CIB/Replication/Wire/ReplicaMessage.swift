@@ -2,31 +2,32 @@ package import ClusterTypes
 package import Replication
 package import XMLTree
 
-/// What a member says of its copy when the members compare.
+/// A member's summary of its CIB, sent when the members compare copies.
 package struct ReportedCopy: Sendable, Equatable {
     static let viewPrefix = "from "
 
     var version: CIBVersion
     var lineage: CIBLineage
-    /// MD5 of the whole document in hexadecimal; or, after `viewPrefix`, the view in which this copy was equal to all others.
+    /// The hexadecimal MD5 of the whole CIB, or `viewPrefix` followed by the last view in which this copy was
+    /// synchronized.
     var digest: String
 
-    /// Whether it says which view the copy comes from instead of its digest.
+    /// Whether `digest` names a view instead of containing a digest.
     var namesMembership: Bool { digest.hasPrefix(Self.viewPrefix) }
 
     func isSameDocument(as other: ReportedCopy) -> Bool { version == other.version && digest == other.digest }
 }
 
-/// What replicas say to each other.
+/// A message between CIB replicas.
 package enum ReplicaMessage: ReplicatedMessage, Equatable {
     case copy(ReportedCopy)
     case document(XMLElement)
     case change(RequestedChange)
-    /// The sender has the configuration on disk as it was after this many changes of it since the members compared, and
-    /// this lineage of it.
+    /// The sender has written this many configuration changes since the last synchronization, and this lineage, to
+    /// disk.
     case stable(UInt64, CIBLineage)
-    /// The sender could not write that many changes, for the reason given; `UInt64.max` while a write is stuck. Its next `stable`
-    /// withdraws this.
+    /// The sender failed to write the changes up to this index, for the given reason. The index is `UInt64.max` while a
+    /// write is stuck. The sender's next `stable` message supersedes this one.
     case notStored(UInt64, String)
 
     package struct RequestedChange: Sendable, Equatable {
@@ -85,7 +86,7 @@ package enum ReplicaMessage: ReplicatedMessage, Equatable {
             )
         case 4: self = .stable(try reader.read(), try reader.readLineage())
         case 5: self = .notStored(try reader.read(), try reader.readText())
-        case let kind: throw reader.failure("unknown type of CIB message \(kind)")
+        case let kind: throw reader.failure("unknown CIB message type \(kind)")
         }
     }
 }

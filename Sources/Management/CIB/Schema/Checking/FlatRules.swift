@@ -1,8 +1,9 @@
 internal import XMLTree
 
-// The validator backtracks, so its work on an invalid rule grows steeply with the depth at which rules are nested. It gets them flat.
+// The validator backtracks, so an invalid rule takes far longer the more deeply it is nested. Rules are therefore
+// flattened first.
 extension XMLElement {
-    /// Whether a rule here or below has a rule within a rule in it.
+    /// Whether this element or a descendant has rules nested three or more levels deep.
     var hasDeepRules: Bool {
         if name == "rule", children.contains(where: { $0.name == "rule" && $0.child("rule") != nil }) { return true }
         return children.contains(where: \.hasDeepRules)
@@ -10,7 +11,7 @@ extension XMLElement {
 
     /// Moves every nested rule directly below its outermost rule, and leaves a reference in its place.
     ///
-    /// The result means something else, but it is valid exactly if the original is: the grammar of a rule is the same at any depth.
+    /// This changes the meaning but not the validity, because the grammar of a rule is the same at any depth.
     mutating func flattenRules() {
         var moved: [XMLElement] = []
         for index in children.indices {

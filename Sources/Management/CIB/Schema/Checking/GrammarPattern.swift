@@ -1,10 +1,10 @@
 internal import XMLTree
 
-/// What a grammar allows in an element: its attributes, its children, and which of them are needed.
+/// The attributes and children that a grammar allows or requires in an element.
 struct GrammarPattern {
     struct Attribute {
         var name: String
-        /// The patterns of its value; several when alternatives name it.
+        /// The patterns for the value. There are several if the attribute appears in several alternatives.
         var values: [XMLElement]
         var isRequired: Bool
     }
@@ -17,14 +17,14 @@ struct GrammarPattern {
 
     private(set) var attributes: [Attribute] = []
     private(set) var children: [Child] = []
-    /// The alternatives of each choice that must be made.
+    /// The alternatives of each required choice.
     private(set) var choices: [[GrammarPattern]] = []
 
     private let defines: [String: XMLElement]
 
     /// - Parameters:
-    ///   - patterns: RELAX NG patterns that stand side by side.
-    ///   - defines: the grammar's named patterns.
+    ///   - patterns: A sequence of sibling RELAX NG patterns.
+    ///   - defines: The grammar's named patterns.
     init(_ patterns: [XMLElement], defines: [String: XMLElement]) {
         self.defines = defines
         for pattern in patterns { read(pattern, isRequired: true) }
@@ -63,33 +63,33 @@ struct GrammarPattern {
         (choice?.children ?? []).filter { $0.name == "name" }.map(\.text)
     }
 
-    /// The names without which the pattern does not hold, as far as they do not depend on a choice within.
+    /// The names of the required attributes and children, excluding those that depend on a nested choice.
     var needed: [String] {
         let names =
             attributes.filter(\.isRequired).map(\.name) + children.filter(\.isRequired).compactMap(\.names.first)
         return names.isEmpty ? choices.first?.first?.needed ?? [] : names
     }
 
-    /// What the element lacks, in words to stand after "has"; `nil` when it has all that is needed.
+    /// Describes what the element is missing, as a phrase that follows "has". Returns `nil` if nothing is missing.
     func lack(of element: XMLElement) -> String? {
         for attribute in attributes where attribute.isRequired && element[attribute.name] == nil {
-            return "no \(attribute.name)"
+            return "no \(attribute.name) attribute"
         }
         for child in children
         where child.isRequired && !element.children.contains(where: { child.names.contains($0.name) }) {
-            return "no \(child.names.joined(separator: " or ")) in it"
+            return "no \(child.names.joined(separator: " or ")) element"
         }
         for alternatives in choices {
             let begun = alternatives.filter { $0.isBegun(by: element) }
             let lacks = begun.map { $0.lack(of: element) }
             if lacks.contains(nil) { continue }
             if let lack = lacks.first { return lack }
-            return "none of " + alternatives.map { $0.needed.joined(separator: " with ") }.joined(separator: ", ")
+            return "none of these, but needs one: " + alternatives.map { $0.needed.joined(separator: " with ") }.joined(separator: ", ")
         }
         return nil
     }
 
-    /// Whether the element has something of this pattern, and nothing that contradicts it.
+    /// Whether the element matches part of this pattern and contradicts none of it.
     private func isBegun(by element: XMLElement) -> Bool {
         var hasAny = element.children.contains { child in children.contains { $0.names.contains(child.name) } }
         for attribute in attributes {
@@ -102,7 +102,7 @@ struct GrammarPattern {
         return hasAny
     }
 
-    /// The pattern of a child; `nil` when none may have that name.
+    /// Returns the pattern of a child element, or `nil` if no child may have that name.
     func child(_ name: String) -> GrammarPattern? {
         let matching = children.filter { $0.names.contains(name) }
         guard !matching.isEmpty else { return nil }

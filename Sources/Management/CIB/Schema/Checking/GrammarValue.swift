@@ -1,6 +1,6 @@
 internal import XMLTree
 
-/// What a grammar allows as the value of an attribute, and how to say so.
+/// The values that a grammar allows for an attribute, with descriptions for error messages.
 struct GrammarValue {
     private let pattern: XMLElement
     private let defines: [String: XMLElement]
@@ -14,7 +14,7 @@ struct GrammarValue {
 
     private var alternatives: [GrammarValue] { pattern.children.map { GrammarValue($0, defines: defines) } }
 
-    /// Whether the text is allowed. Patterns of letters are not judged here.
+    /// Whether the text is an allowed value. Regular expression constraints are not checked.
     func accepts(_ text: String) -> Bool {
         switch pattern.name {
         case "value": return text.trimmed == pattern.text
@@ -44,25 +44,25 @@ struct GrammarValue {
         return list.children.flatMap { $0.name == "choice" ? $0.children.map(\.text) : [$0.text] }
     }
 
-    /// What would be allowed, in words.
+    /// Descriptions of the allowed values.
     var expectations: [String] {
         switch pattern.name {
         case "value": return [pattern.text]
         case "choice": return alternatives.flatMap(\.expectations)
         case "data":
             switch pattern["type"] {
-            case "integer": return ["a whole number"]
-            case "nonNegativeInteger": return ["a whole number not below 0"]
+            case "integer": return ["an integer"]
+            case "nonNegativeInteger": return ["a non-negative integer"]
             case "positiveInteger":
                 return [
-                    pattern.child("param").map { "a whole number from 1 to \($0.text)" } ?? "a whole number above 0"
+                    pattern.child("param").map { "an integer from 1 to \($0.text)" } ?? "a positive integer"
                 ]
             case "boolean": return ["true", "false"]
             case "ID", "NCName":
                 return [
-                    "a name that begins with a letter or \"_\" and goes on with letters, digits, \"-\", \"_\" and \".\""
+                    "a name that starts with a letter or \"_\" and contains only letters, digits, \"-\", \"_\" and \".\""
                 ]
-            default: return ["something else: it is no longer supported"]
+            default: return ["another value, because this one is no longer supported"]
             }
         default: return []
         }

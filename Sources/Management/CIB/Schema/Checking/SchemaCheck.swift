@@ -1,18 +1,19 @@
 package import XMLTree
 
-/// Whether a document is in the language that it states.
+/// Validates a CIB against a schema version.
 package struct SchemaCheck {
     private static let library = RelaxNGLibrary<SchemaVersion> { CIBGrammar($0).text }
-    /// Of one section of the configuration by itself: a validation costs what all its neighbours may contain.
+    /// Schemas for a single configuration section. Validating against the full schema is slower, because the cost
+    /// depends on what all sections may contain.
     private static let sections = RelaxNGLibrary<SchemaVersion> { CIBGrammar($0).textOfSections }
 
     private let root: XMLElement
-    /// The document without what is not checked.
+    /// The CIB without the parts that are not validated.
     fileprivate let checked: XMLElement
-    /// The sections to which a change came down; `nil` when the whole is to be judged.
+    /// The only sections that a change affected, or `nil` if the whole CIB must be validated.
     private let changedSections: [XMLElement]?
 
-    /// - Parameter before: what the document was made from by a change: what is as it was is not judged again.
+    /// - Parameter before: The CIB before a change. Unchanged parts are not validated again.
     package init(_ root: XMLElement, changing before: XMLElement? = nil) {
         self.root = root
         var checked = root
@@ -20,16 +21,16 @@ package struct SchemaCheck {
         if let before = before?.child("configuration") {
             checked.withChild("configuration") { $0.omitWhatStands(in: before) }
         }
-        // Text means nothing in a CIB; the incumbents drop it when they read one.
+        // Text content has no meaning in a CIB. Pacemaker drops it on reading.
         if checked.hasText { checked.removeText() }
         if checked.hasDeepRules { checked.flattenRules() }
         self.checked = checked
         changedSections = before.flatMap { checked.sectionsChanged(since: $0) }
     }
 
-    /// Whether the document conforms to a version, references included.
+    /// Whether the CIB is valid for a schema version and all its references resolve.
     ///
-    /// - Complexity: linear in the size of the configuration.
+    /// - Complexity: Linear in the size of the configuration.
     package func conforms(to version: SchemaVersion) -> Bool {
         do {
             guard try Self.library.schema(version).violation(in: checked) == nil else { return false }
@@ -39,7 +40,8 @@ package struct SchemaCheck {
         return danglingReference(version) == nil
     }
 
-    /// How the document breaks a version: in words, with line and id; `nil` when it conforms, apart from references.
+    /// Returns the first violation of a schema version, with its line and element ID, or `nil` if there is none.
+    /// References are not checked.
     package func violation(of version: SchemaVersion) -> CIBFailure? {
         if let changedSections, let schema = try? Self.sections.schema(version),
             changedSections.allSatisfy({ (try? schema.violation(in: $0)) == .some(nil) })
@@ -56,7 +58,7 @@ package struct SchemaCheck {
         return SchemaExplanation(version)?.firstViolation(in: checked) ?? CIBFailure(violation.failure)
     }
 
-    /// The first reference to an id that nothing in the configuration has.
+    /// Returns the first reference to an ID that does not exist in the configuration.
     package func danglingReference(_ version: SchemaVersion) -> CIBFailure? {
         danglingReference(version, ConfigurationIndex(configuration))
     }
@@ -69,23 +71,24 @@ package struct SchemaCheck {
 
     private var configuration: XMLElement { root.child("configuration") ?? XMLElement("configuration") }
 
-    /// The oldest version that the document conforms to, from `first` on.
+    /// Returns the oldest schema version, starting at `first`, for which the CIB is valid.
     package func oldestConforming(from first: SchemaVersion? = nil) -> SchemaVersion? {
         SchemaVersion.all.first { $0 >= first ?? $0 && conforms(to: $0) }
     }
 }
 
 extension XMLElement {
-    /// Sections whose elements stand each for itself: what is said of one does not depend on its neighbours.
+    /// The sections whose elements can be validated independently of their siblings.
     static let listSections: Set<String> = [
         "nodes", "resources", "constraints", "tags", "alerts", "fencing-topology",
     ]
 
-    /// Leaves of a configuration only what differs from another one: the sections that changed, and in long lists the elements.
+    /// Reduces a configuration to its differences from another: the changed sections and, in list sections, the changed
+    /// elements.
     ///
-    /// - Complexity: linear in the number of elements directly below the changed sections.
+    /// - Complexity: Linear in the number of direct children of the changed sections.
     mutating func omitWhatStands(in other: XMLElement) {
-        // Comparing is quick where nothing was written: both then share their memory.
+        // Comparing unmodified sections is fast, because they share storage.
         for index in children.indices {
             guard let former = other.child(children[index].name) else { continue }
             if former == children[index] {
@@ -96,9 +99,10 @@ extension XMLElement {
         }
     }
 
-    /// The sections with anything in them that was not there before, provided that nothing but the insides of sections changed.
+    /// Returns the sections that have new content, or `nil` if anything other than section contents changed.
     ///
-    /// - Parameter before: the same document before the change; of this one `omitWhatStands(in:)` has left the difference.
+    /// - Parameter before: The CIB before the change. `omitWhatStands(in:)` must already have reduced this CIB to the
+    ///   difference.
     fileprivate func sectionsChanged(since before: XMLElement) -> [XMLElement]? {
         guard attributes == before.attributes, children.map(\.name) == before.children.map(\.name),
             let new = child("configuration"), let old = before.child("configuration"),
@@ -107,7 +111,7 @@ extension XMLElement {
         return new.children.filter { !$0.children.isEmpty || !$0.attributes.isEmpty }
     }
 
-    /// Omits the first and the last children, as far as another element has the same.
+    /// Removes the leading and trailing children that are the same in another element.
     private mutating func omitEnds(sharedWith other: XMLElement) {
         let shorter = min(children.count, other.children.count)
         var (first, last) = (0, 0)
@@ -120,14 +124,14 @@ extension XMLElement {
 }
 
 extension CIBDocument {
-    /// Checks what a change made of a document: as `validate()`, but what the change left as it was does not stand in its way.
+    /// Validates the CIB after a change. Unlike `validate()`, it ignores violations in the parts that did not change.
     ///
-    /// - Complexity: the schema is asked about the changed elements only.
+    /// - Complexity: Only the changed elements are validated against the schema.
     ///
-    /// - Parameter admit: gets what the validator is about to be given, and may refuse it.
+    /// - Parameter admit: Receives the XML that is about to be validated, and may reject it.
     func validate(changing before: CIBDocument, admit: (XMLElement) throws(CIBFailure) -> Void) throws(CIBFailure) {
         if case .unknown(let name) = StatedSchema(root), before.schemaName != schemaName {
-            throw CIBFailure(.unknownSchema, "the schema \"\(name)\" is not known here")
+            throw CIBFailure(.unknownSchema, "unknown schema \"\(name)\"")
         }
         guard case .version(let version) = StatedSchema(root), before.schemaName == schemaName else {
             try admit(SchemaCheck(root).checked)
@@ -135,25 +139,25 @@ extension CIBDocument {
             return
         }
         let index = ConfigurationIndex(configuration)
-        // Whether an id may stand twice, the schema says: of the whole.
+        // Only the schema can decide whether a duplicate ID is allowed, and it needs the whole CIB for that.
         let check = SchemaCheck(root, changing: index.duplicates.isEmpty ? before.root : nil)
         try admit(check.checked)
         if let violation = check.violation(of: version) { throw violation }
         if let dangling = check.danglingReference(version, index) { throw dangling }
     }
 
-    /// Checks the document against the schema that it states, and that every reference names an id of the configuration (in
-    /// Pacemaker's schemas a matter of data types).
+    /// Validates the CIB against its declared schema, and checks that every reference resolves. (Pacemaker's schemas
+    /// express the latter through data types.)
     ///
-    /// What states no version, or one of before 1.0, must conform to some version. What states a version that is not known
-    /// here is checked against the newest known.
+    /// A CIB that declares no version, or one older than 1.0, must be valid for some version. A CIB that declares an
+    /// unknown version is validated against the newest known one.
     ///
-    /// - Returns: warnings: a `validate-with` that is not known here.
-    /// - Throws: `CIBFailure` `.schemaViolation` with the violation: message, line, id.
+    /// - Returns: A warning if `validate-with` is unknown.
+    /// - Throws: `.schemaViolation` with the message, line and element ID.
     @discardableResult
     package func validate() throws(CIBFailure) -> [CIBProblem] { try Self.validate(root) }
 
-    /// As `validate()`, for a root that may lack sections.
+    /// Like `validate()`, but for a root element that may lack required sections.
     @discardableResult
     package static func validate(_ root: XMLElement) throws(CIBFailure) -> [CIBProblem] {
         let (version, warnings) = try checkSchema(root)
@@ -162,9 +166,9 @@ extension CIBDocument {
         return warnings
     }
 
-    /// The part of `validate` that the schema says.
+    /// Performs the schema part of `validate`.
     ///
-    /// - Returns: the version that the document was checked against, `nil` when it wants no check; and warnings.
+    /// - Returns: The version that was used, or `nil` if validation is disabled, and any warnings.
     static func checkSchema(_ root: XMLElement) throws(CIBFailure) -> (SchemaVersion?, [CIBProblem]) {
         let check = SchemaCheck(root)
         switch StatedSchema(root) {
@@ -181,7 +185,7 @@ extension CIBDocument {
         case .unknown(let name):
             let warning = CIBProblem(
                 .warning,
-                "validate-with=\"\(name)\" is not known here: checked as \(SchemaVersion.newest), the newest known",
+                "validate-with=\"\(name)\" is an unknown schema, so the CIB was validated against \(SchemaVersion.newest), the newest known one",
                 line: Int(root.line))
             if let violation = check.violation(of: .newest) { throw violation }
             return (.newest, [warning])
@@ -189,13 +193,13 @@ extension CIBDocument {
     }
 }
 
-/// What `validate-with` says.
+/// The meaning of a CIB's `validate-with` attribute.
 package enum StatedSchema: Equatable {
     case version(SchemaVersion)
-    /// Nothing, or the name of a forerunner.
+    /// The attribute is missing or names a draft or pre-1.0 schema.
     case vague
     case unknown(String)
-    /// `none`: the document wants no check.
+    /// The value is `none`, which disables validation.
     case unchecked
 
     package init(_ root: XMLElement) {
@@ -214,7 +218,7 @@ package enum StatedSchema: Equatable {
 }
 
 extension XMLElement {
-    /// Whether this element or one below it has text.
+    /// Whether this element or a descendant has text content.
     fileprivate var hasText: Bool { !text.isEmpty || children.contains(where: \.hasText) }
 
     fileprivate mutating func removeText() {

@@ -1,14 +1,15 @@
 internal import XMLTree
 
-/// Says in plain words what breaks the language: which attribute or element is missing or does not belong, which value is odd.
+/// Explains a schema violation in plain words by naming the missing, unexpected or invalid attribute or element.
 ///
-/// A second reading of the document by the same grammar that the validator uses: the validator decides, this one explains.
+/// It walks the CIB again using the validator's grammar. The validator decides whether the CIB is valid; this type only
+/// explains why not.
 struct SchemaExplanation {
     private let grammar: XMLElement
     private let defines: [String: XMLElement]
     private let version: SchemaVersion
 
-    /// `nil` when the grammar cannot be read, which would be our own mistake.
+    /// Returns `nil` if the built-in grammar cannot be parsed, which would be a bug.
     init?(_ version: SchemaVersion) {
         guard let grammar = try? XMLElement(parsing: CIBGrammar(version).text) else { return nil }
         self.version = version
@@ -17,7 +18,7 @@ struct SchemaExplanation {
             grammar.children("define").map { ($0["name"] ?? "", $0) }, uniquingKeysWith: { first, _ in first })
     }
 
-    /// The first violation in document order; `nil` when none is of a kind that is seen here.
+    /// Returns the first violation in document order, or `nil` if there is none that this type can detect.
     func firstViolation(in root: XMLElement) -> CIBFailure? {
         guard let start = grammar.child("start") else { return nil }
         return violation(in: root, GrammarPattern(start.children, defines: defines).child(root.name), parent: nil)
@@ -36,9 +37,9 @@ struct SchemaExplanation {
         }
         for child in element.children where !pattern.children.contains(where: { $0.names.contains(child.name) }) {
             let names = pattern.children.flatMap(\.names)
-            let expected = names.isEmpty ? "nothing is expected there" : "expected \(listed(names))"
+            let expected = names.isEmpty ? "no child elements are allowed there" : "expected \(listed(names))"
             return CIBFailure(
-                .schemaViolation, "\(child.title) is not allowed in \(element.title) by \(version): \(expected)",
+                .schemaViolation, "\(child.title) is not allowed in \(element.title) by schema \(version): \(expected)",
                 line: Int(child.line), elementID: child.id ?? element.id)
         }
         for child in element.children where element.name != "cib" || child.name != "status" {
@@ -51,7 +52,7 @@ struct SchemaExplanation {
         for attribute in element.attributes {
             guard let allowed = pattern.attributes.first(where: { $0.name == attribute.name }) else {
                 let names = pattern.attributes.map(\.name).sorted().joined(separator: ", ")
-                return "\(element.title) has an attribute \(attribute.name), which \(version) does not have there: "
+                return "\(element.title) has an attribute \(attribute.name), which schema \(version) does not allow there: "
                     + "expected \(names)"
             }
             let values = allowed.values.map { GrammarValue($0, defines: defines) }
@@ -72,9 +73,10 @@ struct SchemaExplanation {
 }
 
 extension SchemaVersion {
-    /// The names of the attributes that an element of the configuration can have.
+    /// Returns the names of the attributes that a configuration element can have.
     ///
-    /// - Parameter path: the names of the elements that it is in, from its section on, and its own: `resources`, `bundle`, `docker`.
+    /// - Parameter path: The element names from the section down to the element, such as `resources`, `bundle`,
+    ///   `docker`.
     package func attributes(of path: [String]) -> [String] {
         SchemaExplanation(self)?.attributes(of: ["cib", "configuration"] + path) ?? []
     }

@@ -1,5 +1,5 @@
 extension CIBGrammar {
-    /// Nodes and the topology of fencing.
+    /// The grammar for nodes and the fencing topology.
     var nodesAndFencing: String {
         let types =
             ["member"] + (version < SchemaVersion(3, 0) ? ["normal"] : [])
@@ -57,7 +57,7 @@ extension CIBGrammar {
         """
     }
 
-    /// Who may read and write what.
+    /// The grammar for ACLs.
     var accessRules: String {
         guard version >= SchemaVersion(1, 2) else { return "" }
         return version < SchemaVersion(2, 0) ? accessRulesOf1 : accessRulesSince2
@@ -133,7 +133,7 @@ extension CIBGrammar {
             """
     }
 
-    /// Tags and alerts.
+    /// The grammar for tags and alerts.
     var tagsAndAlerts: String {
         since(1, 3, tags) + since(2, 5, alerts)
     }

@@ -1,5 +1,5 @@
 extension CIBGrammar {
-    /// Locations, colocations, orders, tickets.
+    /// The grammar for location, colocation, ordering and ticket constraints.
     var constraints: String {
         """
         <define name="constraints">

@@ -1,5 +1,5 @@
 extension CIBGrammar {
-    /// Primitives, templates, groups, clones.
+    /// The grammar for primitives, templates, groups and clones.
     var resources: String {
         """
         <define name="resources">
@@ -135,7 +135,7 @@ extension CIBGrammar {
             """
     }
 
-    /// Bundles: containers with a resource inside.
+    /// The grammar for bundles.
     var bundles: String {
         guard version >= SchemaVersion(2, 8) else { return "" }
         let technologies =

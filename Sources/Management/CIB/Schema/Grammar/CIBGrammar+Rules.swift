@@ -1,7 +1,8 @@
 extension CIBGrammar {
-    /// Rules: when a set of values or a location holds.
+    /// The grammar for rules in attribute sets and location constraints.
     ///
-    /// Sets of cluster options had the rules of 1.0 until 3.0, and constraints and alerts those of 3.3 in 3.4.
+    /// Cluster option sets used the 1.0 rule syntax until 3.0. In 3.4, constraints and alerts still used the 3.3 rule
+    /// syntax.
     var rules: String {
         let optionLevel = version < SchemaVersion(3, 0) ? SchemaVersion(1, 0) : version
         let constraintLevel = version == SchemaVersion(3, 4) ? SchemaVersion(3, 3) : version

@@ -1,7 +1,7 @@
 extension CIBGrammar {
-    /// Sets of names with values, by what may stand in them.
+    /// The grammars for each kind of attribute set.
     var nameValueSets: String {
-        // Sets of cluster options kept the form of 1.0 until 3.0.
+        // Cluster option sets kept the 1.0 syntax until 3.0.
         let optionsMayRefer = version >= SchemaVersion(3, 0)
         let othersMayRefer = version >= SchemaVersion(1, 3)
         return """

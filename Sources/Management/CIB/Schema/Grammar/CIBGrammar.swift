@@ -1,8 +1,8 @@
-/// The language of the CIB in one version: which elements and attributes may stand where, as a RELAX NG schema.
+/// Generates the RELAX NG schema for one version of the CIB syntax.
 ///
-/// One text for all versions: what a version added or removed is said where it stands, with `since` and `before`. That
-/// every reference names an id of the configuration is left to `ReferenceCheck`; the status section is not checked: no person
-/// writes it, and it changes all the time.
+/// A single template covers all versions, with `since` and `before` marking what each version added or removed.
+/// References are checked separately by `ReferenceCheck`. The status section is not validated, because the cluster
+/// writes it and it changes constantly.
 ///
 /// - Source: Pacemaker Explained; Pacemaker's schemas for names, values and the versions that have them.
 struct CIBGrammar {
@@ -13,7 +13,7 @@ struct CIBGrammar {
     /// The schema in RELAX NG's XML syntax.
     var text: String { text(start: document) }
 
-    /// The same for documents that consist of one section of the configuration.
+    /// The schema for XML that consists of a single configuration section.
     var textOfSections: String { text(start: "<choice>\(sections.map { "<ref name=\"\($0)\"/>" }.joined())</choice>") }
 
     private func text(start: String) -> String {
@@ -35,12 +35,12 @@ struct CIBGrammar {
         """
     }
 
-    /// The text from a version on.
+    /// Returns the text for this version and later, and an empty string for earlier ones.
     func since(_ major: Int, _ minor: Int, _ text: String) -> String {
         version >= SchemaVersion(major, minor) ? text : ""
     }
 
-    /// The text in all versions before one.
+    /// Returns the text for versions before this one, and an empty string for later ones.
     func before(_ major: Int, _ minor: Int, _ text: String) -> String {
         version < SchemaVersion(major, minor) ? text : ""
     }
@@ -53,7 +53,7 @@ struct CIBGrammar {
         "<choice>" + values.map { "<value>\($0)</value>" }.joined() + "</choice>"
     }
 
-    /// A name that is none of these.
+    /// Returns the pattern for a `name` attribute with any value except these.
     func nameExcept(_ names: [String]) -> String {
         "<attribute name=\"name\"><data type=\"string\"><except>" + values(names) + "</except></data></attribute>"
     }
@@ -78,7 +78,7 @@ struct CIBGrammar {
 
     private static let requiredSections = ["crm_config", "nodes", "resources", "constraints"]
 
-    /// The sections of a configuration, each defined under its name.
+    /// The names of the configuration sections. The grammar has a definition for each.
     private var sections: [String] {
         var names = Self.requiredSections + ["rsc_defaults", "op_defaults"]
         if version >= SchemaVersion(1, 2) { names += ["fencing-topology", "acls"] }

@@ -1,8 +1,9 @@
 internal import XMLTree
 
-/// From pacemaker-1 to pacemaker-2: access rules got roles, and one element for all permissions.
+/// Upgrades ACLs from pacemaker-1 to pacemaker-2, which puts all permissions in roles and uses a single element for
+/// them.
 ///
-/// - Source: Pacemaker Explained, "Access Control Lists"; behaviour of Pacemaker's upgrade from 1.3.
+/// - Source: Pacemaker Explained, "Access Control Lists"; the behavior of Pacemaker's upgrade from 1.3.
 enum AccessRuleUpgrade {
     static func rewrite(_ root: inout XMLElement) {
         guard let configuration = root.childIndex("configuration"),
@@ -13,7 +14,7 @@ enum AccessRuleUpgrade {
         root.children[configuration].children[index] = acls
     }
 
-    /// What is in the section `acls`, in the newer words; those that have them already stay.
+    /// Converts the children of `acls` to the newer syntax. Those that already use it are unchanged.
     static func rewritten(_ rules: [XMLElement]) -> [XMLElement] { rules.flatMap(rewritten) }
 
     private static func rewritten(_ element: XMLElement) -> [XMLElement] {
@@ -26,7 +27,7 @@ enum AccessRuleUpgrade {
                 element.children = element.children.map { renamed($0, "role") }
                 return [element]
             }
-            // Permissions of a person become a role of that person.
+            // A user's own permissions become a role for that user.
             let id = "auto-" + (element.id ?? "")
             element.children = [XMLElement("role", ["id": id])]
             return [element, XMLElement("acl_role", ["id": id], children: permissions.map(permission))]

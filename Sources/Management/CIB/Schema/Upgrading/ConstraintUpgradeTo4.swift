@@ -1,6 +1,6 @@
 internal import XMLTree
 
-/// Constraints on their way to pacemaker-4: one rule a location, and no lifetimes.
+/// Upgrades constraints to pacemaker-4, which allows only one rule per location constraint and no lifetimes.
 enum ConstraintUpgradeTo4 {
     private static var prefix: String { ExpandedReferences.prefix }
 
@@ -24,7 +24,7 @@ enum ConstraintUpgradeTo4 {
         return warnings
     }
 
-    // MARK: - Several rules
+    // MARK: - Multiple rules
 
     private static func split(_ location: XMLElement, _ replaced: inout [String: [String]]) -> [XMLElement] {
         let rules = location.children("rule")
@@ -52,9 +52,9 @@ enum ConstraintUpgradeTo4 {
 
     // MARK: - Lifetimes
 
-    /// The lifetime of a location becomes a condition of its rule.
+    /// Turns the lifetime of a location constraint into a condition of its rule.
     ///
-    /// - Parameter members: the names of nodes that rules know.
+    /// - Parameter members: The names of the nodes that rules can match.
     private static func withoutLifetime(
         _ location: XMLElement, members: Set<String>, _ warnings: inout [String]
     ) -> XMLElement {
@@ -62,10 +62,10 @@ enum ConstraintUpgradeTo4 {
         let id = location.id ?? ""
         if let node = location["node"], !members.contains(node) {
             warnings.append(
-                "\(id) has no effect any more: with a lifetime, a location cannot name a guest or remote node")
+                "\(id) no longer has any effect: a location constraint with a lifetime cannot refer to a guest or remote node")
         }
         if let discovery = location["resource-discovery"], discovery != "always" {
-            warnings.append("resource-discovery=\(discovery) of \(id) holds also when its lifetime is over")
+            warnings.append("resource-discovery=\(discovery) in \(id) now applies even outside the constraint's lifetime")
         }
         var result = location
         let own = location.child("rule") ?? nodeRule(of: location)
@@ -78,7 +78,8 @@ enum ConstraintUpgradeTo4 {
         result.children = location.children("resource_set")
         var rule = XMLElement(
             "rule", ["id": prefix + id + "-lifetime-and-rule", "boolean-op": "and"], children: [own, limit])
-        // Only the outermost rule's count. Pacemaker's own upgrade leaves them within, and the location without effect.
+        // Only the outermost rule's score and role count. Pacemaker's own upgrade leaves them on the inner rule, which
+        // disables the constraint.
         for name in ["score", "score-attribute", "role"] { rule[name] = own[name] }
         result.children.append(rule)
         return result
@@ -93,7 +94,8 @@ enum ConstraintUpgradeTo4 {
             "rule", ["id": id, "score": location["score"], "role": location["role"]], children: [expression])
     }
 
-    /// Drops the lifetimes of colocations and orders; returns the rules in them that are referred to elsewhere.
+    /// Removes the lifetimes of colocation and ordering constraints. Returns those of their rules that are referenced
+    /// elsewhere.
     private static func dropLifetimes(
         _ constraints: inout XMLElement, in configuration: XMLElement, _ warnings: inout [String]
     ) -> [XMLElement] {
@@ -102,7 +104,7 @@ enum ConstraintUpgradeTo4 {
         where ["rsc_colocation", "rsc_order"].contains(constraints.children[index].name) {
             guard let lifetime = constraints.children[index].child("lifetime") else { continue }
             warnings.append(
-                "the lifetime of \(constraints.children[index].id ?? "") is dropped: such constraints hold at all times now"
+                "the lifetime of \(constraints.children[index].id ?? "") is dropped: the constraint now always applies"
             )
             dropped += lifetime.children("rule")
             constraints.children[index].children.removeAll { $0.name == "lifetime" }
@@ -121,7 +123,7 @@ enum ConstraintUpgradeTo4 {
         }
     }
 
-    /// A location that concerns no resource, to hold rules that others refer to.
+    /// Returns a location constraint that matches no resource and only holds rules that are referenced elsewhere.
     private static func holder(of rules: [XMLElement]) -> XMLElement {
         let id = prefix + "coloc-order-lifetime-rules"
         let rule = XMLElement("rule", ["id": id + "-rule", "score": "-INFINITY"], children: rules)

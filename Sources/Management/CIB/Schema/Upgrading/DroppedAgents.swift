@@ -1,12 +1,13 @@
 internal import XMLTree
 
-/// Resources of kinds that pacemaker-4 no longer has, and what mentions them.
+/// Removes the resource types that pacemaker-4 no longer supports, and the references to them.
 struct DroppedAgents {
     private static let classes: Set<String> = ["nagios", "upstart"]
     private var dropped: Set<String> = []
     private var warnings: [String] = []
 
-    /// Removes nagios and upstart resources and rkt bundles with the constraints that concern only them; returns what was removed.
+    /// Removes nagios and upstart resources, rkt bundles, and the constraints that depend on them. Returns a warning
+    /// for each removed resource.
     static func remove(from configuration: inout XMLElement) -> [String] {
         var removal = DroppedAgents()
         var templates: [String: String] = [:]

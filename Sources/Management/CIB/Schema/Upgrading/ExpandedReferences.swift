@@ -1,19 +1,19 @@
 internal import XMLTree
 
-/// A document in which every `id-ref` is replaced by a copy of what it refers to, and the way back.
+/// Replaces every `id-ref` in a CIB with a copy of its target, and later collapses the copies again.
 ///
-/// Rewriting then need not think of references: where the definition moved or went away, a copy takes its place.
+/// Upgrade steps can then ignore references. If a definition is moved or removed, one of its copies takes its place.
 struct ExpandedReferences {
-    /// Marks copies; no element of the language has such an attribute.
+    /// The attribute that marks a copy. No schema has an attribute of this name.
     private static let mark = "lockstep-copy"
-    /// What new ids begin with.
+    /// The prefix of generated IDs.
     static let prefix = "pcmk__3_10_upgrade-"
 
     private var definitions: [String: XMLElement] = [:]
 
-    /// Replaces the references in a document; those that lead nowhere stay.
+    /// Expands all references in a CIB. Dangling references are left unchanged.
     static func expand(_ root: inout XMLElement) {
-        // Few documents have any, and large ones are expensive to make anew.
+        // Few CIBs have references, and rebuilding a large one is expensive.
         guard root.children.contains(where: { $0.name != "status" && has("id-ref", $0) }) else { return }
         var expansion = ExpandedReferences()
         root.forEachDescendant { element in
@@ -34,7 +34,7 @@ struct ExpandedReferences {
             return result
         }
         if element.name == "nvpair", let name = element["name"] {
-            // The value of another pair under a name of its own.
+            // This reference uses another nvpair's value under a different name.
             var pair = definition
             pair["id"] = Self.prefix + reference + "-" + name
             pair["name"] = name
@@ -43,7 +43,8 @@ struct ExpandedReferences {
         return Self.copy(expanded(definition, depth: depth + 1))
     }
 
-    /// The element as a copy: it and what is in it become references again where there is another definition.
+    /// Marks an element and its descendants as copies, which `collapse` turns into references if their definitions
+    /// still exist.
     static func copy(_ element: XMLElement) -> XMLElement {
         var copy = element
         if copy.id != nil { copy[mark] = "" }
@@ -51,14 +52,14 @@ struct ExpandedReferences {
         return copy
     }
 
-    /// Whether the element is a definition of the document, not a copy.
+    /// Whether the element is an original definition rather than a copy.
     static func isOriginal(_ element: XMLElement) -> Bool { element[mark] == nil }
 
     private static func has(_ attribute: String, _ element: XMLElement) -> Bool {
         element[attribute] != nil || element.children.contains { has(attribute, $0) }
     }
 
-    /// Turns copies into references, but the first one whose definition is gone.
+    /// Turns copies back into references. If a definition is gone, its first copy becomes the definition.
     static func collapse(_ root: inout XMLElement) {
         guard root.children.contains(where: { $0.name != "status" && has(mark, $0) }) else { return }
         var defined: Set<String> = []

@@ -1,14 +1,14 @@
 internal import XMLTree
 
-/// The operations of a primitive or template on their way to pacemaker-3: what a start requires became a matter of the
-/// resource, and what an operation was told among parameters became its meta attributes.
+/// Upgrades the operations of a primitive or template to pacemaker-3. `requires` moves from the start operation to the
+/// resource, and operation settings among the instance attributes become meta-attributes.
 struct OperationsBefore3 {
-    /// Sets to add to the resource.
+    /// The attribute sets to add to the resource.
     private(set) var resourceSets: [XMLElement] = []
     private(set) var warnings: [String] = []
     private(set) var removedSets: Set<String> = []
     private let resourceID: String
-    /// What the resource itself sets at all times.
+    /// The meta-attributes that the resource sets unconditionally.
     private let resourceNames: Set<String>
 
     private static let metaNames: Set<String> = [
@@ -29,7 +29,7 @@ struct OperationsBefore3 {
         }
     }
 
-    // MARK: - What a start requires
+    // MARK: - Moving `requires`
 
     private mutating func moveRequirements(_ operations: XMLElement) {
         var attribute: (operation: String, value: String)?
@@ -60,7 +60,7 @@ struct OperationsBefore3 {
             resourceSets.append(XMLElement("meta_attributes", ["id": "_2TO3_\(resourceID)-meta"], children: [pair]))
             return
         }
-        // Of sets that always count, the last prevails.
+        // Among the sets without a rule, the last one wins.
         let last = sets.lastIndex { $0.child("rule") == nil }
         for (index, set) in sets.enumerated() where set.child("rule") != nil || index == last {
             resourceSets.append(set)
@@ -68,10 +68,10 @@ struct OperationsBefore3 {
     }
 
     private mutating func dropped(_ operation: XMLElement) {
-        warnings.append("requires of \(operation.id ?? "") is dropped: only that of start and promote counts")
+        warnings.append("\"requires\" in operation \(operation.id ?? "") is dropped: it only applies to start and promote operations")
     }
 
-    // MARK: - The operations themselves
+    // MARK: - Rewriting operations
 
     private mutating func rewriteOperation(_ operation: inout XMLElement) {
         operation["requires"] = nil

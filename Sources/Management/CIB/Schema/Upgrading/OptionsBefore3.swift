@@ -1,15 +1,15 @@
-/// Names of options that pacemaker-3 no longer has, and what became of them.
+/// The cluster options that pacemaker-3 no longer has, and their replacements.
 ///
-/// - Source: Pacemaker Explained, release notes of Pacemaker 2.0; behaviour of Pacemaker's upgrade from 2.10.
+/// - Source: Pacemaker Explained; the Pacemaker 2.0 release notes; the behavior of Pacemaker's upgrade from 2.10.
 package enum OptionsBefore3 {
     package enum Fate: Equatable {
         case renamed(String)
-        /// To the defaults of all resources, or of all operations, unless they set it.
+        /// The option moves to `rsc_defaults` or `op_defaults`, unless it is already set there.
         case moved(to: String, as: String, value: String?)
         case dropped(String)
     }
 
-    /// Values of `cluster-infrastructure` that say nothing any more.
+    /// The obsolete values of `cluster-infrastructure`.
     static let formerStacks = ["heartbeat", "openais", "classic openais", "classic openais (with plugin)", "cman"]
 
     private static let renamed = [
@@ -31,7 +31,7 @@ package enum OptionsBefore3 {
     private static let dropped = [
         "default-migration-threshold": "set migration-threshold in rsc_defaults instead",
         "default_migration_threshold": "set migration-threshold in rsc_defaults instead",
-        "expected-quorum-votes": "quorum is counted by the membership layer itself",
+        "expected-quorum-votes": "quorum is configured in corosync.conf",
         "notification-agent": "configure an alert instead", "notification-recipient": "configure an alert instead",
     ]
 
@@ -39,12 +39,12 @@ package enum OptionsBefore3 {
         "default-resource-failure-stickiness", "default_resource_failure_stickiness",
     ]
 
-    /// All names that are not allowed any more, whatever their value.
+    /// All option names that are no longer allowed with any value.
     static var formerNames: [String] {
         (Array(renamed.keys) + moved.keys + dropped.keys + failureStickiness).sorted()
     }
 
-    /// What becomes of a cluster option; `nil` when it stays.
+    /// Returns what the upgrade does with a cluster option, or `nil` if the option is kept.
     package static func fate(of name: String, value: String?) -> Fate? {
         if let new = renamed[name] { return .renamed(new) }
         if let (section, new) = moved[name] { return .moved(to: section, as: new, value: nil) }
@@ -55,7 +55,7 @@ package enum OptionsBefore3 {
                 : .dropped("set migration-threshold in rsc_defaults instead")
         }
         if name == "cluster-infrastructure", formerStacks.contains(value ?? "") {
-            return .dropped("the membership layer is not chosen here any more")
+            return .dropped("this cluster stack is no longer supported")
         }
         return nil
     }

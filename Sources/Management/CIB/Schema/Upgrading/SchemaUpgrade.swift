@@ -1,26 +1,26 @@
 package import XMLTree
 
-/// A document brought to a newer version of the language.
+/// A CIB upgraded to a newer schema version.
 package struct SchemaUpgrade: Sendable {
     package private(set) var root: XMLElement
     package private(set) var version: SchemaVersion
-    /// What was dropped or changes its effect.
+    /// Warnings about settings that were dropped or whose effect changed.
     package private(set) var warnings: [String] = []
 
-    /// Brings a document as far as it goes, at most to `target`.
+    /// Upgrades a CIB as far as possible, up to `target`.
     ///
-    /// What conforms to the next version is taken as it is; only where a major version begins and the document does not conform,
-    /// it is rewritten. A document that does not conform to what it states may conform to something newer.
+    /// A CIB that is valid for the next version is left unchanged. It is rewritten only at a major version for which it
+    /// is invalid. A CIB that is invalid for its declared version may still be valid for a newer one.
     ///
-    /// - Throws: `.schemaViolation` when the document conforms to no version from the stated one on.
-    /// - Source: behaviour of `cibadmin --upgrade`.
+    /// - Throws: `.schemaViolation` if the CIB is invalid for its declared version and all later ones.
+    /// - Source: The behavior of `cibadmin --upgrade`.
     package init(_ root: XMLElement, to target: SchemaVersion = .newest) throws(CIBFailure) {
         let stated: SchemaVersion? = if case .version(let version) = StatedSchema(root) { version } else { nil }
         let check = SchemaCheck(root)
         guard let first = check.oldestConforming(from: stated) else {
             let version = stated ?? SchemaVersion(named: CIBDocument.defaultSchema) ?? .newest
             throw check.violation(of: version) ?? check.danglingReference(version)
-                ?? CIBFailure(.schemaViolation, "the document conforms to no known schema", line: Int(root.line))
+                ?? CIBFailure(.schemaViolation, "the CIB does not validate against any known schema", line: Int(root.line))
         }
         self.root = root
         version = first
@@ -51,11 +51,11 @@ package struct SchemaUpgrade: Sendable {
 }
 
 extension CIBDocument {
-    /// A configuration that the scheduler can read: as it is from pacemaker-3.0 on (and where no check is wanted), else
-    /// brought to the newest pacemaker-3.
+    /// Returns a CIB that the scheduler can read. One that uses pacemaker-3.0 or later, or disables validation, is
+    /// unchanged. An older one is upgraded to the newest pacemaker-3 schema.
     ///
-    /// - Returns: the root, and what was dropped on the way.
-    /// - Throws: `.schemaViolation`, in the incumbents' words, when there is no way.
+    /// - Returns: The root element and the upgrade warnings.
+    /// - Throws: `.schemaViolation`, with Pacemaker's wording, if the CIB cannot be upgraded.
     package static func readableForm(
         of root: XMLElement
     ) throws(CIBFailure) -> (root: XMLElement, warnings: [String]) {
@@ -82,14 +82,14 @@ extension CIBDocument {
         return (upgrade.root, upgrade.warnings)
     }
 
-    /// A document as everything that decides, shows or explains reads it: whatever version people wrote it in, it says the same in
-    /// the words of pacemaker-4; only the lifetimes of constraints stay as they were.
+    /// Returns the CIB in the normalized form used by the scheduler, status display and explanations. Whatever schema
+    /// it was written in, it is converted to pacemaker-4 syntax, except that constraint lifetimes are kept.
     ///
-    /// The schema is still called by its name of version 3, which has all words that are left: tools that know no newer one
-    /// read what the scheduler got.
+    /// `validate-with` still names a version 3 schema, which covers all remaining syntax, so that older tools can read
+    /// the scheduler's input.
     ///
-    /// - Returns: the root, and what has no effect any more.
-    /// - Throws: `.schemaViolation` as `readableForm(of:)`.
+    /// - Returns: The root element and warnings about settings that no longer have an effect.
+    /// - Throws: `.schemaViolation`, like `readableForm(of:)`.
     package static func presentForm(
         of root: XMLElement
     ) throws(CIBFailure) -> (root: XMLElement, warnings: [String]) {
@@ -98,16 +98,17 @@ extension CIBDocument {
         return (result, warnings)
     }
 
-    /// The same for who judges a document in any case: one that conforms to nothing stays as it is.
+    /// Like `presentForm(of:)`, but returns the CIB unchanged if it is invalid.
     package static func presentRoot(of root: XMLElement) -> XMLElement { (try? presentForm(of: root))?.root ?? root }
 
-    /// Returns what has no effect any more.
+    /// Converts a CIB to pacemaker-4 syntax and returns warnings about settings that no longer have an effect.
     static func useWordsOf4(_ root: inout XMLElement) -> [String] {
         if case .version(let version) = StatedSchema(root), version.major > 3 { return [] }
         return UpgradeTo4.rewrite(&root, keepsLifetimes: true)
     }
 
-    /// A document that breaks the version it states, under the oldest newer one that it conforms to; `nil` when there is none.
+    /// For a CIB that is invalid for its declared schema, returns it relabeled with the oldest newer schema that fits,
+    /// or `nil` if there is none.
     package static func restatedSchema(of root: XMLElement) -> XMLElement? {
         guard case .version(let stated) = StatedSchema(root),
             let version = SchemaCheck(root).oldestConforming(from: stated), version > stated

@@ -1,19 +1,19 @@
 internal import XMLTree
 
-/// From pacemaker-2 to pacemaker-3: options of clusters, resources and operations got their present names and places.
+/// Upgrades a CIB from pacemaker-2 to pacemaker-3, renaming and moving cluster, resource and operation options.
 ///
-/// A set of values that is left empty disappears, and with it what refers to it.
+/// An attribute set that becomes empty is removed, together with references to it.
 ///
-/// - Source: release notes of Pacemaker 2.0; behaviour of Pacemaker's upgrade from 2.10.
+/// - Source: The Pacemaker 2.0 release notes; the behavior of Pacemaker's upgrade from 2.10.
 struct UpgradeTo3 {
     private var warnings: [String] = []
-    /// Pairs on their way to the defaults, by section.
+    /// The nvpairs to move into the defaults, by section.
     private var movedPairs: [String: [XMLElement]] = [:]
-    /// Sets with a rule on their way to the defaults.
+    /// The sets with rules to move into the defaults, by section.
     private var movedSets: [String: [XMLElement]] = [:]
     private var removedSets: Set<String> = []
 
-    /// Rewrites the document; returns what was dropped or changes its effect.
+    /// Rewrites the CIB and returns warnings about settings that were dropped or whose effect changed.
     consuming func rewrite(_ root: inout XMLElement) -> [String] {
         guard let index = root.childIndex("configuration") else { return [] }
         var configuration = root.children[index]
@@ -74,7 +74,7 @@ struct UpgradeTo3 {
         return kept(set)
     }
 
-    /// A rule that stays where it is cannot have its id twice.
+    /// Copies a rule with new IDs, because the original stays in place.
     private func copied(_ rule: XMLElement) -> XMLElement {
         var rule = rule
         if let id = rule.id { rule["id"] = "_2TO3_" + id }
@@ -119,7 +119,7 @@ struct UpgradeTo3 {
     private mutating func rewriteConstraints(_ constraints: inout XMLElement) {
         for index in constraints.children.indices where constraints.children[index].name == "rsc_colocation" {
             for name in ["score-attribute", "score-attribute-mangle"] where constraints.children[index][name] != nil {
-                warnings.append("\(name) of \(constraints.children[index].id ?? "") is dropped: it never had an effect")
+                warnings.append("\(name) in \(constraints.children[index].id ?? "") is dropped: it never had an effect")
                 constraints.children[index][name] = nil
             }
         }
@@ -179,14 +179,14 @@ struct UpgradeTo3 {
             var pair = pair
             if isolation.contains(name) {
                 warnings.append(
-                    "\(name) of \(primitive.id ?? "") is replaced by target-role=Stopped: use a bundle for isolation")
+                    "\(name) in \(primitive.id ?? "") is replaced by target-role=Stopped: use a bundle for isolation")
                 if isDisabled { return nil }
                 isDisabled = true
                 pair["name"] = "target-role"
                 pair["value"] = "Stopped"
             } else if ["resource-failure-stickiness", "resource_failure_stickiness"].contains(name) {
                 guard pair["value"] == "-INFINITY" else {
-                    warnings.append("\(name) of \(primitive.id ?? "") is dropped: set migration-threshold instead")
+                    warnings.append("\(name) in \(primitive.id ?? "") is dropped: set migration-threshold instead")
                     return nil
                 }
                 pair["name"] = "migration-threshold"

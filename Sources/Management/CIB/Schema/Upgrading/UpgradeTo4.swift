@@ -1,13 +1,14 @@
 internal import XMLTree
 
-/// From pacemaker-3 to pacemaker-4: what was long discouraged is rewritten or dropped.
+/// Upgrades a CIB from pacemaker-3 to pacemaker-4, rewriting or dropping deprecated syntax.
 ///
-/// - Source: release notes of Pacemaker 3.0; behaviour of Pacemaker's upgrade from 3.10.
+/// - Source: The Pacemaker 3.0 release notes; the behavior of Pacemaker's upgrade from 3.10.
 enum UpgradeTo4 {
-    /// Rewrites the document; returns what was dropped or changes its effect.
+    /// Rewrites the CIB and returns warnings about settings that were dropped or whose effect changed.
     ///
-    /// - Parameter keepsLifetimes: whether constraints may go on to hold for a time only. Pacemaker 4's language cannot say that of
-    ///   colocations and orders, and of locations only roughly; the scheduler understands it.
+    /// - Parameter keepsLifetimes: Whether to keep constraint lifetimes, which the scheduler supports. The pacemaker-4
+    ///   schema cannot express them for colocation and ordering constraints, and only approximately for location
+    ///   constraints.
     static func rewrite(_ root: inout XMLElement, keepsLifetimes: Bool = false) -> [String] {
         var warnings: [String] = []
         ExpandedReferences.expand(&root)
@@ -27,7 +28,7 @@ enum UpgradeTo4 {
         return warnings
     }
 
-    /// A ping node becomes a member on which nothing may run.
+    /// Turns each ping node into a member that is banned from running all resources.
     private static func banPingNodes(_ configuration: inout XMLElement) {
         guard let nodes = configuration.childIndex("nodes") else { return }
         for index in configuration.children[nodes].children.indices
@@ -62,7 +63,7 @@ enum UpgradeTo4 {
                     XMLElement("meta_attributes", ["id": id, "score": "INFINITY"], children: [pair]), at: 0)
             }
             if let position = element.children[index].attributes.firstIndex(where: { $0.name == "masters" }) {
-                // Where both are said, the present name counts.
+                // If both attributes are set, the current name wins.
                 if element.children[index]["promoted-max"] == nil {
                     element.children[index].attributes[position].name = "promoted-max"
                 } else {
@@ -73,7 +74,7 @@ enum UpgradeTo4 {
         }
     }
 
-    /// A permission for what is gone matches nothing.
+    /// Replaces ACL references to removed elements with an XPath that matches nothing.
     private static func loosenPermissions(_ root: inout XMLElement) {
         guard let index = root.childIndex("configuration"), root.children[index].child("acls") != nil else { return }
         var ids: Set<String> = []

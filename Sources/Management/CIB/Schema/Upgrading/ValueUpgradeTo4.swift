@@ -1,6 +1,7 @@
 internal import XMLTree
 
-/// Sets of values on their way to pacemaker-4: in the order in which they count, every name once, with a value.
+/// Upgrades attribute sets to pacemaker-4 by sorting them by precedence and removing duplicate names and nvpairs
+/// without a value.
 enum ValueUpgradeTo4 {
     static let renamedOptions = [
         "crmd-finalization-timeout": "join-finalization-timeout",
@@ -24,7 +25,7 @@ enum ValueUpgradeTo4 {
     private static func rewrite(_ element: inout XMLElement, in parent: String, _ warnings: inout [String]) {
         if element.name == "date_spec", element["moon"] != nil {
             element["moon"] = nil
-            warnings.append("moon of \(element.id ?? "") is dropped: phases of the moon are no longer supported")
+            warnings.append("\"moon\" in \(element.id ?? "") is dropped: moon phases are no longer supported")
         }
         if isSet(element) { rewritePairs(&element, in: parent, &warnings) }
         if element.children.isEmpty { return }
@@ -32,7 +33,7 @@ enum ValueUpgradeTo4 {
             element.children.removeAll { $0.name == "fencing-level" && (Int($0["index"] ?? "") ?? 0) > 9 }
         }
         let firstSet = element.children.firstIndex(where: isSet)
-        // One that is last stays where it is.
+        // A single set that is already last does not need to be moved.
         if let firstSet, firstSet < element.children.count - 1 {
             let (values, others) = element.children.partitioned(isSet)
             element.children = others + sorted(values)
@@ -40,7 +41,7 @@ enum ValueUpgradeTo4 {
         for index in element.children.indices { rewrite(&element.children[index], in: element.name, &warnings) }
     }
 
-    /// Highest score first; equal scores as they stood. The options that a new cluster begins with come before all others.
+    /// Sorts sets by descending score, keeping the order of equal scores. `cib-bootstrap-options` always comes first.
     private static func sorted(_ values: [XMLElement]) -> [XMLElement] {
         func rank(_ set: XMLElement) -> (Int, Int) {
             let isFirst = set.name == "cluster_property_set" && set.id == "cib-bootstrap-options"
@@ -82,15 +83,15 @@ enum ValueUpgradeTo4 {
         switch (name, set) {
         case ("remove-after-stop", "cluster_property_set"): return "it is no longer supported"
         case ("restart-type", "meta_attributes") where resources.contains(parent):
-            return "it is no longer supported; consider the kind of the orders concerned"
+            return "it is no longer supported; use the kind attribute of ordering constraints instead"
         case ("can_fail", "meta_attributes") where parent == "op" || parent == "op_defaults",
             ("role_after_failure", "meta_attributes") where parent == "op" || parent == "op_defaults":
-            return "it is no longer supported; consider on-fail"
+            return "it is no longer supported; use on-fail instead"
         default: return nil
         }
     }
 
-    /// Keeps of each name the one pair that counts: the first, or the first after the last `#default`.
+    /// Keeps only the effective nvpair for each name, which is the first one, or the first after the last `#default`.
     private static func dropShadowed(_ set: inout XMLElement) {
         var kept: [String: Int] = [:]
         for (index, pair) in set.children.enumerated() {

@@ -1,21 +1,23 @@
 internal import ClusterTypes
 package import XMLTree
 
-/// What the incumbents' scheduler objects to in a configuration that conforms to its schema, in their words and order.
+/// Finds the problems that Pacemaker's scheduler reports for a schema-valid configuration, with the same wording and
+/// order.
 ///
-/// - Source: behaviour of `crm_verify` 2.1.5.
+/// - Source: The behavior of `crm_verify` 2.1.5.
 package struct ConfigurationReview {
     let configuration: XMLElement
     let status: XMLElement?
     let hasQuorum: Bool
     let index: ConfigurationIndex
     let options: [String: XMLElement]
-    /// What is in clones and bundles, and was never recorded: until it is, constraints that name it have no effect.
+    /// The members of clones and bundles that have no history yet. Until they do, constraints that refer to them have
+    /// no effect.
     let unseenMembers: Set<String>
     private(set) var problems: [CIBProblem] = []
     private var said: Set<String> = []
 
-    /// - Parameter root: the document; without a status section, only what needs none is looked at.
+    /// - Parameter root: The CIB. If it has no status section, the checks that need one are skipped.
     package init(_ root: XMLElement) {
         configuration = root.child("configuration") ?? XMLElement("configuration")
         status = root.child("status")
@@ -44,7 +46,7 @@ package struct ConfigurationReview {
         }
     }
 
-    /// All objections.
+    /// Runs all checks and returns the problems found.
     package consuming func run() -> [CIBProblem] {
         reviewOptions()
         reviewNodes()
@@ -69,7 +71,7 @@ package struct ConfigurationReview {
         add(.warning, origin, message, element, isFault: isFault)
     }
 
-    /// Warns of a kind of thing at its first occurrence only.
+    /// Adds a warning only for the first occurrence of a kind of problem.
     mutating func warnOnce(_ kind: String, _ origin: String, _ message: String, _ element: XMLElement? = nil) {
         if said.insert(kind).inserted { warn(origin, message, element) }
     }
@@ -85,9 +87,10 @@ package struct ConfigurationReview {
     }
 }
 
-/// The pairs that sets of values give, the first of a name, sets of higher score first; sets with rules are left out.
+/// The effective nvpairs of several attribute sets. Sets with higher scores take precedence, the first pair of each
+/// name wins, and sets with rules are ignored.
 struct MetaSets {
-    /// The elements `nvpair` by name.
+    /// The `nvpair` elements by name.
     private(set) var pairs: [String: XMLElement] = [:]
 
     init(_ sets: [XMLElement], first: String? = nil) {

@@ -1,8 +1,8 @@
 internal import ClusterTypes
 
-/// Whether a text is a date that rules can compare.
+/// Checks dates used in rules.
 enum DateCheck {
-    /// Why it is none, as the incumbents word it; `nil` when it is one.
+    /// Returns Pacemaker's error message for an invalid date, or `nil` if the date is valid.
     static func refusal(of text: String) -> String? {
         do {
             _ = try CivilTime(reading: text, clock: CivilClock(now: WallTime(seconds: 0)))

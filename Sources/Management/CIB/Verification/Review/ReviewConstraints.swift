@@ -23,7 +23,7 @@ extension ConfigurationReview {
 
     private func isFound(_ name: String) -> Bool { index.isResource(name) && !unseenMembers.contains(name) }
 
-    /// Whether what a constraint names is a resource, a template or a tag; says so when it is not.
+    /// Whether a name in a constraint is a resource, template or tag. Reports a problem if it is not.
     private mutating func knows(_ name: String, _ constraint: XMLElement, _ origin: String) -> Bool {
         guard !isFound(name) else { return true }
         warn("find_constraint_tag", "No template or tag named '\(name)'", constraint, isFault: false)
@@ -66,13 +66,14 @@ extension ConfigurationReview {
             guard element.name == "date_expression" else { return }
             for text in ["start", "end"].compactMap({ element[$0] }) {
                 guard let reason = DateCheck.refusal(of: text) else { continue }
-                // They log it for every node, and go on.
+                // Pacemaker logs this once per node and continues.
                 for _ in nodes { error("parse_date", reason, element, isFault: false) }
             }
         }
     }
 
-    /// Whether brackets are closed: the usual reason why a pattern is none. The scheduler tries the pattern itself.
+    /// Whether all brackets in a pattern are closed, which catches most invalid patterns. The scheduler does the full
+    /// check.
     private static func isBalanced(_ pattern: String) -> Bool {
         var depth = 0
         var isEscaped = false
@@ -124,7 +125,7 @@ extension ConfigurationReview {
                 constraint)
         }
         if constraint["kind"]?.lowercased() == "serialize", ["true", "1"].contains(constraint["symmetrical"]) {
-            // They look at it twice.
+            // Pacemaker reports this twice.
             for _ in 0..<2 {
                 warn(
                     "get_ordering_symmetry",

@@ -2,7 +2,7 @@ internal import ClusterTypes
 internal import XMLTree
 
 extension ConfigurationReview {
-    /// What the incumbents notice when they schedule operations.
+    /// Reports the problems that Pacemaker finds when it schedules operations.
     mutating func reviewOperations() {
         configuration.child("resources")?.forEachDescendant { resource in
             guard resource.name == "primitive" else { return }
@@ -21,7 +21,7 @@ extension ConfigurationReview {
         if interval > 0,
             let first = operations.first(where: { $0["name"] == name && Self.interval($0) == interval }), first.id != id
         {
-            // They look at it twice: for the nodes where the resource runs, and for the others.
+            // Pacemaker reports this twice: once for the nodes where the resource is active and once for the others.
             for _ in 0..<2 {
                 error(
                     "is_op_dup",

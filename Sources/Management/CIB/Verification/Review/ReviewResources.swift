@@ -28,10 +28,10 @@ extension ConfigurationReview {
     }
 }
 
-/// One resource after the other, with what it inherits.
+/// Checks each resource with its inherited meta-attributes.
 private struct ResourceReview {
     var report: ConfigurationReview
-    /// Whether something in the present top-level resource keeps all of it from being used.
+    /// Whether a problem makes the current top-level resource unusable as a whole.
     var isUnusable = false
     private let defaults: [String: XMLElement]
     private let templates: [String: XMLElement]

@@ -2,7 +2,7 @@ internal import ClusterTypes
 internal import XMLTree
 
 extension ConfigurationReview {
-    /// What is recorded about nodes and resources that the configuration does not have.
+    /// Reports status entries for nodes and resources that are not in the configuration.
     mutating func reviewStates(_ status: XMLElement) {
         let configured = configuration.child("nodes")?.children("node") ?? []
         let (nodes, ids) = (Set(configured.compactMap { $0["uname"] }), Set(configured.compactMap(\.id)))
@@ -24,7 +24,7 @@ extension ConfigurationReview {
         }
     }
 
-    /// A resource that runs although the configuration no longer has it.
+    /// Reports an orphaned resource that is still active.
     private mutating func reviewHistory(_ history: XMLElement, on node: String, _ bundles: [String]) {
         let id = history.id ?? ""
         let base = String(id.prefix { $0 != ":" })
@@ -41,7 +41,7 @@ extension ConfigurationReview {
         }
     }
 
-    /// Whether the last recorded results say that the resource runs.
+    /// Whether the latest recorded results show the resource as active.
     private static func isActive(_ history: XMLElement) -> Bool {
         func lastCall(_ matches: (XMLElement) -> Bool) -> Int {
             history.children("lrm_rsc_op").filter(matches).compactMap { $0["call-id"].flatMap { Int($0) } }.max() ?? -1
