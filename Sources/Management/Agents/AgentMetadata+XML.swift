@@ -14,7 +14,8 @@ extension AgentMetadata {
         let root = try XMLElement(parsing: String(text[start...]))
         guard root.name == "resource-agent" else {
             throw XMLFailure(
-                .invalid, "the root element of the agent's metadata is \(root.name), expected resource-agent", line: Int(root.line))
+                .invalid, "the root element of the agent's metadata is \(root.name), expected resource-agent",
+                line: Int(root.line))
         }
         self.init(
             name: root["name"] ?? "", version: root.child("version")?.text.trimmed ?? "1.0",

@@ -166,7 +166,8 @@ extension DocumentStore {
         do {
             guard let bytes = try DurableFile.read(path("cib.lineage")) else { return .none }
             if let lineage = CIBLineage(String(decoding: bytes.prefix { $0 > 0x20 }, as: UTF8.self)) { return lineage }
-            notes.append("\(path("cib.lineage")) is invalid, so any other node's CIB will take precedence over this one")
+            notes.append(
+                "\(path("cib.lineage")) is invalid, so any other node's CIB will take precedence over this one")
         } catch {
             notes.append(error.message)
         }

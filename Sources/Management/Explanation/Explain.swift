@@ -89,11 +89,13 @@ package func explainNodes(_ input: SchedulerInput) -> [NodeExplanation] {
         case "stonith" where action.detail == "on":
             return NodeExplanation(
                 node: name, sentence: "will be unfenced (its fence device restores its access)\(because).")
-        case "stonith" where action.isRunnable: return NodeExplanation(node: name, sentence: "will be fenced\(because).")
+        case "stonith" where action.isRunnable:
+            return NodeExplanation(node: name, sentence: "will be fenced\(because).")
         case "stonith":
             let obstacle = action.blockedBy.map { "\(cluster.ledger.actions[$0].task) cannot run" }
             return NodeExplanation(
-                node: name, sentence: "needs fencing\(because). It cannot be fenced\(obstacle.map { " because \($0)" } ?? "").")
+                node: name,
+                sentence: "needs fencing\(because). It cannot be fenced\(obstacle.map { " because \($0)" } ?? "").")
         case "do_shutdown": return NodeExplanation(node: name, sentence: "will shut down, as it requested.")
         default: return nil
         }

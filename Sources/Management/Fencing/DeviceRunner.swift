@@ -77,7 +77,7 @@ struct DeviceRunner: Sendable {
                     return answer(
                         .exited(6),
                         "a fence_watchdog device must be named watchdog, and requires fencing-watchdog-timeout in the CIB and "
-                        + "watchdog_fencing in corosync.conf"
+                            + "watchdog_fencing in corosync.conf"
                     )
                 }
                 startedDevices.insert(operation.device)
@@ -339,7 +339,8 @@ struct DeviceRunner: Sendable {
         let task = tasks[index]
         if case .check(let check) = task.kind, outcome.ending == .exited(2) {
             let isUp = world.life(of: check.target) != nil
-            let reason = "the device reports that \(check.target) is off, but the node is running, so the device controls the wrong host"
+            let reason =
+                "the device reports that \(check.target) is off, but the node is running, so the device controls the wrong host"
             return finish(index, isUp ? .failed(reason: reason) : .succeeded, outcome)
         }
         let spent = task.began.map { world.now - $0 } ?? .zero

@@ -272,7 +272,8 @@ extension PacemakerDaemons {
     private mutating func enqueue(_ computation: Computation) {
         let id = computation.call.program.id
         guard computations.count < Self.computationLimit else {
-            return effects.append(.disconnect(id, reason: "\(computations.count) scheduler requests are already pending"))
+            return effects.append(
+                .disconnect(id, reason: "\(computations.count) scheduler requests are already pending"))
         }
         computations.append(computation)
         if computations.count == 1 { computeFirst() }

@@ -200,7 +200,8 @@ package struct RemoteConnection: Sendable {
                     opening.run,
                     DelegatedOutcome(
                         .error, .genericError,
-                        exitReason: "the remote daemon at \(opening.address) rejected this protocol version (error \(code))")),
+                        exitReason:
+                            "the remote daemon at \(opening.address) rejected this protocol version (error \(code))")),
             ]
         }
         phase = .open(client: client)
@@ -299,7 +300,8 @@ package struct RemoteConnection: Sendable {
                     .executed(
                         run,
                         DelegatedOutcome(
-                            .error, .genericError, exitReason: "the remote daemon on \(node) rejected the operation (error \(code))")),
+                            .error, .genericError,
+                            exitReason: "the remote daemon on \(node) rejected the operation (error \(code))")),
                 ]
             }
         case .finished(let label, let outcome):

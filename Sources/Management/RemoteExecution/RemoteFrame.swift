@@ -63,7 +63,8 @@ package enum RemoteFrame {
             uncompressed = size(at: 36)
             guard total <= RemoteFrameReader.limit, uncompressed <= RemoteFrameReader.limit else {
                 throw RemoteFrameFailure(
-                    "a message of \(max(total, uncompressed)) bytes exceeds the limit of \(RemoteFrameReader.limit) bytes")
+                    "a message of \(max(total, uncompressed)) bytes exceeds the limit of \(RemoteFrameReader.limit) bytes"
+                )
             }
             guard offset >= headerLength, offset + (compressed > 0 ? compressed : uncompressed) <= total else {
                 throw RemoteFrameFailure("the lengths in a message header are inconsistent")

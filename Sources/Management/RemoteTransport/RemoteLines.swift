@@ -142,7 +142,8 @@ package final class RemoteLines {
             watch(id, for: .readable)
             deliver(.opened(id))
         case .waits(let readiness): watch(id, for: readiness)
-        case .failed(let reason): end(id, "the TLS handshake failed (\(reason)). Check that both nodes have the same authkey")
+        case .failed(let reason):
+            end(id, "the TLS handshake failed (\(reason)). Check that both nodes have the same authkey")
         }
     }
 

@@ -70,7 +70,8 @@ extension TransitionGraph {
         }
         for synapse in synapses {
             for input in synapse.inputs where !known.contains(input) {
-                throw XMLFailure(.invalid, "synapse \(synapse.id) waits for action \(input), which is not in any synapse")
+                throw XMLFailure(
+                    .invalid, "synapse \(synapse.id) waits for action \(input), which is not in any synapse")
             }
         }
     }
@@ -128,7 +129,9 @@ extension TransitionGraph.Action {
                 .invalid, "expected rsc_op, pseudo_event or crm_event, found \(element.name)", line: Int(element.line))
         }
         guard let operation = element["operation"], let key = element["operation_key"] else {
-            throw XMLFailure(.invalid, "\(element.name) requires the attributes operation and operation_key", line: Int(element.line))
+            throw XMLFailure(
+                .invalid, "\(element.name) requires the attributes operation and operation_key", line: Int(element.line)
+            )
         }
         var resource: TransitionGraph.ResourceReference?
         if let primitive = element.child("primitive"), let id = primitive.id {

@@ -10,9 +10,9 @@ import XMLTree
     @Test("a preference is named, with how far it may be lowered and what would outweigh it")
     func preference() throws {
         let answer = try ask("web", constraints: [location("likes-n2", "web", "n2", "100")])
-        #expect(text(answer).contains("web (ocf:lockstep:Dummy) starts on n2."))
-        #expect(text(answer).contains("n2 has the highest score (100); the next is n1 (0)."))
-        #expect(text(answer).contains("On n2: +100, location constraint likes-n2."))
+        #expect(text(answer).contains("web (ocf:lockstep:Dummy) will start on n2."))
+        #expect(text(answer).contains("n2 has the highest score (100), followed by n1 (0)."))
+        #expect(text(answer).contains("Score +100 on n2: location constraint likes-n2."))
         #expect(answer.alterations.first?.object == "likes-n2")
         #expect(answer.neededPreference?.node == "n1")
         #expect(answer.neededPreference?.score == Score(100))
@@ -22,7 +22,7 @@ import XMLTree
     func ban() throws {
         let answer = try ask(
             "web", absentFrom: "n1", constraints: [location("cli-ban-web-on-n1", "web", "n1", "-INFINITY")])
-        #expect(text(answer).contains("never: location constraint cli-ban-web-on-n1 (left by a ban)"))
+        #expect(text(answer).contains("not allowed: location constraint cli-ban-web-on-n1 (created by a ban command)"))
         #expect(answer.alterations.map(\.object) == ["cli-ban-web-on-n1"])
         #expect(answer.alterations.first?.command == "crm configure delete cli-ban-web-on-n1")
     }
@@ -53,14 +53,14 @@ import XMLTree
         let answer = try ask("web", running: "n1", meta: [("resource-stickiness", "100")])
         #expect(answer.subjects.first?.outcome == .stays)
         #expect(answer.subjects.first?.actions.isEmpty == true)
-        #expect(text(answer).contains("it runs there (resource-stickiness)"))
+        #expect(text(answer).contains("already running there (resource-stickiness)"))
     }
 
     @Test("target-role is why it does not run")
     func targetRole() throws {
         let answer = try ask("web", meta: [("target-role", "Stopped")])
         #expect(answer.subjects.first?.outcome == .staysStopped)
-        #expect(text(answer).contains("On every node: target-role=Stopped of web."))
+        #expect(text(answer).contains("It cannot run on any node: target-role=Stopped is set on web."))
         #expect(answer.alterations.contains { $0.kind == "target-role" })
     }
 
@@ -68,7 +68,7 @@ import XMLTree
     func unmanaged() throws {
         let answer = try ask("web", running: "n1", meta: [("is-managed", "false")])
         #expect(answer.subjects.first?.outcome == .unmanaged)
-        #expect(text(answer).contains("is-managed=false of web"))
+        #expect(text(answer).contains("is-managed=false is set on web"))
     }
 
     @Test("JSON carries the same answer")
@@ -82,8 +82,8 @@ import XMLTree
 
     @Test("names that do not exist are refused with those that do")
     func unknownNames() {
-        #expect(throws: ExplanationFailure("there is no resource \"wbe\"", known: ["web"])) { try ask("wbe") }
-        #expect(throws: ExplanationFailure("there is no node \"n9\"", known: ["n1", "n2"])) {
+        #expect(throws: ExplanationFailure("resource \"wbe\" does not exist", known: ["web"])) { try ask("wbe") }
+        #expect(throws: ExplanationFailure("node \"n9\" does not exist", known: ["n1", "n2"])) {
             try ask("web", absentFrom: "n9")
         }
     }

@@ -12,7 +12,7 @@ import XMLTree
             second: #"<node_state id="2" uname="n2" in_ccm="false" crmd="offline" join="down" expected="member"/>"#)
         let nodes = explainNodes(input)
         #expect(nodes.map(\.node) == ["n2"])
-        #expect(nodes.first?.sentence == "is fenced: peer is no longer part of the cluster.")
+        #expect(nodes.first?.sentence == "will be fenced: peer is no longer part of the cluster.")
     }
 
     @Test("a node in good health is not spoken of")
@@ -33,7 +33,7 @@ import XMLTree
         let changes = explainChanges(try input(first: member(1, "n1", source), second: member(2, "n2", target)))
             .filter { $0.name == "web" }
         #expect(changes.map(\.outcome) == [.completesMigration])
-        #expect(changes.first?.headline == "runs on n2 after its live migration, and is stopped on n1")
+        #expect(changes.first?.headline == "is running on n2 after its live migration and will be stopped on n1")
     }
 
     private func member(_ id: Int, _ name: String, _ history: String) -> String {

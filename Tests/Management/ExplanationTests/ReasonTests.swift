@@ -25,7 +25,10 @@ import XMLTree
             standby: ["n1", "n2"])
         let subject = try #require(try explain(ExplanationRequest("web"), input).subjects.first)
         #expect(
-            subject.place == ["No node may run it.", "On n1 and n2: in standby.", "On n3: location constraint ban-3."])
+            subject.place == [
+                "It cannot run on any node.", "Cannot run on n1 and n2: in standby.",
+                "Cannot run on n3: location constraint ban-3.",
+            ])
     }
 
     @Test("a preference of a resource that it must be with is found where none of its own does anything")
@@ -42,7 +45,8 @@ import XMLTree
         #expect(answer.neededPreference?.node == "n2")
         #expect(answer.neededPreference?.score == Score(51))
         #expect(
-            ExplanationText(answer).render().contains("A further preference of 51 of db for n2 brings it there."))
+            ExplanationText(answer).render().contains(
+                "Giving db an additional location score of 51 on n2 would move it there."))
     }
 
     @Test("a cluster without fence device is first told to get one")
@@ -50,7 +54,7 @@ import XMLTree
         let input = try cluster(resources: primitive("web"), wantsFencing: true)
         let answer = try explain(ExplanationRequest("web"), input)
         #expect(answer.alterations.first?.command == "crm fencing setup")
-        #expect(answer.alterations.first?.result.hasPrefix("web starts on ") == true)
+        #expect(answer.alterations.first?.result.hasPrefix("web would start on ") == true)
     }
 
     @Test("what its group keeps elsewhere is brought here by moving the group")
@@ -71,8 +75,9 @@ import XMLTree
         #expect(change.outcome == .stays)
         #expect(
             change.besides.contains(
-                "Its monitor every 10 s on n1 ends: the configuration has no such operation any more."))
-        #expect(change.besides.contains("It is probed on n2 and n3: whether it is active there is not known."))
+                "Its recurring monitor (every 10 s) on n1 will be cancelled because the operation was removed from the configuration."
+            ))
+        #expect(change.besides.contains("It will be probed on n2 and n3 because its state there is unknown."))
     }
 
     @Test("no change and no action of a drawn cluster is without a reason", arguments: 1...60 as ClosedRange<UInt64>)

@@ -25,8 +25,9 @@ import XMLTree
         site.tell(check("x", of: "a"))
         #expect(
             site.checks == [
-                "", "it says that a is off, which runs: it switches another machine", "", "d cannot fence b",
-                "there is no fence device x",
+                "", "the device reports that a is off, but the node is running, so the device controls the wrong host",
+                "", "d cannot fence b",
+                "fence device x does not exist",
             ])
         #expect(site.outcomes.isEmpty && site.steps.isEmpty)
     }

@@ -46,7 +46,7 @@ import XMLTree
         ("<transition_graph><synapse id=\"x\"/></transition_graph>", "is not a number"),
         (
             "<transition_graph><synapse id=\"0\"><action_set/><inputs><trigger><rsc_op id=\"9\"/></trigger></inputs></synapse></transition_graph>",
-            "which no synapse holds"
+            "which is not in any synapse"
         ),
     ])
     func malformedGraphsAreRefusedWithAReason(text: String, reason: String) throws {

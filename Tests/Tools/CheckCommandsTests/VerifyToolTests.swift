@@ -60,7 +60,7 @@ private let faulty = "crm_verify: Errors found during check: config not valid\n"
             true
         ),
         (
-            cib(resources: web + web), "cib.xml:4: primitive id=\"web\" has the id of another element, a primitive",
+            cib(resources: web + web), "cib.xml:4: primitive id=\"web\" has the same id as another element (primitive)",
             true
         ),
         (

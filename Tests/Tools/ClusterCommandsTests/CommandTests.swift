@@ -102,18 +102,18 @@ import XMLTree
 
     /// What has no effect is stored, by every way there is, and named.
     @Test(arguments: [
-        ("configure property stonit-enabled=false", "did you mean stonith-enabled?"),
-        ("configure property election-timeout=1min", "no elections"),
-        ("crm_attribute -n stonit-enabled -v false", "did you mean stonith-enabled?"),
-        ("crm_resource -r a -m -p tagret-role -v Stopped", "did you mean target-role?"),
-        ("resource meta a set tagret-role Stopped", "did you mean target-role?"),
+        ("configure property stonit-enabled=false", "Did you mean stonith-enabled?"),
+        ("configure property election-timeout=1min", "without an election"),
+        ("crm_attribute -n stonit-enabled -v false", "Did you mean stonith-enabled?"),
+        ("crm_resource -r a -m -p tagret-role -v Stopped", "Did you mean target-role?"),
+        ("resource meta a set tagret-role Stopped", "Did you mean target-role?"),
         (
             "cibadmin -C -o alerts -X '<alert id=\"m\" path=\"/x\"><meta_attributes id=\"o\"><nvpair id=\"n\" name=\"timout\" value=\"9\"/></meta_attributes></alert>'",
-            "did you mean timeout?"
+            "Did you mean timeout?"
         ),
         (
             "cibadmin -M -X '<nvpair id=\"cib-bootstrap-options-stonith-enabled\" name=\"stonit-enabled\"/>'",
-            "did you mean stonith-enabled?"
+            "Did you mean stonith-enabled?"
         ),
         ("cibadmin -R -o crm_config -X '<crm_config/>'", ""),
     ])
@@ -149,7 +149,7 @@ import XMLTree
 
     @Test func missingFencingIsAWarning() throws {
         let outcome = try run("configure primitive a Dummy", on: TestCluster())
-        #expect(outcome.status == 0 && outcome.errors.contains("WARNING: there is no fence device"))
+        #expect(outcome.status == 0 && outcome.errors.contains("WARNING: no fence device is configured"))
     }
 
     @Test func aReferenceToNothingIsRefused() throws {

@@ -140,7 +140,10 @@ import XMLTree
     @Test func whoDeletesTheLastFenceDeviceHearsWhatThatMeans() throws {
         let cluster = try TestCluster(["primitive f stonith:fence_test params ip=10.0.0.9", "primitive a Dummy"])
         let text = try run("configure delete f", on: cluster).errors
-        #expect(text.contains("WARNING: there is no fence device, so nothing is started: crm fencing setup gives"))
+        #expect(
+            text.contains(
+                "WARNING: no fence device is configured, so no resources will be started. To configure fencing, run: crm fencing setup"
+            ))
     }
 
     @Test("who vouches for a node ends the waiting for it, too")

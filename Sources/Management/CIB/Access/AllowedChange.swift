@@ -70,7 +70,9 @@ private struct DocumentComparison {
             try permit(oldAccess.children[index], to: "delete", old.children[index], near: place)
         }
         // Order matters, because group members start in the order they are listed.
-        if !zip(kept, kept.dropFirst()).allSatisfy(<) { try permit(access, to: "reorder the children of", new, near: place) }
+        if !zip(kept, kept.dropFirst()).allSatisfy(<) {
+            try permit(access, to: "reorder the children of", new, near: place)
+        }
     }
 
     private func create(

@@ -45,7 +45,8 @@ extension CIBDocument {
 
     private func checkVersion(for change: CIBChange) throws(CIBFailure) {
         guard let expected = change.expectedVersion, expected != version else { return }
-        throw CIBFailure(.versionConflict, "the CIB is at version \(version), but the request expects version \(expected)")
+        throw CIBFailure(
+            .versionConflict, "the CIB is at version \(version), but the request expects version \(expected)")
     }
 
     /// - Parameter workFactor: A multiplier for the request's work budget, or `nil` to disable all limits.

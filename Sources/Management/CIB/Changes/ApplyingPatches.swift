@@ -12,7 +12,8 @@ extension CIBDocument {
 
     mutating func apply(_ patch: CIBPatch, _ trace: inout EditTrace) throws(CIBFailure) {
         if let source = patch.source, source != version {
-            throw CIBFailure(.patchMismatch, "the patch is for CIB version \(source), but the CIB is at version \(version)")
+            throw CIBFailure(
+                .patchMismatch, "the patch is for CIB version \(source), but the CIB is at version \(version)")
         }
         for change in patch.changes { try apply(change, &trace) }
         // Only a patch with a source version may set the target version. Otherwise the version is incremented as usual.

@@ -68,7 +68,8 @@ package enum CIBLimits {
         }
         guard name.isXMLName, name != "xmlns", name.utf8.allSatisfy({ $0 < 0x80 && $0 != UInt8(ascii: ":") }) else {
             throw CIBFailure(
-                .malformed, "\"\(name)\" is not a valid name in the CIB: use only ASCII letters, digits, \"_\", \"-\" and \".\""
+                .malformed,
+                "\"\(name)\" is not a valid name in the CIB: use only ASCII letters, digits, \"_\", \"-\" and \".\""
             )
         }
     }

@@ -92,7 +92,8 @@ extension CIBPatch.Change {
                 switch change["operation"] {
                 case "set": attributes.append(.init(name, change["value"] ?? ""))
                 case "unset": attributes.append(.init(name, nil))
-                case let other: throw failure("unknown attribute operation \"\(other ?? "")\" in the patch: expected set or unset")
+                case let other:
+                    throw failure("unknown attribute operation \"\(other ?? "")\" in the patch: expected set or unset")
                 }
             }
             guard !attributes.isEmpty else { return nil }

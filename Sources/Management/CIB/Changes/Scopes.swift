@@ -58,7 +58,8 @@ extension CIBDocument {
         case .document:
             guard let section = CIBSection.home(ofElementNamed: element.name) else {
                 throw CIBFailure(
-                    .badRequest, "cannot determine where \(element.title) belongs in the CIB: specify a section or an XPath",
+                    .badRequest,
+                    "cannot determine where \(element.title) belongs in the CIB: specify a section or an XPath",
                     line: Int(element.line), elementID: element.id)
             }
             return makePath(to: section)

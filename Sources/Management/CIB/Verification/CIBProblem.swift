@@ -91,7 +91,8 @@ extension CIBDocument {
         found += OptionCheck(configuration).problems + UnsupportedPart.problems(in: root)
         found += (configuration.child("resources")?.children("master") ?? []).map { master in
             CIBProblem(
-                .warning, "\(master.title) uses deprecated syntax: use a clone with the meta-attribute promotable=true instead",
+                .warning,
+                "\(master.title) uses deprecated syntax: use a clone with the meta-attribute promotable=true instead",
                 line: Int(master.line), elementID: master.id)
         }
         let ordered = found.enumerated().sorted { ($0.element.line, $0.offset) < ($1.element.line, $1.offset) }

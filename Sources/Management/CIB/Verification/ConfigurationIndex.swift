@@ -34,7 +34,8 @@ struct ConfigurationIndex {
                 elements[id] = first
                 duplicates.append(
                     CIBProblem(
-                        .error, "\(element.title) has the same id as another element (\(first))", line: Int(element.line),
+                        .error, "\(element.title) has the same id as another element (\(first))",
+                        line: Int(element.line),
                         elementID: id))
             }
         }

@@ -109,7 +109,8 @@ struct OptionCheck {
             {
                 report(
                     .warning,
-                    "node attribute \(name)=\"\(value)\" has no special meaning to the cluster. Did you mean \(near)?", pair
+                    "node attribute \(name)=\"\(value)\" has no special meaning to the cluster. Did you mean \(near)?",
+                    pair
                 )
             }
         }

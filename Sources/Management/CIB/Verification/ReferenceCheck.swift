@@ -68,7 +68,8 @@ struct ReferenceCheck {
 
     private func otherReference(of element: XMLElement) -> CIBProblem? {
         if let reference = element["id-ref"], index.elements[reference] != element.name {
-            return error("\(element.title) refers to id-ref=\"\(reference)\", but no \(element.name) has that id", element)
+            return error(
+                "\(element.title) refers to id-ref=\"\(reference)\", but no \(element.name) has that id", element)
         }
         switch element.name {
         case "primitive":

@@ -22,7 +22,9 @@ struct UnsupportedPart: Sendable {
             option(
                 ["fencing-watchdog-timeout", "stonith-watchdog-timeout"], unless: ["0", "0s"],
                 unlessOn: "have-watchdog",
-                instead: "without watchdog_fencing in corosync.conf, an unclean node is NOT assumed to be fenced after this timeout"),
+                instead:
+                    "without watchdog_fencing in corosync.conf, an unclean node is NOT assumed to be fenced after this timeout"
+            ),
 
             // Features that Pacemaker 3 has also dropped.
             resource("nagios", instead: "this resource class is no longer supported"),
@@ -36,7 +38,8 @@ struct UnsupportedPart: Sendable {
             option(
                 ["remove-after-stop"], unless: ["false", "no", "off", "n", "0"],
                 instead: "the history of a stopped resource is always kept"),
-            UnsupportedPart(effect: "only an ordering constraint with kind=Mandatory restarts dependent resources") { pair, parent, _ in
+            UnsupportedPart(effect: "only an ordering constraint with kind=Mandatory restarts dependent resources") {
+                pair, parent, _ in
                 let isSaid = parent?.name == "meta_attributes" && pair["name"] == "restart-type"
                 return isSaid && pair["value"]?.lowercased() == "restart"
             },

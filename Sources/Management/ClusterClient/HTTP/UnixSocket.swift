@@ -32,7 +32,8 @@ package struct UnixSocket: ~Copyable {
             throw RequestFailure(
                 isForbidden ? .forbidden : .notRunning,
                 isForbidden
-                    ? "this user is not permitted to connect to \(path)" : "cannot connect to the daemon at \(path): \(reason(code))")
+                    ? "this user is not permitted to connect to \(path)"
+                    : "cannot connect to the daemon at \(path): \(reason(code))")
         }
         return descriptor
     }

@@ -94,7 +94,8 @@ struct AlterationCandidates {
             if isUninfluential {
                 result.append(
                     Alteration(
-                        .setInfluence(id), "influence", id, "if colocation constraint \(id) had influence=true", weight: 2))
+                        .setInfluence(id), "influence", id, "if colocation constraint \(id) had influence=true",
+                        weight: 2))
             }
             return result
         }
@@ -192,7 +193,8 @@ struct AlterationCandidates {
                     command: "crm resource manage \(name)", weight: far))
             result.append(
                 Alteration(
-                    .setMeta(name, "maintenance", "false"), "maintenance", name, "if \(name) were not in maintenance mode",
+                    .setMeta(name, "maintenance", "false"), "maintenance", name,
+                    "if \(name) were not in maintenance mode",
                     command: "crm resource maintenance \(name) off", weight: far))
         }
         if resource.threshold < .infinity, resource.threshold > .zero {
@@ -217,7 +219,8 @@ struct AlterationCandidates {
                 result.append(
                     Alteration(
                         .removeNodeAttributes(node.name, ["maintenance"]), "maintenance", node.name,
-                        "if \(node.name) were not in maintenance mode", command: "crm node ready \(node.name)", weight: 0))
+                        "if \(node.name) were not in maintenance mode", command: "crm node ready \(node.name)",
+                        weight: 0))
             }
             if !node.isRemote, !state.isDisjoint(with: [.unclean, .pending, .shutdown]) || !state.contains(.online) {
                 result.append(

@@ -269,7 +269,8 @@ package struct TransitionPicture {
         text.add(
             "text", ["x": "16", "y": "46", "font-size": "11", "fill": "#4a5563"],
             content:
-                "\(count) action\(count == 1 ? "" : "s"), run from left to right; an arrow points to the action that has to wait")
+                "\(count) action\(count == 1 ? "" : "s"), run from left to right; an arrow points to the action that has to wait"
+        )
         drawLanes(&text)
         for index in boxes.indices { for input in inputs[index] { drawEdge(from: input, to: index, &text) } }
         for box in boxes { draw(box, &text) }

@@ -114,14 +114,18 @@ struct ExplainedCluster {
         if mentionsQuorum, !cluster.isQuorate, cluster.quorumPolicy != "ignore" {
             result.append(
                 "This partition has no quorum. With no-quorum-policy=\(cluster.quorumPolicy), "
-                    + (cluster.quorumPolicy == "freeze" ? "no additional resources are started" : "resources that require quorum cannot run")
+                    + (cluster.quorumPolicy == "freeze"
+                        ? "no additional resources are started" : "resources that require quorum cannot run")
                     + ". To see the votes, run: corosync-quorumtool -s (the log shows what the node is waiting for)")
         }
-        if cluster.isInMaintenance { result.append("maintenance-mode is enabled, so the cluster is not managing any resources") }
+        if cluster.isInMaintenance {
+            result.append("maintenance-mode is enabled, so the cluster is not managing any resources")
+        }
         if cluster.stopsAll { result.append("stop-all-resources is enabled, so all resources will be stopped") }
         if cluster.isFencingEnabled, !cluster.hasFencing {
             result.append(
-                "No fence device is configured, so no resources are started or stopped. To configure fencing, run: crm fencing setup")
+                "No fence device is configured, so no resources are started or stopped. To configure fencing, run: crm fencing setup"
+            )
         }
         for action in ledger.actions where action.task == "stonith" && action.isRequired && action.detail != "on" {
             guard let node = action.node, let reason = action.reason else { continue }

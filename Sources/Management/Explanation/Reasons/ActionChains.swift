@@ -120,7 +120,9 @@ extension Reasoning {
         }
         let (my, their) = (cluster.names(mine), cluster.names(theirs))
         if let id = cluster.configuration.constraint("rsc_order", my, their) { return " (ordering constraint \(id))" }
-        if let id = cluster.configuration.constraint("rsc_colocation", my, their) { return " (colocation constraint \(id))" }
+        if let id = cluster.configuration.constraint("rsc_colocation", my, their) {
+            return " (colocation constraint \(id))"
+        }
         let shared = Set(cluster.lineage(mine)).intersection(cluster.lineage(theirs))
         if let whole = shared.min(), cluster.ledger.resources[whole].kind == .group {
             return " (in the same group)"

@@ -110,15 +110,21 @@ extension Reasoning {
     /// Explains why a migratable resource is stopped and started instead of migrated live.
     private func whyNotLive(_ current: Int) -> [String] {
         let nodes = cluster.ledger.nodes
-        if nodes[current].state.contains(.unclean) { return ["It cannot migrate live because \(cluster.nodeName(current)) is unclean."] }
+        if nodes[current].state.contains(.unclean) {
+            return ["It cannot migrate live because \(cluster.nodeName(current)) is unclean."]
+        }
         if resource.state.contains(.failed) { return ["It cannot migrate live because it has failed."] }
         for task in ["start", "stop"] {
             if let action = planned(task), let other = action.unmigratableBy {
                 if cluster.ledger.actions[other].resource == index {
-                    return interruptedMigration.map { ["It cannot migrate live because \($0.prefix(1).lowercased() + $0.dropFirst())"] }
+                    return interruptedMigration.map {
+                        ["It cannot migrate live because \($0.prefix(1).lowercased() + $0.dropFirst())"]
+                    }
                         ?? []
                 }
-                return ["It cannot migrate live because of \(describe(cluster.ledger.actions[other]))\(link(action, other))."]
+                return [
+                    "It cannot migrate live because of \(describe(cluster.ledger.actions[other]))\(link(action, other))."
+                ]
             }
         }
         return []
@@ -153,7 +159,9 @@ extension Reasoning {
     private func restartReasons(_ outcome: Outcome) -> [String] {
         var result: [String] = []
         if resource.activeNodes.count > 1 {
-            result.append("It is active on \(resource.activeNodes.count) nodes, so it will be stopped on all of them and then started on one.")
+            result.append(
+                "It is active on \(resource.activeNodes.count) nodes, so it will be stopped on all of them and then started on one."
+            )
         }
         if outcome == .recovers || resource.state.contains(.failed), let node = current,
             let failure = failureThere(node)
@@ -201,7 +209,9 @@ extension Reasoning {
 
 /// Short verb phrases that describe an outcome.
 enum SubjectText {
-    static func verb(_ outcome: Outcome, _ reasoning: Reasoning, _ cluster: ExplainedCluster, modal: String = "will") -> String {
+    static func verb(_ outcome: Outcome, _ reasoning: Reasoning, _ cluster: ExplainedCluster, modal: String = "will")
+        -> String
+    {
         let to = reasoning.next.map { " to \(cluster.nodeName($0))" } ?? ""
         let at = (reasoning.next ?? reasoning.current).map { " on \(cluster.nodeName($0))" } ?? ""
         let from = reasoning.current.map { " on \(cluster.nodeName($0))" } ?? ""

@@ -14,13 +14,16 @@ extension Reasoning {
             let place = action.node.map { " on \(cluster.nodeName($0))" } ?? ""
             switch action.task {
             case "cancel":
-                result.append("Its recurring \(action.detail ?? "monitor") (every \(interval(action)))\(place) will be cancelled\(why(action)).")
+                result.append(
+                    "Its recurring \(action.detail ?? "monitor") (every \(interval(action)))\(place) will be cancelled\(why(action))."
+                )
             case "delete", "lrm_delete": result.append("Its operation history\(place) will be cleared\(why(action)).")
             case "clear_failcount": result.append("Its fail count\(place) will be cleared\(why(action)).")
             default:
                 // A monitor that follows a start needs no explanation.
                 guard action.interval > 0, !starts.contains(action.node) else { continue }
-                result.append("Its recurring \(action.task) (every \(interval(action)))\(place) will be started\(why(action)).")
+                result.append(
+                    "Its recurring \(action.task) (every \(interval(action)))\(place) will be started\(why(action)).")
             }
         }
         return result
@@ -56,6 +59,7 @@ extension Reasoning {
 
     private func monitorReason(_ action: Ledger.Action) -> String {
         if action.node != next { return " because it is configured for the Stopped role" }
-        return action.requiredBy != nil ? " because the action before it is being repeated" : " because it is not active there yet"
+        return action.requiredBy != nil
+            ? " because the action before it is being repeated" : " because it is not active there yet"
     }
 }

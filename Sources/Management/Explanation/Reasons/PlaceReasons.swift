@@ -24,7 +24,8 @@ extension Reasoning {
                 cluster.history.failures(of: resource.id, on: cluster.nodeName($0))
             }
             let what =
-                failures.last.map { "its \($0.text) on \($0.node)" } ?? "it has failed or is active on more than one node"
+                failures.last.map { "its \($0.text) on \($0.node)" }
+                ?? "it has failed or is active on more than one node"
             return "It is blocked because \(what). The cluster will not act on it until it is cleaned up."
         }
         if cluster.ledger.cluster.isInMaintenance {
@@ -178,7 +179,8 @@ extension Reasoning {
         let hasOthers = cluster.ledger.nodeOrder.contains { $0 != current && cluster.ledger.nodes[$0].host == nil }
         var result: [String] = []
         switch (here, common) {
-        case (let here?, let common?) where hasOthers: result.append("\(here), and no other node can run it: \(common).")
+        case (let here?, let common?) where hasOthers:
+            result.append("\(here), and no other node can run it: \(common).")
         case (let here?, _) where !hasOthers || rest.isEmpty: result.append("\(here), and there is no other node.")
         case (let here?, _): result.append("\(here), and no other node can run it.")
         case (nil, let common?): result.append("It cannot run on any node: \(common).")

@@ -24,7 +24,9 @@ extension Reasoning {
         let made = terms.isEmpty ? "" : " (\(terms.map(Self.signed).joined(separator: ", ")))"
         if resource.nextRole == .promoted {
             if priority.isInfinite {
-                return ["It is promoted\(terms.first.map { ": \($0.text)" } ?? " because it is unmanaged and was already promoted")."]
+                return [
+                    "It is promoted\(terms.first.map { ": \($0.text)" } ?? " because it is unmanaged and was already promoted")."
+                ]
             }
             return [
                 "It is promoted because its promotion priority (\(priority)) is the highest"
@@ -105,7 +107,8 @@ extension Reasoning {
         {
             return "It is not promoted: \(reason)."
         }
-        return "It is not promoted because its node already has as many promoted instances as promoted-node-max allows\(made)."
+        return
+            "It is not promoted because its node already has as many promoted instances as promoted-node-max allows\(made)."
     }
 
     /// Returns a `target-role` setting that prevents promotion, if there is one.

@@ -130,7 +130,8 @@ struct Reasoning {
             guard resource.nextRole == .promoted else { return "will start on \(to)" }
             return "will start on \(to)" + (unpromoted == nil ? " and be promoted" : ", but cannot be promoted yet")
         case .stops: return "will stop on \(places)"
-        case .moves: return (resource.state.contains(.failed) ? "has failed and " : "") + "will move from \(places) to \(to)"
+        case .moves:
+            return (resource.state.contains(.failed) ? "has failed and " : "") + "will move from \(places) to \(to)"
         case .migrates: return "will migrate live from \(from) to \(to)"
         case .completesMigration:
             let source = planned("stop")?.node.map(cluster.nodeName) ?? "?"
@@ -236,7 +237,8 @@ struct Reasoning {
         }
         let name = cluster.nodeName(next)
         if score < best {
-            return best.isInfinite ? "lower score than \(name) (INFINITY)" : "score is \(best.value - score.value) lower than on \(name)"
+            return best.isInfinite
+                ? "lower score than \(name) (INFINITY)" : "score is \(best.value - score.value) lower than on \(name)"
         }
         if choice?.rule == .stays { return "equal score, but it is already running on \(name)" }
         if choice?.rule == .capacity { return "equal score, but less free capacity" }

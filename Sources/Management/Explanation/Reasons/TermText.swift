@@ -97,7 +97,9 @@ extension ExplainedCluster {
         let primary = ledger.resources[colocation.primary]
         let place: String
         if primary.kind == .primitive {
-            place = primary.assigned.map { ", which is assigned to \(nodeName($0))" } ?? ", which is not assigned to any node"
+            place =
+                primary.assigned.map { ", which is assigned to \(nodeName($0))" }
+                ?? ", which is not assigned to any node"
         } else if colocation.score.isInfinite, amount < .zero {
             let isPromoted = colocation.primaryRole == .promoted
             let names = hosts(of: colocation.primary, promotedOnly: isPromoted).map(nodeName)
@@ -119,7 +121,8 @@ extension ExplainedCluster {
             ? "must run with \(other)\(place)"
             : colocation.score.isMinusInfinite
                 ? "must not run with \(other)\(place)"
-                : colocation.score > .zero ? "prefers to run with \(other)\(place)" : "prefers not to run with \(other)\(place)"
+                : colocation.score > .zero
+                    ? "prefers to run with \(other)\(place)" : "prefers not to run with \(other)\(place)"
         return colocation.id.hasPrefix("#") ? relation : "\(relation) (colocation constraint \(colocation.id))"
     }
 
@@ -144,7 +147,8 @@ extension ExplainedCluster {
         let name = self.name(source)
         let via =
             colocation.id == "#group-members"
-            ? "in the same group" : colocation.id.hasPrefix("#") ? "implicit colocation" : "colocation constraint \(colocation.id)"
+            ? "in the same group"
+            : colocation.id.hasPrefix("#") ? "implicit colocation" : "colocation constraint \(colocation.id)"
         let opinion: String
         if colocation.score < .zero {
             opinion =
@@ -206,7 +210,8 @@ extension ExplainedCluster {
         switch kind {
         case .stop: return "\(what ?? "its stop failed") there"
         case .hardError: return "\(what ?? "an operation failed") there, a hard error that bans it from that node"
-        case .fatalError: return anywhere(resource) ?? "an operation failed with a fatal error, which bans it from all nodes"
+        case .fatalError:
+            return anywhere(resource) ?? "an operation failed with a fatal error, which bans it from all nodes"
         case .maskedProbe: return "\(what ?? "its probe failed") there"
         case .banned: return "\(what ?? "an operation failed") there (on-fail)"
         case .stopped: return (anywhere(resource) ?? "an operation failed") + " (on-fail=stop)"

@@ -51,7 +51,8 @@ package struct ExplanationText {
             lines += wrapped("It is placed with \(leader), the previous group member.", indent: 2, hanging: 4)
         } else if !subject.place.isEmpty {
             lines.append("")
-            lines += section(subject.candidates.contains { $0.isChosen } ? "Why this node" : "Why it cannot run", subject.place)
+            lines += section(
+                subject.candidates.contains { $0.isChosen } ? "Why this node" : "Why it cannot run", subject.place)
         }
         // Do not repeat that a group member only follows the previous member.
         let isOnlyFollowing = isFollower && subject.actions.count == 1 && subject.actions[0].contains(": follows ")
@@ -133,7 +134,9 @@ package struct ExplanationText {
         for alteration in explanation.alterations {
             title(heading)
             var text = "• \(capitalised(alteration.text)), \(alteration.result)."
-            if let threshold = alteration.threshold { text += " Changing its score to \(threshold) would have the same effect." }
+            if let threshold = alteration.threshold {
+                text += " Changing its score to \(threshold) would have the same effect."
+            }
             lines += wrapped(text, indent: 2, hanging: 4)
             if let command = alteration.command { lines.append("      " + style(command, .quiet)) }
         }
@@ -154,13 +157,15 @@ package struct ExplanationText {
                     explanation.resource.split(separator: ":").first.map(String.init) == preference.resource
                     ? "it" : preference.resource
                 lines += wrapped(
-                    "• Giving \(owner) an additional location score of \(score) on \(preference.node) would move it there.", indent: 2,
+                    "• Giving \(owner) an additional location score of \(score) on \(preference.node) would move it there.",
+                    indent: 2,
                     hanging: 4)
                 lines.append(
                     "      " + style("crm resource move \(preference.resource) \(preference.node)", .quiet))
             } else {
                 lines += wrapped(
-                    "• No location score would move it to \(preference.node), not even INFINITY.", indent: 2, hanging: 4)
+                    "• No location score would move it to \(preference.node), not even INFINITY.", indent: 2, hanging: 4
+                )
             }
         }
         return lines

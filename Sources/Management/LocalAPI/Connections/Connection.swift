@@ -163,7 +163,9 @@ extension Connection {
         guard let identity = identity(head) else {
             return refuse(
                 RouteFailure(
-                    403, "forbidden", "permission denied: only root, the daemon's user and members of group \(table.settings.group) may use the cluster"))
+                    403, "forbidden",
+                    "permission denied: only root, the daemon's user and members of group \(table.settings.group) may use the cluster"
+                ))
         }
         request = Request(head: head, identity: identity)
         guard let expectation = head.values("expect").first, !isOldVersion else { return }

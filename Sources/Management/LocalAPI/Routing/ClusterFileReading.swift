@@ -28,7 +28,9 @@ enum ClusterFileReading {
         let json = try JSON(requestBody: body)
         switch part {
         case "name":
-            guard let name = json["name"]?.string, isWord(name) else { throw .invalid("\"name\": expected a name without spaces") }
+            guard let name = json["name"]?.string, isWord(name) else {
+                throw .invalid("\"name\": expected a name without spaces")
+            }
             return ClusterFileChange(.setName(name), basis: try basis(json))
         case "key":
             guard let key = json["key"]?.string.flatMap(HexText.bytes), (128...4096).contains(key.count) else {

@@ -40,7 +40,8 @@ extension ConstraintReader {
         guard let text = element["rsc-pattern"] else { return }
         guard let pattern = ResourcePattern(text) else {
             notes.complain(
-                "Ignoring constraint \(element.id ?? "") because \(text.trimmingPrefix("!")) is not a valid regular expression")
+                "Ignoring constraint \(element.id ?? "") because \(text.trimmingPrefix("!")) is not a valid regular expression"
+            )
             return
         }
         for resource in placement.topLevel {

@@ -77,10 +77,10 @@ private let web = "<primitive id='web' class='ocf' provider='heartbeat' type='ap
     @Test(arguments: [
         ("<primitive id='a' class='ocf' type='Dummy'/>", "a", "primitive id=\"a\" has no provider"),
         ("<primitive id='a' class='odd' type='x'/>", "a", "class=\"odd\": expected ocf, lsb"),
-        ("<primitive id='1a' class='lsb' type='x'/>", "1a", "id=\"1a\": expected a name that begins with a letter"),
+        ("<primitive id='1a' class='lsb' type='x'/>", "1a", "id=\"1a\": expected a name that starts with a letter"),
         (
             "<primitive id='a' class='lsb' type='x' colour='red'/>", "a",
-            "an attribute colour, which pacemaker-3.9 does not have there"
+            "an attribute colour, which schema pacemaker-3.9 does not allow there"
         ),
         (
             "<primitive id='a' class='lsb' type='x'><op id='o' name='monitor' interval='1'/></primitive>", "o",
@@ -92,12 +92,12 @@ private let web = "<primitive id='web' class='ocf' provider='heartbeat' type='ap
             "op id=\"o\" has no interval"
         ),
         ("<group id='g'/>", "g", "group id=\"g\" has no primitive"),
-        ("<clone id='c'/>", "c", "clone id=\"c\" has none of primitive, group"),
+        ("<clone id='c'/>", "c", "clone id=\"c\" has none of these, but needs one: primitive, group"),
         (
             "<primitive id='a' class='lsb' type='x'/>\n<primitive id='a' class='lsb' type='x'/>", "a",
-            "primitive id=\"a\" has the id of another element, a primitive"
+            "primitive id=\"a\" has the same id as another element (primitive)"
         ),
-        ("<machine id='m'/>", "m", "machine id=\"m\" is not allowed in resources by pacemaker-3.9"),
+        ("<machine id='m'/>", "m", "machine id=\"m\" is not allowed in resources by schema pacemaker-3.9"),
     ])
     func breachesAreNamed(_ resources: String, _ id: String, _ words: String) {
         #expect { try cib(resources: resources).validate() } throws: { error in

@@ -30,7 +30,7 @@ private let base = """
         ("<rsc_colocation id='c' rsc='a' with-rsc='n1-x'/>", "n1-x"),
         ("<rsc_order id='o' first='a' then='ghost'/>", "then=\"ghost\""),
         ("<rsc_order id='o'><resource_set id='s'><resource_ref id='ghost'/></resource_set></rsc_order>", "ghost"),
-        ("<rsc_location id='a' rsc='a' node='n1' score='1'/>", "id of another element"),
+        ("<rsc_location id='a' rsc='a' node='n1' score='1'/>", "same id as another element"),
     ])
     func constraintsLeadSomewhere(_ constraints: String, _ words: String) {
         let problems = cib(resources: base, constraints: constraints, nodes: "<node id='1' uname='n1'/>").verify()
@@ -54,7 +54,7 @@ private let base = """
         ),
         (
             "<primitive id='b' class='lsb' type='x'><operations><op id='o' name='monitor' interval='60'/><op id='p' name='monitor' interval='1min'/></operations></primitive>",
-            "name and interval of another"
+            "name and interval as another"
         ),
         (
             "<primitive id='b' class='lsb' type='x'><meta_attributes id='m'><nvpair id='n' name='target-role' value='Running'/></meta_attributes></primitive>",

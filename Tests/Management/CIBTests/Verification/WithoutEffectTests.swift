@@ -14,8 +14,8 @@ import XMLTree
     }
 
     @Test(arguments: [
-        ("stonit-enabled", "did you mean stonith-enabled?"), ("maintenance_mode", "did you mean maintenance-mode?"),
-        ("no-qorum-policy", "did you mean no-quorum-policy?"), ("my-own", "there is no such cluster option"),
+        ("stonit-enabled", "Did you mean stonith-enabled?"), ("maintenance_mode", "Did you mean maintenance-mode?"),
+        ("no-qorum-policy", "Did you mean no-quorum-policy?"), ("my-own", "there is no such cluster option"),
     ])
     func optionsThatDoNotExistAreNamed(name: String, words: String) throws {
         let said = try said(of: options(name, "false"))
@@ -62,7 +62,7 @@ import XMLTree
     ])
     func whatWasMeantIsSaidEverywhere(part: String, meant: String) throws {
         let said = try said(of: part)
-        #expect(said.count == 1 && said.first?.contains("did you mean \(meant)") == true, "\(said)")
+        #expect(said.count == 1 && said.first?.contains("Did you mean \(meant)") == true, "\(said)")
     }
 
     @Test(arguments: [
@@ -76,7 +76,8 @@ import XMLTree
     }
 
     @Test(arguments: [
-        ("stonith-watchdog-timeout", "10s", "NOT taken"), ("election-timeout", "1min", "no elections"),
+        ("stonith-watchdog-timeout", "10s", "NOT assumed to be fenced"),
+        ("election-timeout", "1min", "without an election"),
     ])
     func optionsThatNothingCarriesOutAreNamed(name: String, value: String, words: String) throws {
         let said = try said(of: options(name, value))
@@ -92,15 +93,15 @@ import XMLTree
     @Test(arguments: [
         ("<primitive id='p' class='nagios' type='check_tcp'/>", "primitive id=\"p\""),
         ("<primitive id='p' class='upstart' type='ssh'/>", "primitive id=\"p\""),
-        ("<cib remote-tls-port='9898'/>", "remote-tls-port of cib"),
-        ("<cib remote-clear-port='9898'/>", "remote-clear-port of cib"),
-        ("<date_spec id='d' moon='1'/>", "moon of date_spec"),
-        ("<duration id='d' weekdays='1'/>", "weekdays of duration"),
+        ("<cib remote-tls-port='9898'/>", "remote-tls-port in cib"),
+        ("<cib remote-clear-port='9898'/>", "remote-clear-port in cib"),
+        ("<date_spec id='d' moon='1'/>", "moon in date_spec"),
+        ("<duration id='d' weekdays='1'/>", "weekdays in duration"),
         (
             "<meta_attributes id='m'><nvpair id='r' name='restart-type' value='restart'/></meta_attributes>",
             "restart-type=\"restart\" has no effect"
         ),
-        ("<bundle id='b'><rkt image='i'/></bundle>", "rkt of bundle id=\"b\" has no effect"),
+        ("<bundle id='b'><rkt image='i'/></bundle>", "rkt in bundle id=\"b\" has no effect"),
         ("<fencing-level id='l' target='n1' index='10' devices='f'/>", "fencing-level id=\"l\" has no effect"),
         (
             "<op_defaults><meta_attributes id='m'><nvpair id='i' name='interval' value='1s'/></meta_attributes></op_defaults>",
@@ -112,11 +113,11 @@ import XMLTree
         ),
         (
             "<op id='o' name='monitor' interval='1s'><meta_attributes id='m'><nvpair id='i' name='requires' value='nothing'/></meta_attributes></op>",
-            "it is a meta-attribute of the resource"
+            "it must be set as a meta-attribute of the resource"
         ),
         (
             "<op_defaults><meta_attributes id='m'><nvpair id='i' name='role_after_failure' value='Stopped'/></meta_attributes></op_defaults>",
-            "no such meta-attribute"
+            "no such operation meta-attribute"
         ),
         (
             "<node id='1' uname='a'><instance_attributes id='m'><nvpair id='i' name='resource-discovery-enabled' value='0'/></instance_attributes></node>",
@@ -144,14 +145,14 @@ import XMLTree
         }
         let misspelt = "<nvpair id='s' name='stonit-enabled' value='false'/>"
         let changes: [(CIBOperation, String)] = [
-            (.modify(try XMLElement(parsing: "<nvpair id='o' value='10s'/>")), "NOT taken"),
-            (.create(try XMLElement(parsing: misspelt), in: .xpath(set)), "did you mean stonith-enabled"),
-            (try patch("create", set, misspelt), "did you mean stonith-enabled"),
+            (.modify(try XMLElement(parsing: "<nvpair id='o' value='10s'/>")), "NOT assumed to be fenced"),
+            (.create(try XMLElement(parsing: misspelt), in: .xpath(set)), "Did you mean stonith-enabled"),
+            (try patch("create", set, misspelt), "Did you mean stonith-enabled"),
             (
                 try patch(
                     "modify", set + "/nvpair[@id='o']",
                     "<change-list><change-attr operation='set' name='value' value='10s'/></change-list>"),
-                "NOT taken"
+                "NOT assumed to be fenced"
             ),
         ]
         for (change, words) in changes {

@@ -33,7 +33,9 @@ extension ByteWriter {
 
 extension ByteReader {
     package mutating func readElement(depth: Int = 0) throws(DecodingFailure) -> XMLElement {
-        guard depth < XMLLimits.depth else { throw failure("elements are nested more than \(XMLLimits.depth) levels deep") }
+        guard depth < XMLLimits.depth else {
+            throw failure("elements are nested more than \(XMLLimits.depth) levels deep")
+        }
         let name = try readName()
         let text = try readText()
         let mark = try read(UInt32.self)

@@ -84,7 +84,8 @@ struct GrammarPattern {
             let lacks = begun.map { $0.lack(of: element) }
             if lacks.contains(nil) { continue }
             if let lack = lacks.first { return lack }
-            return "none of these, but needs one: " + alternatives.map { $0.needed.joined(separator: " with ") }.joined(separator: ", ")
+            return "none of these, but needs one: "
+                + alternatives.map { $0.needed.joined(separator: " with ") }.joined(separator: ", ")
         }
         return nil
     }

@@ -52,7 +52,8 @@ struct SchemaExplanation {
         for attribute in element.attributes {
             guard let allowed = pattern.attributes.first(where: { $0.name == attribute.name }) else {
                 let names = pattern.attributes.map(\.name).sorted().joined(separator: ", ")
-                return "\(element.title) has an attribute \(attribute.name), which schema \(version) does not allow there: "
+                return
+                    "\(element.title) has an attribute \(attribute.name), which schema \(version) does not allow there: "
                     + "expected \(names)"
             }
             let values = allowed.values.map { GrammarValue($0, defines: defines) }

@@ -62,10 +62,12 @@ enum ConstraintUpgradeTo4 {
         let id = location.id ?? ""
         if let node = location["node"], !members.contains(node) {
             warnings.append(
-                "\(id) no longer has any effect: a location constraint with a lifetime cannot refer to a guest or remote node")
+                "\(id) no longer has any effect: a location constraint with a lifetime cannot refer to a guest or remote node"
+            )
         }
         if let discovery = location["resource-discovery"], discovery != "always" {
-            warnings.append("resource-discovery=\(discovery) in \(id) now applies even outside the constraint's lifetime")
+            warnings.append(
+                "resource-discovery=\(discovery) in \(id) now applies even outside the constraint's lifetime")
         }
         var result = location
         let own = location.child("rule") ?? nodeRule(of: location)

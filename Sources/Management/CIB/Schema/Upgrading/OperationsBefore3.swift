@@ -68,7 +68,9 @@ struct OperationsBefore3 {
     }
 
     private mutating func dropped(_ operation: XMLElement) {
-        warnings.append("\"requires\" in operation \(operation.id ?? "") is dropped: it only applies to start and promote operations")
+        warnings.append(
+            "\"requires\" in operation \(operation.id ?? "") is dropped: it only applies to start and promote operations"
+        )
     }
 
     // MARK: - Rewriting operations

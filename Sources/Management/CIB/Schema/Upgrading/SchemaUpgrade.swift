@@ -20,7 +20,8 @@ package struct SchemaUpgrade: Sendable {
         guard let first = check.oldestConforming(from: stated) else {
             let version = stated ?? SchemaVersion(named: CIBDocument.defaultSchema) ?? .newest
             throw check.violation(of: version) ?? check.danglingReference(version)
-                ?? CIBFailure(.schemaViolation, "the CIB does not validate against any known schema", line: Int(root.line))
+                ?? CIBFailure(
+                    .schemaViolation, "the CIB does not validate against any known schema", line: Int(root.line))
         }
         self.root = root
         version = first
