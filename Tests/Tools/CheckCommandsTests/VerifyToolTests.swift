@@ -56,7 +56,7 @@ private let faulty = "crm_verify: Errors found during check: config not valid\n"
         ),
         (
             cib(resources: web, constraints: "<rsc_location id='l' rsc='web' node='n1' score='much'/>"),
-            "cib.xml:5: rsc_location id=\"l\" has score=\"much\": expected a whole number, INFINITY, +INFINITY or -INFINITY",
+            "cib.xml:5: rsc_location id=\"l\" has score=\"much\": expected an integer, INFINITY, +INFINITY or -INFINITY",
             true
         ),
         (
