@@ -42,9 +42,9 @@ gives 78 "xml.xml:2: parser error : $end" ./crm_verify -V -x xml.xml
 gives 65 "Could not read input XML: xml.xml: line 2: $end" ./crm_simulate -R -x xml.xml
 gives 78 'schema.xml:4: machine id="m" is not allowed in resources' ./crm_verify -V -x schema.xml
 gives 78 'schema.xml: line 4: machine id="m" is not allowed' ./crm_simulate -R -x schema.xml
-gives 78 'reference.xml:5: rsc_location id="l" names rsc="ghost", which does not exist' ./crm_verify -V -x reference.xml
-gives 78 'line 5: rsc_location id="l" names rsc="ghost"' ./crm_simulate -R -x reference.xml
-gives 78 'score.xml:5: rsc_location id="l" has score="much": expected a whole number' ./crm_verify -V -x score.xml
+gives 78 'reference.xml:5: rsc_location id="l" refers to rsc="ghost", which does not exist' ./crm_verify -V -x reference.xml
+gives 78 'line 5: rsc_location id="l" refers to rsc="ghost"' ./crm_simulate -R -x reference.xml
+gives 78 'score.xml:5: rsc_location id="l" has score="much": expected an integer' ./crm_verify -V -x score.xml
 gives 78 'line 5: rsc_location id="l" has score="much"' ./crm_simulate -R -x score.xml
 gives 0 "'soon' is not a valid ISO 8601 date/time specification" ./crm_verify -V -x date.xml
 gives 0 'Transition Summary:' ./crm_simulate -R -x date.xml

@@ -1,9 +1,9 @@
 import TransitionGraph
 
-/// Decides where every resource should be and what must be done to bring it there.
+/// Decides where every resource should run and which actions get it there.
 ///
-/// A pure function: the same document and time give the same graph, on every node. Total: whatever the document holds,
-/// it returns, with `notices` for what could not be understood.
+/// This is a pure function: the same CIB and time give the same graph on every node. It returns a result for any CIB,
+/// and reports the parts that it cannot use in `notices`.
 package func schedule(_ input: SchedulerInput) -> SchedulerOutput {
     var notes = Notes(input)
     let cluster: ClusterState = readCluster(input, &notes)
@@ -15,7 +15,7 @@ package func schedule(_ input: SchedulerInput) -> SchedulerOutput {
     return report(cluster, plan, graph, notes)
 }
 
-/// Reads only the present state of a cluster, as status commands show it.
+/// Reads only the current state of a cluster, as the status commands show it.
 package func readClusterStatus(_ input: SchedulerInput) -> ClusterStatus {
     var notes = Notes(input)
     return clusterStatus(of: readCluster(input, &notes), notes)

@@ -1,13 +1,13 @@
 package import ClusterTypes
 package import XMLTree
 
-/// Everything a schedule depends on: same input, same output.
+/// The complete input of a scheduler run. The same input always gives the same output.
 package struct SchedulerInput: Sendable {
-    /// The whole document: the `cib` element with `configuration` and `status`.
+    /// The `cib` element, including `configuration` and `status`.
     package var cib: XMLElement
-    /// The time at which rules and failure timeouts are judged.
+    /// The time at which rules and failure timeouts are evaluated.
     package var now: WallTime
-    /// Seconds east of UTC: the zone in which rules name hours and days, and of times that name none. Default 0.
+    /// The local time zone in seconds east of UTC, used for rules and for times without a zone. The default is 0.
     package var utcOffset: Int64 = 0
     package var options: SchedulerOptions
 
@@ -18,32 +18,35 @@ package struct SchedulerInput: Sendable {
     }
 }
 
-/// What the caller may choose beyond the document.
+/// Scheduler options that do not come from the CIB.
 package struct SchedulerOptions: Sendable, Equatable {
-    /// The number the graph carries as `transition_id`.
+    /// The graph's `transition_id`.
     package var transitionID: Int
-    /// Records each contribution to each decision in `SchedulerOutput.ledger`.
+    /// Whether to record the reasons for every decision in `SchedulerOutput.ledger`.
     package var explains: Bool
-    /// Fills `SchedulerOutput.scores`; off by default because the lines cost more than the placement itself.
+    /// Whether to fill `SchedulerOutput.scores`. This is off by default, because formatting the lines costs more than
+    /// placement itself.
     package var collectsScores: Bool
 
-    /// Adds capacities and what is taken from them to `SchedulerOutput.scores`.
+    /// Whether to add node capacities and resource utilization to `SchedulerOutput.scores`.
     package var collectsUtilization: Bool
 
-    /// Fills `SchedulerOutput.status`.
+    /// Whether to fill `SchedulerOutput.status`.
     package var reportsStatus: Bool
 
-    /// Fills the parts of a status that are shown on request only, as `ClusterStatus` names them.
+    /// Whether to fill the parts of `ClusterStatus` that are shown only on request.
     package var reportsDetails: Bool
 
-    /// Fills `SchedulerOutput.pictured`.
+    /// Whether to fill `SchedulerOutput.pictured`.
     package var picturesGraph: Bool
 
-    /// Trusts digests that leave secret parameters out: for documents whose secrets were blanked, as simulations get.
+    /// Whether the CIB's secrets were masked, as is common for simulations. If so, the digests without private
+    /// parameters are used.
     package var isSanitized: Bool
 
-    /// Decides as the incumbent does also where that leads nowhere, as docs/differences.md lists it: for comparisons. Actions
-    /// that can never run stay in the graph, former records hide present ones, and actions go through dead hosts.
+    /// Whether to reproduce Pacemaker's behavior even where it prevents progress, for comparison tests (see
+    /// docs/differences.md). Actions that can never run stay in the graph, stale history hides current history, and
+    /// actions are routed through dead hosts.
     package var repeatsIncumbent = false
 
     package init(

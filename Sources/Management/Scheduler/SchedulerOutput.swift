@@ -2,36 +2,38 @@ package import ClusterTypes
 package import TransitionGraph
 package import XMLTree
 
-/// What a schedule decided.
+/// The result of a scheduler run.
 package struct SchedulerOutput: Sendable {
-    /// Where every resource instance should be, in the document's order.
+    /// The assigned node and role of every resource instance, in configuration order.
     package var placement: [PlacedResource]
-    /// The actions that lead there.
+    /// The actions needed to reach that placement.
     package var graph: TransitionGraph
-    /// What changes, as people read it.
+    /// A human-readable summary of the changes.
     package var summary: TransitionSummary
-    /// The scores each resource had on each node and what was left of capacities, in the order they came to be; empty
-    /// unless asked for.
+    /// Each resource's score on each node and the remaining capacities, in the order they were computed. Empty unless
+    /// requested.
     package var scores: [ReportEntry]
-    /// The earliest time at which a rule, a failure timeout or a lock ends and the schedule may differ; `nil` when none does.
+    /// The earliest time at which a rule, failure timeout or shutdown lock may change the result, or `nil` if there is
+    /// none.
     package var recheckAt: WallTime?
-    /// The state that was found, before any decision; `nil` unless asked for.
+    /// The cluster state before any decisions, or `nil` unless requested.
     package var status: ClusterStatus?
-    /// The ids of all resources, and the names under which their histories are recorded.
+    /// The IDs and history IDs of all resources.
     package var recordedNames: Set<String>
-    /// Problems of the configuration that did not keep the rest from being scheduled.
+    /// Configuration problems that did not prevent the rest from being scheduled.
     package var notices: [SchedulerNotice]
-    /// The series in which the input is to be kept, and how many of that one: below 0 for all, `nil` where nobody says it.
+    /// The series in which to save the input. `seriesLimit` is the number of inputs to keep: negative for all, or `nil`
+    /// if it is not configured.
     package var series = InputSeries.ordinary
     package var seriesLimit: Int?
-    /// The names of nodes that are not trusted and cannot be fenced.
+    /// The names of unclean nodes that cannot be fenced.
     package var unfenceable: [String] = []
-    /// How many actions were left out of the graph because they could never run.
+    /// The number of actions omitted from the graph because they could never run.
     package var stalledCount = 0
 
-    /// Everything considered, for pictures: the actions with their names and whether they are in the graph.
+    /// All actions that were considered, with their names and whether they are in the graph, for rendering.
     package var pictured: PicturedGraph
-    /// Why all of this was decided; `nil` unless asked for.
+    /// The reasons for every decision, or `nil` unless requested.
     package var ledger: Ledger?
 
     init(
@@ -52,11 +54,11 @@ package struct SchedulerOutput: Sendable {
     }
 }
 
-/// One resource instance and the node it is to run on.
+/// A resource instance and its assigned node.
 package struct PlacedResource: Sendable, Equatable {
-    /// `web`; instances of unique clones have their number (`web:0`).
+    /// The resource ID, such as `web`. Instances of unique clones include their number (`web:0`).
     package var resource: String
-    /// The name of the chosen node; `nil` when it can or may run nowhere.
+    /// The name of the assigned node, or `nil` if the resource cannot or must not run.
     package var node: String?
     package var role: Role
 
@@ -67,9 +69,9 @@ package struct PlacedResource: Sendable, Equatable {
     }
 }
 
-/// The target or state of a resource on a node.
+/// The current or target role of a resource.
 ///
-/// - Source: Pacemaker Explained, "Roles"; the old names Slave and Master are read as unpromoted and promoted.
+/// - Source: Pacemaker Explained, "Roles". The legacy names Slave and Master are read as unpromoted and promoted.
 package enum Role: UInt8, Sendable, Comparable, CaseIterable, CustomStringConvertible {
     case unknown = 0
     case stopped = 1
@@ -79,7 +81,7 @@ package enum Role: UInt8, Sendable, Comparable, CaseIterable, CustomStringConver
 
     package static func < (left: Role, right: Role) -> Bool { left.rawValue < right.rawValue }
 
-    /// As the CIB and the incumbents' tools spell it.
+    /// The name used in the CIB and by Pacemaker's tools.
     package var description: String {
         switch self {
         case .unknown: "Unknown"
@@ -93,9 +95,9 @@ package enum Role: UInt8, Sendable, Comparable, CaseIterable, CustomStringConver
 
 /// The lines under "Transition Summary:".
 package struct TransitionSummary: Sendable, Equatable {
-    /// Each without the leading `  * `; empty when nothing changes.
+    /// The lines without the leading `  * `. Empty if nothing changes.
     package var lines: [String]
-    /// A `node_action` or `rsc_action` element a line.
+    /// One `node_action` or `rsc_action` element per line.
     package var elements: [XMLElement]
 
     package init(lines: [String] = [], elements: [XMLElement] = []) {
@@ -107,7 +109,7 @@ package struct TransitionSummary: Sendable, Equatable {
     package var text: String { lines.map { "  * \($0)\n" }.joined() }
 }
 
-/// Something in the configuration that is wrong or unusual: what, and at which element.
+/// A configuration error or warning found by the scheduler.
 package struct SchedulerNotice: Sendable, Equatable {
     package enum Severity: Sendable { case error, warning }
     package var severity: Severity

@@ -47,12 +47,12 @@ private let faulty = "crm_verify: Errors found during check: config not valid\n"
         ("<cib\n", "cib.xml:2: parser error : Couldn't find end of Start Tag cib line 1", false),
         (
             cib(resources: "<machine id='m'/>"),
-            "cib.xml:4: machine id=\"m\" is not allowed in resources by pacemaker-3.9: expected primitive, group, clone, "
-                + "master, template or bundle", true
+            "cib.xml:4: machine id=\"m\" is not allowed in resources by schema pacemaker-3.9: expected primitive, "
+                + "group, clone, master, template or bundle", true
         ),
         (
             cib(constraints: "<rsc_location id='l' rsc='ghost' node='n1' score='1'/>"),
-            "cib.xml:5: rsc_location id=\"l\" names rsc=\"ghost\", which does not exist", true
+            "cib.xml:5: rsc_location id=\"l\" refers to rsc=\"ghost\", which does not exist", true
         ),
         (
             cib(resources: web, constraints: "<rsc_location id='l' rsc='web' node='n1' score='much'/>"),

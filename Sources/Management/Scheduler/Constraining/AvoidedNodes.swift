@@ -1,9 +1,9 @@
 import ClusterTypes
 
-/// The names of the nodes that location constraints keep some resources from, by resource: where their scores together are below
-/// zero, or, in a cluster that is not symmetric, where none is.
+/// Returns, for each resource, the nodes that location constraints ban it from. These are the nodes with a negative
+/// total score and, in an asymmetric cluster, those with no score.
 ///
-/// What else moves resources, such as failures, does not count here.
+/// Other influences on placement, such as failures, are ignored.
 package func avoidedNodes(of names: [String], _ input: SchedulerInput) -> [String: [String]] {
     var notes = Notes(input)
     let state = readCluster(input, &notes)
@@ -15,7 +15,7 @@ package func avoidedNodes(of names: [String], _ input: SchedulerInput) -> [Strin
         var scores: [NodeIndex: Score] = [:]
         for location in reader.constraints.locations
         where location.resource == resource || location.resource == state.resources[resource].top {
-            // What holds for promoted instances only keeps nobody away.
+            // A constraint for the promoted role does not ban the resource itself.
             if location.role > .started { continue }
             for (node, score) in location.nodes { scores[node] = (scores[node] ?? .zero) + score }
         }

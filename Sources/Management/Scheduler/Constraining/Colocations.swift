@@ -57,7 +57,7 @@ extension ConstraintReader {
 
     // MARK: - Sets
 
-    /// Each member with the one before it; with a negative score each with all before it.
+    /// Colocates each member of a set with the previous one or, for a negative score, with all previous ones.
     private mutating func readColocationSet(_ set: XMLElement, _ outer: Score, _ id: String, _ influenceText: String?) {
         var score = outer
         if let text = set["score"] {
@@ -82,7 +82,8 @@ extension ConstraintReader {
                     if withPrevious { add(resource, previous) } else { add(previous, resource) }
                 }
             } else {
-                // Up to the one with its name: what is named by what it clones is kept apart from all, itself included.
+                // Stop at the member's own ID. A clone referenced by its primitive's ID never matches, so it is kept
+                // apart from all members, including itself.
                 for other in references.prefix(while: { $0.id != state.resources[resource].id }) {
                     if let primary = constraintResource(other.id) { add(resource, primary) }
                 }
@@ -91,7 +92,8 @@ extension ConstraintReader {
         }
     }
 
-    /// The first set depends on the second: by its first member when sequential, on the last of a sequential second.
+    /// Colocates the first set with the second. A sequential first set uses only its first member, and a sequential
+    /// second set only its last.
     private mutating func colocateSets(
         _ first: XMLElement, _ second: XMLElement, _ score: Score, _ id: String, _ influenceText: String?
     ) {
@@ -136,7 +138,7 @@ extension ConstraintReader {
         }
     }
 
-    /// Resources that must be apart: one leaves a node before the other comes.
+    /// Orders anti-colocated resources, so that one leaves a node before the other arrives.
     private mutating func orderApart(
         _ first: ResourceIndex, _ firstRole: Role, _ then: ResourceIndex, _ thenRole: Role
     ) {

@@ -1,6 +1,7 @@
 import ClusterTypes
 
-/// The second phase: what the configuration (and the nature of groups, clones …) demands, and what that makes of the present.
+/// The second phase. It reads the configured constraints, adds the implicit ones of groups, clones and bundles, and
+/// computes the initial scores.
 func readConstraints(_ state: ClusterState, _ notes: inout Notes) -> ConstraintSet {
     var reader = ConstraintReader(state: state, placement: state.present, notes: notes)
     reader.readConstraints()
@@ -22,7 +23,7 @@ struct ConstraintReader: OrderingPhase {
         _modify { yield &constraints.orderings }
     }
 
-    /// A node has to be fenced, or what fencing means for it.
+    /// Marks a node unclean and requests its fencing.
     mutating func fence(_ node: NodeIndex, because reason: String) {
         if markUnclean(node) { constraints.chores.append(.fence(node, because: reason, isPrioritised: false)) }
     }

@@ -1,6 +1,6 @@
 import ClusterTypes
 
-// What follows from the nature of each kind of resource, whatever is configured.
+// The implicit constraints of each resource type.
 
 extension ConstraintReader {
     mutating func addInternalConstraints() {
@@ -156,7 +156,7 @@ extension ConstraintReader {
     private mutating func orderMembers(_ previous: ResourceIndex, _ member: ResourceIndex, _ isPromotable: Bool) {
         order(previous, .start, member, .start, [.firstImpliesThen, .unrunnableFirstBlocks])
         order(member, .stop, previous, .stop, [.ordered, .intermediateStop])
-        // A member that is active although an earlier one is not must stop before the earlier one starts.
+        // An active member whose predecessor is inactive must stop before the predecessor starts.
         if !state.resources[member].activeNodes.isEmpty, state.resources[previous].activeNodes.isEmpty {
             order(member, .stop, previous, .start, [.thenImpliesFirst, .unrunnableFirstBlocks])
         }

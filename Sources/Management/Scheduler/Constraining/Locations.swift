@@ -132,7 +132,7 @@ extension ConstraintReader {
 
     // MARK: - Applying
 
-    /// Applies all location constraints to the score matrix, the last read first.
+    /// Applies all location constraints to the score matrix, in reverse order of reading.
     mutating func applyLocations() {
         for position in constraints.locations.indices.reversed() {
             apply(constraints.locations[position], to: constraints.locations[position].resource, counting: true)
@@ -172,7 +172,8 @@ extension ConstraintReader {
         }
     }
 
-    /// Containers and addresses take all; what runs inside only what is about its roles.
+    /// Applies a constraint to a bundle's containers and IP addresses. The bundled resource is affected only by
+    /// role-specific constraints.
     private mutating func applyToBundle(_ location: LocationConstraint, _ index: ResourceIndex, counting: Bool) {
         let traits = state.bundleTraits(index)
         for replica in traits.replicas {

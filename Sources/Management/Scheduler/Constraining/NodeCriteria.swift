@@ -1,9 +1,7 @@
 import ClusterTypes
 
-// What is known of the nodes before any choice: locks, locations, stickiness, failures.
-
 extension ConstraintReader {
-    /// Applies what is known before any choice: locks, locations, stickiness, failures.
+    /// Applies the scores that are known before placement: shutdown locks, locations, stickiness and failures.
     mutating func applyNodeCriteria() {
         if state.options.shutdownLock {
             for resource in placement.topLevel { applyShutdownLock(resource) }
@@ -70,13 +68,14 @@ extension ConstraintReader {
         }
     }
 
-    /// Keeps a resource for the node that shut down cleanly with it.
+    /// Locks a resource to the node that it was running on when that node shut down cleanly.
     private mutating func lockPrimitive(_ index: ResourceIndex) {
         let resource = state.resources[index]
         let standing = placement[index]
         if !resource.flags.isDisjoint(with: [.fenceDevice, .remoteConnection]) { return }
         if let node = standing.lockNode {
-            // It is kept until it has started there. Pacemaker computes nothing meanwhile.
+            // Keep the lock until the resource has started on that node. Pacemaker does not run the scheduler in the
+            // meantime.
             let startsThere =
                 resource.activeNodes == [node] && standing.flags.contains(.startPending)
                 && !state.input.options.repeatsIncumbent

@@ -1,14 +1,15 @@
 import ClusterTypes
 import XMLTree
 
-/// How strict an ordering is.
+/// The `kind` of an ordering constraint.
 private enum OrderingKind { case optional, mandatory, serialize }
 
-/// Which half of an ordering: the only one, the forward one, or the reverse that a stop follows.
+/// The direction of an ordering: an asymmetric one, the forward half of a symmetric one, or its reverse half for
+/// stopping.
 private enum OrderingDirection { case asymmetric, symmetric, inverse }
 
 extension OrderingPhase {
-    /// Orders whatever actions two resources have for two tasks.
+    /// Orders all actions of one resource and task before those of another.
     mutating func order(
         _ first: ResourceIndex, _ firstTask: Task, _ then: ResourceIndex, _ thenTask: Task, _ relation: Relation
     ) {
@@ -26,7 +27,7 @@ extension OrderingPhase {
 
     // MARK: - Migrations
 
-    /// Orderings of starts and stops hold for the migrations that stand in for them.
+    /// Extends an ordering of starts and stops to the migration actions that can replace them.
     private mutating func addMigrationEquivalents(_ first: OrderingEnd, _ then: OrderingEnd) {
         guard let a = first.resource, let b = then.resource, a != b, !state.isAncestor(b, of: a),
             !state.isAncestor(a, of: b)
@@ -55,7 +56,7 @@ extension OrderingPhase {
 }
 
 extension ConstraintReader {
-    /// A point of that name, which belongs to no resource; the chore makes it.
+    /// Returns an ordering end for a named action that belongs to no resource, and records the chore that creates it.
     mutating func point(_ name: String, _ chore: Chore) -> OrderingEnd {
         let task = notes.task(named: name)
         constraints.chores.append(chore, point: task)
@@ -154,7 +155,7 @@ extension ConstraintReader {
         order(then, inverseThen, first, inverseFirst, self.relation(kind, inverseFirst, .inverse))
     }
 
-    /// How many instances of a clone must be active before what comes after it; 0 for all.
+    /// Returns the number of clone instances that must be active before dependents start, or 0 for all.
     private func minimumInstances(of first: ResourceIndex, _ element: XMLElement) -> Int {
         guard state.resources[first].isClone else { return 0 }
         if let minimum = state.resources[first].meta["clone-min"] { return TextValue.integer(minimum, default: 0) }
@@ -230,7 +231,7 @@ extension ConstraintReader {
             }
             return true
         }
-        // A sequential set is entered and left at one end; which one depends on the direction.
+        // A sequential set is ordered through its first or last member only, depending on the direction.
         let isInverse = direction == .inverse
         func ends(_ members: [ResourceIndex], _ set: XMLElement, last: Bool) -> [ResourceIndex] {
             guard TextValue.isTrue(set["sequential"]) else { return members }

@@ -17,7 +17,7 @@ extension ConstraintReader {
         }
     }
 
-    /// Whether a constraint is not one whose `lifetime` is over or has not begun.
+    /// Whether a constraint is in effect now, according to its `lifetime`.
     private mutating func holdsNow(_ constraint: XMLElement) -> Bool {
         guard let lifetime = constraint.child("lifetime") else { return true }
         var evaluator = RuleEvaluator(clock: state.clock, references: state.references)
@@ -26,7 +26,7 @@ extension ConstraintReader {
         return holds
     }
 
-    /// The resource a constraint names; an id that only a history uses stands for the outermost resource around it.
+    /// Returns the resource that a constraint refers to. A history-only ID resolves to its outermost parent.
     func constraintResource(_ id: String?) -> ResourceIndex? {
         guard let id else { return nil }
         if let index = state.resourceByID[id] { return index }
@@ -36,7 +36,7 @@ extension ConstraintReader {
         return state.resources[match].top
     }
 
-    /// What a template or tag stands for; `nil` when the id is neither, or an unused template.
+    /// Returns the resources that a template or tag stands for, or `nil` if the ID is neither or is an unused template.
     func members(ofTag id: String) -> [String]? {
         if let users = state.templates[id] { return users.isEmpty ? nil : users }
         return state.tags[id]
@@ -44,7 +44,7 @@ extension ConstraintReader {
 
     // MARK: - Tags
 
-    /// The constraint with tags and templates in its sets replaced by what they stand for; `nil` when one is unknown.
+    /// Returns the constraint with the tags and templates in its sets expanded, or `nil` if one is unknown.
     func expandSets(_ constraint: XMLElement) -> XMLElement? {
         var result = constraint
         for position in result.children.indices where result.children[position].name == "resource_set" {
@@ -64,9 +64,10 @@ extension ConstraintReader {
         return result
     }
 
-    /// Replaces the resource that an attribute names by a set: of a tag's members, or (when `always`) of itself.
+    /// Replaces a resource attribute with a set. The set holds a tag's members or, if `always` is true, the resource
+    /// itself.
     ///
-    /// - Returns: whether the constraint can be used; the index of the new set is where it was appended.
+    /// - Returns: `nil` if the constraint is unusable. Otherwise the index of the appended set, if one was added.
     mutating func replaceByTagSet(_ constraint: inout XMLElement, _ attribute: String, always: Bool) -> Int?? {
         guard let id = constraint[attribute] else { return .some(nil) }
         let isResource = constraintResource(id) != nil
@@ -94,7 +95,8 @@ extension ConstraintReader {
 
     // MARK: - Roles
 
-    /// The role of a colocation or ticket; `Started` means any. `nil` when the text is no role.
+    /// Parses the role of a colocation or ticket constraint, where `Started` means any role. Returns `nil` if it is
+    /// invalid.
     func constraintRole(_ text: String?) -> Role? {
         guard let text else { return .unknown }
         guard let role = TextValue.role(text), role != .unknown || text.lowercased() == "unknown" else { return nil }

@@ -1,18 +1,19 @@
 internal import RegularExpressions
 
-/// Which resources the `rsc-pattern` of a location constraint means: those whose ids match a regular expression, or after `!` all others.
+/// The `rsc-pattern` of a location constraint. It matches resource IDs by regular expression, and a leading `!` inverts
+/// the match.
 package struct ResourcePattern: ~Copyable {
     private let expression: PatternExpression
     private let isInverted: Bool
 
-    /// `nil` when the text is no regular expression.
+    /// Returns `nil` if the text is not a valid regular expression.
     package init?(_ text: String) {
         isInverted = text.hasPrefix("!")
         guard let expression = PatternExpression(isInverted ? String(text.dropFirst()) : text) else { return nil }
         self.expression = expression
     }
 
-    /// What the groups of the expression found, for rules that refer to them; `nil` when the resource is not meant.
+    /// Returns the submatches for use in rules, or `nil` if the resource does not match.
     package func captures(in id: String) -> [String]? {
         let captures = expression.captures(in: id)
         if isInverted { return captures == nil ? [] : nil }

@@ -2,15 +2,16 @@ import Agents
 import ClusterTypes
 import XMLTree
 
-/// Attributes of actions that more than one place has to do with.
+/// The action attributes that are used in more than one place.
 enum GraphAttribute {
-    /// The `crm_feature_set` that is written.
+    /// The `crm_feature_set` written into every action.
     static let featureSet = "3.16.1"
     static let expectedResult = "CRM_meta_op_target_rc"
 }
 
 extension PlanReader {
-    /// The agent's parameters and the `CRM_meta_…` attributes, sorted. The first source of a name wins.
+    /// Returns an action's agent parameters and `CRM_meta_*` attributes, sorted by name. The first source of each name
+    /// wins.
     mutating func attributes(
         of index: ActionIndex, node: NodeIndex?, isTemplate: Bool, _ extra: inout [XMLElement]
     ) -> [XMLElement.Attribute] {
@@ -52,7 +53,7 @@ extension PlanReader {
             .sorted { $0.name.utf8.lexicographicallyPrecedes($1.name.utf8) }
     }
 
-    /// `CRM_meta_` and the name with underscores; `nil` for names that are not for agents.
+    /// Converts a meta-attribute name to its `CRM_meta_` form. Returns `nil` for names that are not passed to agents.
     static func metaName(_ name: String) -> String? {
         if name.utf8.contains(where: { $0 == UInt8(ascii: "#") || $0 == UInt8(ascii: ":") }) { return nil }
         let prefix = "CRM_meta_"
@@ -70,7 +71,8 @@ extension PlanReader {
         }
     }
 
-    /// The instance attributes configured for the operation itself, or for the one that is cancelled.
+    /// Returns the instance attributes configured for the operation or, for a cancellation, for the cancelled
+    /// operation.
     private mutating func operationParameters(_ index: ActionIndex) -> [String: String] {
         let action = plan.actions[index]
         guard let resource = action.resource, let node = action.node else { return [:] }
@@ -87,7 +89,7 @@ extension PlanReader {
         return values
     }
 
-    /// What a resource and those around it tell every action.
+    /// Adds the meta-attributes that a resource and its ancestors pass to every action.
     private func addResourceMeta(_ index: ResourceIndex, _ values: inout [String: String]) {
         var current: ResourceIndex? = index
         while let ancestor = current {

@@ -3,12 +3,12 @@ import TransitionGraph
 import XMLTree
 
 extension PlanReader {
-    /// An action as the graph document has it.
+    /// Converts a planned action into a transition graph action.
     mutating func graphAction(_ index: ActionIndex) -> TransitionGraph.Action {
         templatedAction(index) ?? singleAction(index)
     }
 
-    /// An action put together from nothing; a template leaves out where it runs and what to expect there.
+    /// Builds a graph action from scratch. A template omits the node and the expected result.
     mutating func singleAction(_ index: ActionIndex, isTemplate: Bool = false) -> TransitionGraph.Action {
         let action = plan.actions[index]
         let isPseudo = action.flags.contains(.pseudo)
@@ -41,14 +41,15 @@ extension PlanReader {
         return result
     }
 
-    /// Since when a resource is kept for the node of an action, so that its result can say whether it still is. While the node shuts
-    /// down only the stop tells, since anything else would end it.
+    /// Returns when a resource was locked to the action's node, so that the action's result can preserve the lock.
+    /// While the node is shutting down, only the stop carries the time, because any other action would end the lock.
     private func shutdownLock(of resource: ResourceIndex, _ task: Task, on node: NodeIndex) -> Int64? {
         guard placement[resource].lockNode == node else { return nil }
         return task == .stop || !placement[node].flags.contains(.shutdown) ? placement[resource].lockTime : nil
     }
 
-    /// `web_start_0`, `web_pre_notify_start_0`, or the whole name of an action without resource.
+    /// Returns an action's key, such as `web_start_0` or `web_pre_notify_start_0`, or the full name of an action
+    /// without a resource.
     func keyText(_ index: ActionIndex) -> String {
         let action = plan.actions[index]
         guard let resource = action.resource else { return notes.name(of: action.key.task) }
@@ -66,7 +67,7 @@ extension PlanReader {
         }
     }
 
-    /// The key under which a node knows an anonymous instance.
+    /// Returns the key of an anonymous instance's action under its history ID.
     private func historyKey(_ index: ActionIndex, _ history: String) -> String {
         let action = plan.actions[index]
         if action.task == .notify {
@@ -94,7 +95,7 @@ extension PlanReader {
             type: resource.meta["type"] ?? "")
     }
 
-    /// The remote nodes whose executors are told that maintenance begins or ends.
+    /// Returns the list of remote nodes that are entering or leaving maintenance mode.
     private func changedMaintenance() -> XMLElement {
         XMLElement(
             "maintenance",
@@ -104,7 +105,7 @@ extension PlanReader {
             })
     }
 
-    /// The nodes that the action takes down.
+    /// Returns the `downed` element, which lists the nodes that the action takes down.
     private func downed(by index: ActionIndex, _ node: NodeIndex) -> XMLElement? {
         var ids: [String] = []
         switch plan.actions[index].task {

@@ -3,19 +3,19 @@ import ClusterTypes
 import TransitionGraph
 import XMLTree
 
-/// What the same operation of a resource is on every node: a graph is mostly probes, one a node and resource, that differ
-/// in little but the node.
+/// The node-independent part of a resource's operation. Most actions in a large graph are probes, one per node and
+/// resource, which differ in little but the node.
 final class GraphTemplate: Sendable {
-    /// Without number, node and those attributes that follow from the node.
+    /// The action without its ID, node and node-specific attributes.
     private let action: TransitionGraph.Action
-    /// Where the attributes that name the node go, and behind them the one with the expected exit status.
+    /// The insertion points for the node attributes and for the expected exit status.
     private let nodePosition: Int
     private let statusPosition: Int
 
     private static let nodeName = "CRM_meta_on_node"
     private static let nodeID = "CRM_meta_on_node_uuid"
 
-    /// `nil` when what is configured has an attribute that is to be added.
+    /// Returns `nil` if the configuration already sets an attribute that the template would add.
     init?(_ action: TransitionGraph.Action) {
         self.action = action
         func position(of name: String) -> Int {
@@ -30,7 +30,7 @@ final class GraphTemplate: Sendable {
         }
     }
 
-    /// The action with its number, as it is on a node.
+    /// Returns the action for a specific ID and node.
     func filled(
         _ id: TransitionGraph.ActionID, node: String, nodeID: String, expected: ResultCode
     ) -> TransitionGraph.Action {
@@ -56,14 +56,14 @@ final class GraphTemplate: Sendable {
     }
 }
 
-/// The templates made so far, by where the meta-attributes of an operation are kept.
+/// The templates built so far, indexed by each operation's `metaIndex`.
 struct GraphTemplates {
     private enum Entry { case unmade, none, made(at: Int32) }
 
     private(set) var templates: [GraphTemplate] = []
     private var entries: [Entry] = []
 
-    /// The position of an operation's template in `templates`, -1 when it has none; `nil` when that is not known yet.
+    /// Returns the index of an operation's template, -1 if it cannot have one, or `nil` if none has been attempted yet.
     func position(for metaIndex: Int) -> Int? {
         guard metaIndex < entries.count else { return nil }
         switch entries[metaIndex] {
@@ -73,7 +73,7 @@ struct GraphTemplates {
         }
     }
 
-    /// Keeps what was made for an operation, and returns its position.
+    /// Stores an operation's template and returns its index.
     mutating func add(_ template: GraphTemplate?, for metaIndex: Int) -> Int {
         while entries.count <= metaIndex { entries.append(.unmade) }
         guard let template else {
@@ -87,7 +87,7 @@ struct GraphTemplates {
 }
 
 extension PlanReader {
-    /// The graph's action by the template of its operation; `nil` for what has attributes of its own.
+    /// Builds a graph action from its operation's template. Returns `nil` if the action cannot use one.
     mutating func templatedAction(_ index: ActionIndex) -> TransitionGraph.Action? {
         let metaIndex = Int(plan.actions[index].metaIndex)
         guard metaIndex >= 0, plan.actions[index].meta.isEmpty, let node = plan.actions[index].node,
@@ -101,7 +101,7 @@ extension PlanReader {
             expected: plan.actions[index].expected)
     }
 
-    /// Whether an action is an agent's operation with parameters that are the same everywhere.
+    /// Whether an action is an agent operation whose parameters are the same on all nodes.
     private func isTemplated(_ index: ActionIndex, _ resource: ResourceIndex, _ node: NodeIndex) -> Bool {
         guard !plan.actions[index].flags.contains(.pseudo), !state.nodes[node].isRemoteKind,
             state.resources[resource].isPrimitive, placement[resource].lockNode == nil,

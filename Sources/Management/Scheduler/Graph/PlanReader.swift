@@ -1,7 +1,7 @@
 import ClusterTypes
 import TransitionGraph
 
-/// The fifth phase: what is needed and possible becomes the transition graph.
+/// The fifth phase. It turns the required, runnable actions into the transition graph.
 func buildGraph(_ state: ClusterState, _ plan: ActionPlan, _ notes: inout Notes) -> TransitionGraph {
     var reader = PlanReader(state: state, placement: plan.outcome, notes: notes, plan: plan)
     let graph = reader.buildGraph()
@@ -9,7 +9,7 @@ func buildGraph(_ state: ClusterState, _ plan: ActionPlan, _ notes: inout Notes)
     return graph
 }
 
-/// Gathers what the caller gets.
+/// Assembles the scheduler's output.
 func report(
     _ state: ClusterState, _ plan: ActionPlan, _ graph: TransitionGraph, _ notes: Notes
 ) -> SchedulerOutput {
@@ -17,7 +17,7 @@ func report(
     return reader.output(graph)
 }
 
-/// Reads a finished plan, for those who carry it out and those who want to know.
+/// Reads a finished plan to produce the transition graph and the reports.
 struct PlanReader: Situation {
     let state: ClusterState
     let placement: Placement

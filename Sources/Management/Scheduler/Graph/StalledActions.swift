@@ -1,11 +1,12 @@
 import TransitionGraph
 
-// Orderings can contradict each other, an action can have to wait for one that is impossible, and in maintenance mode a guest
-// node is taken to be up although its host is down. Whatever waits so would never run, and the transition would never end: it
-// is left out, and said.
+// An action can wait forever if orderings form a loop, if it depends on an unrunnable action, or if it is routed
+// through a dead host (in maintenance mode a guest node is assumed to be up even if its host is down). The transition
+// would then never finish, so such actions are removed with a warning.
 
 extension PlanReader {
-    /// Leaves out what can never run; or, where the caller wants it kept, adds what is waited for in vain.
+    /// Removes the actions that can never run. With `repeatsIncumbent`, keeps them and adds their missing inputs
+    /// instead.
     mutating func settleStalled(_ graph: inout TransitionGraph) {
         let unreachable = state.input.options.repeatsIncumbent ? [] : graph.synapses(routedThrough: deadRouters)
         let stalled = graph.stalledSynapses(unreachable: unreachable)
@@ -24,7 +25,7 @@ extension PlanReader {
         graph.leaveOut(stalled)
     }
 
-    /// The nodes that are down, where there are guest or remote nodes to be reached through others.
+    /// The offline cluster nodes, if the cluster has guest or remote nodes whose actions might be routed through them.
     private var deadRouters: Set<String> {
         guard state.hasRemoteNodes else { return [] }
         return Set(
@@ -32,7 +33,7 @@ extension PlanReader {
                 .map { state.nodes[$0].name })
     }
 
-    /// More would not help anybody to understand.
+    /// The maximum number of warnings. More would not help with diagnosis.
     private static let reportedObstacles = 5
 
     private func sentence(for obstacle: TransitionGraph.Obstacle) -> String {
@@ -49,7 +50,7 @@ extension PlanReader {
         }
     }
 
-    /// `web_start_0 on node1`.
+    /// Describes an action, as in `web_start_0 on node1`.
     private func described(_ id: TransitionGraph.ActionID) -> String {
         let index = ActionIndex(id.rawValue - 1)
         return keyText(index) + (plan.actions[index].node.map { " on \(state.nodes[$0].name)" } ?? "")

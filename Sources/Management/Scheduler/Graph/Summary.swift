@@ -1,7 +1,7 @@
 import ClusterTypes
 import XMLTree
 
-// What changes, in the words people know from the incumbents' Transition Summary.
+// Builds the Transition Summary in Pacemaker's format.
 
 extension PlanReader {
     mutating func buildSummary() -> TransitionSummary {
@@ -100,7 +100,7 @@ extension PlanReader {
         }
     }
 
-    /// From where to where, with roles where they matter.
+    /// Formats the source and destination nodes, with roles where they matter.
     private func details(_ standing: ResourceStanding, _ from: NodeIndex?, _ to: NodeIndex?) -> String {
         let needsRole = standing.currentRole > .started || standing.nextRole > .unpromoted
         let isSameRole = standing.currentRole == standing.nextRole
@@ -117,7 +117,7 @@ extension PlanReader {
         }
     }
 
-    /// The same for programs.
+    /// Returns the same details as XML attributes.
     private func detailAttributes(
         _ standing: ResourceStanding, _ from: NodeIndex?, _ to: NodeIndex?
     ) -> KeyValuePairs<String, String?> {
@@ -146,7 +146,7 @@ extension PlanReader {
     func displayName(_ node: NodeIndex) -> String { state.nodes[node].name }
 }
 
-/// Collects the lines, then lays them out in columns wide enough for all.
+/// Collects the summary lines and aligns them in columns.
 private struct SummaryBuilder {
     private enum Row {
         case node(String)

@@ -1,7 +1,7 @@
 import ClusterTypes
 
 extension PlanReader {
-    /// The ledger as the caller gets it; `nil` unless it was asked for.
+    /// Returns the finished ledger, or `nil` if none was requested.
     func buildLedger() -> Ledger? {
         guard let ledger = notes.ledger else { return nil }
         let causes = Set(ledger.implications.values)

@@ -1,17 +1,17 @@
 package import ClusterTypes
 
-/// Why the scheduler decided as it did: every contribution to every score, every choice, and why each action is there.
+/// A record of the scheduler's reasoning: every score contribution, every node choice, and the reason for every action.
 ///
-/// Resources and nodes are positions in `resources` and `nodes`.
+/// Resources and nodes are referred to by their indices in `resources` and `nodes`.
 package struct Ledger: Sendable {
-    /// One change of one score.
+    /// One change to a resource's score on a node.
     package struct Contribution: Sendable, Equatable {
         package var resource: Int
         package var node: Int
-        /// What was added; infinite amounts decide whatever else counts.
+        /// The amount added. An infinite amount overrides all finite ones.
         package var amount: Score
         package var cause: ScoreCause
-        /// Counts for the promoted role rather than for the place.
+        /// Whether the contribution affects promotion rather than placement.
         package var isForPromotion: Bool
     }
 
@@ -19,23 +19,23 @@ package struct Ledger: Sendable {
     package struct Choice: Sendable, Equatable {
         package var rule: ChoiceRule
         package var chosen: Int?
-        /// The best of the other nodes.
+        /// The second-best node.
         package var runnerUp: Int?
-        /// The score of each node when the choice was made; `nil` where the node was not to be considered.
+        /// Each node's score when the choice was made, or `nil` if the node was not a candidate.
         package var scores: [Score?]
-        /// How many resources each node had been given before.
+        /// The number of resources already assigned to each node.
         package var loads: [Int]
     }
 
     package struct Node: Sendable, Equatable {
         package var name: String
-        /// Its entry in the configuration and in the status section.
+        /// The node's ID in the configuration and status sections.
         package var id: String
         package var state: NodeState
         package var isRemote: Bool
-        /// The resource that this node runs in.
+        /// The resource that hosts this guest or bundle node.
         package var host: Int?
-        /// What is left of its capacity after everything was placed.
+        /// The capacity remaining after all resources were placed.
         package var capacity: [String: Int]
     }
 
@@ -46,11 +46,11 @@ package struct Ledger: Sendable {
         package static let unclean = NodeState(rawValue: 1 << 1)
         package static let pending = NodeState(rawValue: 1 << 2)
         package static let standby = NodeState(rawValue: 1 << 3)
-        /// In standby because an operation with `on-fail=standby` failed there.
+        /// The node is in standby because an operation with `on-fail=standby` failed on it.
         package static let failureStandby = NodeState(rawValue: 1 << 4)
         package static let maintenance = NodeState(rawValue: 1 << 5)
         package static let shutdown = NodeState(rawValue: 1 << 6)
-        /// Resources may be placed there.
+        /// Resources may be assigned to the node.
         package static let available = NodeState(rawValue: 1 << 7)
     }
 
@@ -60,11 +60,11 @@ package struct Ledger: Sendable {
         package var id: String
         package var configurationID: String
         package var kind: Kind
-        /// `ocf:heartbeat:IPaddr2`; `nil` for collections.
+        /// The agent, such as `ocf:heartbeat:IPaddr2`, or `nil` for a collective resource.
         package var agent: String?
         package var parent: Int?
         package var children: [Int]
-        /// What runs in it, when it is a container.
+        /// The resources that run inside this one, if it is a container.
         package var launched: [Int]
         package var state: ResourceState
         package var currentRole: Role
@@ -77,7 +77,7 @@ package struct Ledger: Sendable {
         package var migrationSource: Int?
         package var migrationTarget: Int?
         package var promotionPriority: Score
-        /// A clone's or bundle's limits.
+        /// The `promoted-max` and maximum instance count of a clone or bundle.
         package var promotedMaximum: Int
         package var instanceMaximum: Int
     }
@@ -93,21 +93,21 @@ package struct Ledger: Sendable {
         package static let unique = ResourceState(rawValue: 1 << 5)
         package static let promotable = ResourceState(rawValue: 1 << 6)
         package static let reload = ResourceState(rawValue: 1 << 7)
-        /// Made by the scheduler itself.
+        /// The resource was created implicitly by the scheduler.
         package static let `internal` = ResourceState(rawValue: 1 << 8)
         package static let fenceDevice = ResourceState(rawValue: 1 << 9)
         package static let multiplyActive = ResourceState(rawValue: 1 << 10)
         package static let migratable = ResourceState(rawValue: 1 << 11)
         package static let needsFencing = ResourceState(rawValue: 1 << 12)
-        /// Its start is not known to have ended.
+        /// The resource has a pending start.
         package static let startPending = ResourceState(rawValue: 1 << 13)
     }
 
-    /// Something that is to be done, or that would be if it could.
+    /// An action that will run, or would run if it were not blocked.
     package struct Action: Sendable, Equatable {
         /// `start`, `stop`, `monitor`, `migrate_to`, `stonith`, …
         package var task: String
-        /// In milliseconds; 0 for what happens once.
+        /// The interval in milliseconds, or 0 for a non-recurring action.
         package var interval: UInt32
         package var resource: Int?
         package var node: Int?
@@ -115,23 +115,24 @@ package struct Ledger: Sendable {
         package var isRunnable: Bool
         package var isInGraph: Bool
         package var isPseudo: Bool
-        /// In the words of the transition summary, or of `ChoreReason`.
+        /// The reason as worded in the transition summary, or a `ChoreReason` raw value.
         package var reason: String?
-        /// How a node is fenced (`reboot`, `off`; `on` to unfence), or which operation is cancelled.
+        /// The fencing action (`reboot`, `off` or `on`), or the operation that a cancellation applies to.
         package var detail: String?
-        /// The actions (positions in `actions`) because of which it is required, cannot run, cannot be part of a migration.
+        /// The indices in `actions` of the actions that make this one required, unrunnable and unmigratable,
+        /// respectively.
         package var requiredBy: Int?
         package var blockedBy: Int?
         package var unmigratableBy: Int?
     }
 
-    /// What of the cluster as a whole decides.
+    /// The cluster-wide state and options that affect decisions.
     package struct Cluster: Sendable, Equatable {
         package var isQuorate = false
         package var quorumPolicy = ""
         package var isSymmetric = true
         package var isFencingEnabled = true
-        /// What the document calls the option that says so.
+        /// The name under which the CIB sets that option.
         package var fencingOption = "stonith-enabled"
         package var hasFencing = false
         package var isInMaintenance = false
@@ -141,27 +142,27 @@ package struct Ledger: Sendable {
 
     package var cluster: Cluster
     package var nodes: [Node]
-    /// The nodes by name, digits compared as numbers: positions in `nodes`.
+    /// The indices of `nodes` in natural name order.
     package var nodeOrder: [Int]
     package var resources: [Resource]
-    /// Those that are in no other.
+    /// The resources that have no parent.
     package var topLevel: [Int]
     package var contributions: [Contribution]
-    /// A resource's entry is the choice that counted; `nil` for collections.
+    /// The final choice for each resource, or `nil` for a collective resource.
     package var choices: [Choice?]
     package var actions: [Action]
 }
 
 extension Ledger {
-    /// Of no cluster.
+    /// An empty ledger.
     package static let empty = Ledger(
         cluster: Cluster(), nodes: [], nodeOrder: [], resources: [], topLevel: [], contributions: [], choices: [],
         actions: [])
 
-    /// What counted for a resource, in the order in which it was considered.
+    /// Returns a resource's score contributions in the order they were applied.
     package func contributions(to resource: Int) -> [Contribution] { contributions.filter { $0.resource == resource } }
 
-    /// The resources with that id: itself, or the instances that are called so.
+    /// Returns the resource with this ID, or else all instances with this configuration ID.
     package func resources(named name: String) -> [Int] {
         let exact = resources.indices.filter { resources[$0].id == name }
         return exact.isEmpty ? resources.indices.filter { resources[$0].configurationID == name } : exact

@@ -1,14 +1,15 @@
 import ClusterTypes
 
-/// What is recorded while scheduling when an explanation is asked for; absent otherwise, so that it costs a comparison.
+/// Collects the ledger during a scheduler run. It exists only if an explanation was requested, so normal runs pay only
+/// for a nil check.
 struct LedgerRecorder: Sendable {
     private(set) var contributions: [Ledger.Contribution] = []
     private(set) var choices: [ResourceIndex: Ledger.Choice] = [:]
-    /// For each action the first other one that made it required, unrunnable or impossible to migrate.
+    /// For each action, the first other action that made it required, unrunnable or unmigratable.
     private(set) var implications: [Implication: ActionIndex] = [:]
-    /// Actions that a changed definition requires: what keeps the reason when the action is judged anew.
+    /// The actions required by a configuration change. This preserves the reason when an action is re-evaluated.
     private(set) var changes: Set<ActionIndex> = []
-    /// Whose row is being filled with what is colocated with it, directly or through others.
+    /// The resource that is currently receiving scores from its direct and indirect dependents.
     var recipient: ResourceIndex?
     /// The colocation being applied.
     var colocation: Colocation?
@@ -32,13 +33,13 @@ struct LedgerRecorder: Sendable {
                 resource: resource.int, node: node.int, amount: amount, cause: cause, isForPromotion: true))
     }
 
-    /// Records under the colocation being applied.
+    /// Records a contribution from the colocation being applied.
     mutating func recordColocated(_ resource: ResourceIndex, _ node: NodeIndex, _ amount: Score) {
         guard let colocation else { return }
         record(resource, node, amount, .colocation(ColocationCause(colocation)))
     }
 
-    /// Records a preference of `source` that reached the row being filled.
+    /// Records a preference of `source` that was passed on to `recipient`.
     mutating func recordSpread(
         _ source: ResourceIndex, _ node: NodeIndex, _ amount: Score, _ colocation: Colocation, _ factor: Float
     ) {
@@ -56,11 +57,11 @@ struct LedgerRecorder: Sendable {
         if implications[key] == nil { implications[key] = other }
     }
 
-    // MARK: - What is taken back
+    // MARK: - Withdrawing contributions
 
     var mark: Int { contributions.count }
 
-    /// Takes back what was recorded for some resources since a mark, because their rows were restored.
+    /// Removes the contributions recorded for some resources since a mark, because their scores were restored.
     mutating func withdraw(since mark: Int, of resources: [ResourceIndex]) {
         let positions = resources.map(\.int)
         let kept = contributions[mark...].filter { !positions.contains($0.resource) }
@@ -68,7 +69,7 @@ struct LedgerRecorder: Sendable {
         contributions.append(contentsOf: kept)
     }
 
-    /// What was recorded since a mark counts for promotion only.
+    /// Marks the contributions recorded since a mark as affecting only promotion.
     mutating func countForPromotion(since mark: Int) {
         for position in contributions.indices[mark...] { contributions[position].isForPromotion = true }
     }
@@ -81,7 +82,7 @@ struct LedgerRecorder: Sendable {
 // MARK: - Choices
 
 extension Placer {
-    /// Records which node was chosen and what settled it; `sorted` are the candidates, best first.
+    /// Records the chosen node and the deciding rule. `sorted` lists the candidates, best first.
     mutating func noteChoice(
         _ index: ResourceIndex, _ chosen: NodeIndex?, _ sorted: [NodeIndex], preferred: NodeIndex? = nil,
         forced: ChoiceRule? = nil

@@ -1,66 +1,66 @@
 package import ClusterTypes
 
-/// What changed the score of a resource on a node.
+/// The cause of a change to a resource's score on a node.
 package enum ScoreCause: Sendable, Hashable {
-    /// A symmetric cluster: every node may be used.
+    /// The cluster is symmetric, so every node is allowed.
     case symmetricCluster
-    /// The `score` of the node itself, or that it is known to be down.
+    /// The node's own `score`, or the fact that it is down.
     case nodeScore
-    /// A location constraint, or the rule in it that applied: its id.
+    /// A location constraint, identified by its ID or by the ID of the matching rule.
     case location(String)
     /// The node's health attributes.
     case nodeHealth
-    /// `resource-stickiness`: it is active there.
+    /// The `resource-stickiness` on the node where the resource is active.
     case stickiness
-    /// It is to be with (or apart from) another resource, which was placed before.
+    /// A colocation or anti-colocation with a resource that was placed earlier.
     case colocation(ColocationCause)
-    /// Something that is to be with (or apart from) it prefers or avoids the node; `source` is whose preference it is.
+    /// A dependent resource prefers or avoids the node. `source` is the resource with that preference.
     case dependent(ColocationCause, source: Int, factor: Float)
-    /// Failures reached `migration-threshold`.
+    /// The fail count reached `migration-threshold`.
     case failureThreshold
-    /// A failed operation bans it (`on-fail`, or an error that cannot be repaired on that node).
+    /// A failed operation bans the resource, through `on-fail` or a hard or fatal error.
     case failure(Failure)
-    /// A lost, missing or standby ticket: its name.
+    /// The named ticket is revoked, missing or in standby.
     case ticket(String)
-    /// `target-role` (or the role that follows from failures) is Stopped.
+    /// `target-role`, or the role that follows from a failure, is Stopped.
     case targetRole
-    /// It is unmanaged, so it stays where it is.
+    /// The resource is unmanaged, so it stays where it is.
     case unmanaged
-    /// In the history only; no longer configured.
+    /// The resource is an orphan, which has history but is no longer configured.
     case removed
-    /// The node has not the capacity that it needs.
+    /// The node does not have enough capacity.
     case utilization([Shortage])
-    /// The node cannot run anything now: offline, in standby …
+    /// The node cannot run resources, for example because it is offline or in standby.
     case nodeUnavailable
-    /// Another instance is there already: `clone-node-max`.
+    /// The node has reached `clone-node-max`.
     case instanceLimit
-    /// There are as many instances as may be: `clone-max`.
+    /// The clone has reached `clone-max`.
     case collectiveLimit
-    /// What it is an instance of, or a part of, may not run there.
+    /// The resource's parent cannot run on the node.
     case wholeBanned
-    /// Reserved for the node that shut down with it.
+    /// The resource is locked to a node by `shutdown-lock`.
     case shutdownLock
-    /// It was running on a node in maintenance when the daemon there was stopped.
+    /// The resource was left running on a node in maintenance mode when that node's daemon stopped.
     case leftRunning
-    /// `resource-discovery=exclusive` elsewhere.
+    /// `resource-discovery=exclusive` restricts the resource to other nodes.
     case exclusiveDiscovery
-    /// A kind of resource that never runs on remote nodes.
+    /// This kind of resource never runs on remote nodes.
     case remoteNode
-    /// It belongs into (or with) a container.
+    /// The resource must run in or with a container.
     case container
-    /// The agent's promotion score.
+    /// The promotion score set by the agent.
     case promotionScore
-    /// Instances without promotion score are not promoted.
+    /// The instance has no promotion score, so it is not promoted.
     case noPromotionScore
-    /// Active on several nodes, with `multiple-active=stop_only`.
+    /// The resource is active on several nodes and has `multiple-active=stop_only`.
     case multiplyActive
 
-    /// What of a node's capacity is not enough.
+    /// A utilization attribute for which a node has too little capacity.
     package struct Shortage: Sendable, Hashable {
         package var name: String
         package var needed: Int
         package var left: Int
-        /// Needed by the resource and all that must be with it.
+        /// Whether `needed` includes the resources that must be colocated with this one.
         package var isTogether: Bool
     }
 
@@ -69,17 +69,17 @@ package enum ScoreCause: Sendable, Hashable {
     }
 }
 
-/// The colocation that made one resource's place count for another.
+/// The colocation through which one resource's placement affected another.
 package struct ColocationCause: Sendable, Hashable {
-    /// The id in the configuration; begins with `#` when it follows from a group or a container.
+    /// The constraint ID. It starts with `#` for the implicit colocation of a group or container.
     package var id: String
     package var score: Score
-    /// Positions in the ledger's resources.
+    /// The indices of the two resources in the ledger.
     package var dependent: Int
     package var primary: Int
-    /// The role that the primary must have; `unknown` for any.
+    /// The role that the primary must have, or `unknown` for any role.
     package var primaryRole: Role
-    /// Whether the dependent's preferences count for the primary.
+    /// Whether the dependent's preferences affect the primary.
     package var hasInfluence: Bool
 
     init(_ colocation: Colocation) {
@@ -92,25 +92,25 @@ package struct ColocationCause: Sendable, Hashable {
     }
 }
 
-/// What settled the choice between the best node and the next best.
+/// The rule that decided between the best node and the runner-up.
 package enum ChoiceRule: Sendable, Equatable {
-    /// It is unmanaged and stays as it is.
+    /// The resource is unmanaged and stays where it is.
     case unmanaged
-    /// `stop-all-resources`.
+    /// `stop-all-resources` is enabled.
     case stopAll
-    /// No node may run it.
+    /// No node can run the resource.
     case noNode
-    /// No other node may run it.
+    /// No other node can run the resource.
     case onlyNode
     case score
-    /// Among equals the node where it is.
+    /// The scores were equal, and the current node won.
     case stays
-    /// Among equals the node that a migration in progress leads to, or that has most room.
+    /// The scores were equal, and the target of a migration in progress, or the node with the most capacity, won.
     case preferred
-    /// Among equals the node with more capacity left.
+    /// The scores were equal, and the node with more free capacity won.
     case capacity
-    /// Among equals the node with fewer resources.
+    /// The scores were equal, and the node with fewer resources won.
     case load(chosen: Int, other: Int)
-    /// Among equals the first name.
+    /// The scores were equal, and the node whose name sorts first won.
     case name
 }

@@ -4,13 +4,13 @@ import ClusterTypes
 typealias ActionIndex = Index<Action>
 typealias EdgeIndex = Index<ActionEdge>
 
-/// The name of something to do, interned: well-known ones are constants, others are added as they appear.
+/// An interned action name. Well-known names are constants, and others are added as they appear.
 struct Task: Hashable, Sendable {
     let rawValue: UInt32
 
     init(_ rawValue: UInt32) { self.rawValue = rawValue }
 
-    /// In the order of their constants.
+    /// The names of the constants below, in the same order.
     static let wellKnown = [
         "start", "running", "stop", "stopped", "promote", "promoted", "demote", "demoted", "notify", "notified",
         "monitor",
@@ -39,7 +39,7 @@ struct Task: Hashable, Sendable {
     static let shutdown = Task(19)
     static let maintenanceNodes = Task(20)
 
-    /// What marks the end of a collective action: `running` for `start` …
+    /// The task that marks the completion of a collective action, such as `running` for `start`.
     var completion: Task? {
         switch self {
         case .start, .stop, .promote, .demote, .notify: Task(rawValue + 1)
@@ -47,7 +47,7 @@ struct Task: Hashable, Sendable {
         }
     }
 
-    /// The action that a completion belongs to; itself for others.
+    /// The task that a completion belongs to, or the task itself if it is not a completion.
     var origin: Task {
         switch self {
         case .running, .stopped, .promoted, .demoted: Task(rawValue - 1)
@@ -62,7 +62,7 @@ struct Task: Hashable, Sendable {
         }
     }
 
-    /// What undoes it; `nil` when nothing does.
+    /// The opposite task, or `nil` if there is none.
     var inverse: Task? {
         switch self {
         case .start: .stop
@@ -81,7 +81,7 @@ struct Task: Hashable, Sendable {
     var isDown: Bool { self == .stop || self == .stopped || self == .demote || self == .demoted }
 }
 
-/// What identifies an action of a resource (with its node): operation and interval, or the notification it is.
+/// Identifies an action of a resource on a node, by operation and interval or by notification type.
 struct ActionKey: Hashable, Sendable {
     enum Notification: UInt8, Sendable { case none, pre, post, confirmedPre, confirmedPost }
 
@@ -96,17 +96,17 @@ struct ActionKey: Hashable, Sendable {
     }
 }
 
-/// What must hold before an action may run.
+/// The condition that must be met before an action may run.
 enum ActionRequirement: UInt8, Sendable { case nothing, quorum, fencing }
 
-/// Something that may have to be done; many turn out to be optional.
+/// An action that may be needed. Many turn out to be optional.
 struct Action: Sendable {
     struct Flags: OptionSet, Sendable {
         let rawValue: UInt16
-        /// Executes nothing; a point for ordering.
+        /// The action runs nothing and only orders other actions.
         static let pseudo = Flags(rawValue: 1 << 0)
         static let runnable = Flags(rawValue: 1 << 1)
-        /// The wanted state is already reached without it.
+        /// The action is not needed to reach the desired state.
         static let optional = Flags(rawValue: 1 << 2)
         static let alwaysInGraph = Flags(rawValue: 1 << 3)
         static let migratable = Flags(rawValue: 1 << 4)
@@ -126,20 +126,20 @@ struct Action: Sendable {
     var needs = ActionRequirement.nothing
     var reason: String?
     var priority = Score.zero
-    /// Where the configured meta-attributes of the operation are kept; negative when there are none.
+    /// The index of the operation's meta-attributes in `Notes.operationMeta`, or a negative value if there are none.
     var metaIndex: Int32 = -1
-    /// The agent's result that means success.
+    /// The exit code that means success.
     var expected = ResultCode.ok
     /// Meta-attributes set by the scheduler.
     var meta: [MetaEntry] = []
-    /// The operation that a `cancel` ends.
+    /// The operation that a `cancel` action applies to.
     var cancelledTask: Task?
-    /// How many of the actions before must be runnable; 0 for all.
+    /// How many of the preceding actions must be runnable, or 0 for all.
     var requiredRunnable: Int32 = 0
     var runnableBefore: Int32 = 0
 
     var nextOfResource: ActionIndex?
-    /// The next newer one with the same key.
+    /// The next newer action with the same key.
     var nextOfGroup: ActionIndex?
     var firstBefore: EdgeIndex?
     var firstAfter: EdgeIndex?
@@ -164,7 +164,7 @@ struct Action: Sendable {
         meta.append(MetaEntry(name: name, value: value))
     }
 
-    /// The earlier value stays.
+    /// Adds a meta-attribute unless it is already set.
     mutating func addMeta(_ name: String, _ value: String) {
         if metaValue(name) == nil { meta.append(MetaEntry(name: name, value: value)) }
     }
@@ -172,30 +172,30 @@ struct Action: Sendable {
     var isRecurring: Bool { key.interval > 0 || metaValue("interval") != nil }
 }
 
-/// How two actions depend on each other.
+/// The ways in which a "then" action can depend on a "first" action.
 struct Relation: OptionSet, Sendable, Hashable {
     let rawValue: UInt32
-    /// First before then, when both happen.
+    /// If both actions run, first runs before then.
     static let ordered = Relation(rawValue: 1 << 0)
     static let ifSameNode = Relation(rawValue: 1 << 1)
-    /// Only when then is on the first's node, or migrates to it.
+    /// The ordering applies only if then is on first's node or migrates to it.
     static let ifSameNodeOrTarget = Relation(rawValue: 1 << 2)
     static let ifFirstUnmigratable = Relation(rawValue: 1 << 3)
     static let ifRequiredOnSameNode = Relation(rawValue: 1 << 4)
     static let guestAllowed = Relation(rawValue: 1 << 5)
-    /// When first is required, so is then.
+    /// If first is required, then is required too.
     static let firstImpliesThen = Relation(rawValue: 1 << 6)
     static let thenImpliesFirst = Relation(rawValue: 1 << 7)
     static let promotedThenImpliesFirst = Relation(rawValue: 1 << 8)
     static let firstImpliesSameNodeThen = Relation(rawValue: 1 << 9)
     static let firstImpliesThenGraphed = Relation(rawValue: 1 << 10)
     static let thenImpliesFirstGraphed = Relation(rawValue: 1 << 11)
-    /// When first cannot run, then cannot.
+    /// If first is unrunnable, then is unrunnable too.
     static let unrunnableFirstBlocks = Relation(rawValue: 1 << 12)
     static let nestedRemoteProbe = Relation(rawValue: 1 << 13)
     static let minimumRunnable = Relation(rawValue: 1 << 14)
     static let unmigratableThenBlocks = Relation(rawValue: 1 << 15)
-    /// A restart: a required start needs the stop.
+    /// The actions form a restart, so a required start makes the stop required.
     static let intermediateStop = Relation(rawValue: 1 << 16)
     static let asymmetric = Relation(rawValue: 1 << 17)
     static let thenCancelsFirst = Relation(rawValue: 1 << 18)
@@ -203,17 +203,17 @@ struct Relation: OptionSet, Sendable, Hashable {
     static let firstElseThen = Relation(rawValue: 1 << 20)
 }
 
-/// An ordering between two actions; both keep it in their lists.
+/// An ordering between two actions. It is linked into the edge lists of both.
 struct ActionEdge: Sendable {
     let first: ActionIndex
     let then: ActionIndex
-    /// As the later action sees it; emptied when it turns out not to apply.
+    /// The relation as seen by the later action. It is cleared if the ordering turns out not to apply.
     var relation: Relation
-    /// As the earlier action sees it.
+    /// The relation as seen by the earlier action.
     let original: Relation
     var isGraphed = false
-    /// The next edge before the same later action.
+    /// The next edge into the same later action.
     var nextBefore: EdgeIndex?
-    /// The next edge after the same earlier action.
+    /// The next edge out of the same earlier action.
     var nextAfter: EdgeIndex?
 }

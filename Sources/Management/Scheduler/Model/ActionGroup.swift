@@ -1,25 +1,27 @@
-/// The actions of one resource that have the same key, oldest first: one a node where the operation is wanted.
+/// The actions of one resource that have the same key, oldest first. There is one for each node that needs the
+/// operation.
 ///
-/// Whoever asks for an action names resource, key and often node, so this is how it is found without looking at others.
+/// Actions are looked up by resource, key and often node, so this index avoids scanning unrelated actions.
 struct ActionGroup: Sendable {
     let key: ActionKey
     let oldest: ActionIndex
     var newest: ActionIndex
     var count = 0
-    /// How many have no node yet.
+    /// The number of actions that have no node yet.
     var placelessCount = 0
-    /// The oldest action on each node, by the node's index, once there are more than a few; nothing for the nodes behind.
+    /// The oldest action on each node, by node index. It is built only for larger groups, and may be shorter than the
+    /// node list.
     private(set) var byNode: [ActionIndex?] = []
-    /// The next group of the resource.
+    /// The resource's next group.
     var next: Index<ActionGroup>?
 
-    /// Whether all of them do the task that the key names; recurring operations may have become cancellations.
+    /// Whether all actions have the task in the key. Recurring operations may have been turned into cancellations.
     var isUniform: Bool { key.interval == 0 && key.notification == .none }
 
-    /// Whether `byNode` says where to begin.
+    /// Whether `byNode` has been built.
     var isIndexed: Bool { !byNode.isEmpty }
 
-    /// With how many actions a look at each of them stops being the fastest.
+    /// The group size at which the index becomes faster than a linear search.
     static let indexedCount = 5
 
     func oldest(on node: NodeIndex) -> ActionIndex? { node.int < byNode.count ? byNode[node.int] : nil }
@@ -74,7 +76,7 @@ extension ActionPlan {
         }
     }
 
-    /// Gives a node to those of a group that have none.
+    /// Assigns a node to the group's actions that have none.
     private mutating func settle(_ group: Index<ActionGroup>, on node: NodeIndex) {
         guard groups[group].placelessCount > 0 else { return }
         var next: ActionIndex? = groups[group].oldest
@@ -90,7 +92,7 @@ extension ActionPlan {
 
     // MARK: - Finding
 
-    /// The oldest action with that key; with a node, actions without one take it first.
+    /// Returns the oldest action with a key. If a node is given, actions without a node are first assigned to it.
     mutating func findOne(_ resource: ResourceIndex, _ key: ActionKey, on node: NodeIndex? = nil) -> ActionIndex? {
         guard let group = group(resource, key) else { return nil }
         guard let node else { return groups[group].oldest }
@@ -103,25 +105,26 @@ extension ActionPlan {
         return nil
     }
 
-    /// Where the search for actions on a node begins.
+    /// Returns the action at which a search on a node starts.
     private func firstCandidate(_ group: Index<ActionGroup>, on node: NodeIndex?) -> ActionIndex? {
         guard let node, groups[group].isIndexed else { return groups[group].oldest }
         return groups[group].oldest(on: node)
     }
 
-    /// The oldest action with that key; the others follow by `nextOfGroup`.
+    /// Returns the oldest action with a key. The others follow through `nextOfGroup`.
     func oldest(_ resource: ResourceIndex, _ key: ActionKey) -> ActionIndex? {
         group(resource, key).map { groups[$0].oldest }
     }
 
-    /// The actions with that key, oldest first; with a node, an action without one takes it.
+    /// Returns the actions with a key, oldest first. If a node is given, actions without a node are first assigned to
+    /// it.
     mutating func find(_ resource: ResourceIndex, _ key: ActionKey, on node: NodeIndex? = nil) -> [ActionIndex] {
         guard let group = group(resource, key) else { return [] }
         if let node { settle(group, on: node) }
         return collect(group, on: node)
     }
 
-    /// Only actions that are on the node already.
+    /// Returns only the actions that are already assigned to the node.
     func findExact(_ resource: ResourceIndex, _ key: ActionKey, on node: NodeIndex?) -> [ActionIndex] {
         guard let node, let group = group(resource, key) else { return [] }
         return collect(group, on: node)
@@ -137,7 +140,7 @@ extension ActionPlan {
         return result
     }
 
-    /// The newest action of a task, on a node when one is given.
+    /// Returns the newest action for a task, optionally on one node only.
     func newest(_ resource: ResourceIndex, _ task: Task, on node: NodeIndex? = nil) -> ActionIndex? {
         var result: ActionIndex?
         var nextGroup = firstGroup(of: resource)

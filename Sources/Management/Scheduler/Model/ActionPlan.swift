@@ -1,29 +1,29 @@
 import ClusterTypes
 
-/// All actions considered, and the edges between them. Grows with their number only.
+/// All actions considered by the scheduler, and the orderings between them. Its size is linear in their number.
 struct ActionPlan: Sendable {
     var actions = ActionTable()
     var edges = Table<ActionEdge>()
-    /// The newest action of each resource; the others follow by `nextOfResource`.
+    /// The newest action of each resource. The others follow through `nextOfResource`.
     var newestOfResource: [ActionIndex?] = []
-    /// The actions of each resource by their keys.
+    /// Each resource's actions, grouped by key.
     var groups = Table<ActionGroup>()
     var firstGroupOfResource: [Index<ActionGroup>?] = []
-    /// Actions that belong to no resource, by their whole name.
+    /// The actions that belong to no resource, by full name.
     var singletons: [Task: ActionIndex] = [:]
-    /// What is to be ordered, before it becomes edges.
+    /// The orderings that have not been turned into edges yet.
     var orderings: [Ordering] = []
     var delayedChecks: [DelayedCheck] = []
-    /// Resources whose agent changed, and those that only have to be reloaded.
+    /// The resources whose agent changed. `reloads` holds those that only need a reload.
     var changedAgents: Set<ResourceIndex> = []
     var reloads: Set<ResourceIndex> = []
-    /// The notifications around what the instances of each clone do.
+    /// The notification actions of each clone.
     var notifications: [ResourceIndex: CloneNotifications] = [:]
     /// Unclean nodes that cannot be fenced.
     var unfenceable: [NodeIndex] = []
-    /// The actions that are needed and possible, in the order in which the graph has them.
+    /// The required, runnable actions in graph order.
     var selected: [ActionIndex] = []
-    /// The placement as planning left it.
+    /// The placement at the end of planning.
     var outcome = Placement()
 
     // MARK: - Actions
@@ -41,7 +41,7 @@ struct ActionPlan: Sendable {
         return index
     }
 
-    /// The actions of a resource, newest first.
+    /// Returns a resource's actions, newest first.
     func actions(of resource: ResourceIndex) -> [ActionIndex] {
         var result: [ActionIndex] = []
         var next = resource.int < newestOfResource.count ? newestOfResource[resource.int] : nil
@@ -54,9 +54,10 @@ struct ActionPlan: Sendable {
 
     // MARK: - Edges
 
-    /// Adds an edge unless one with any of the same relations exists; whether it was added.
+    /// Adds an edge unless one with an overlapping relation exists, and returns whether it was added.
     ///
-    /// Looks through the shorter of the two lists, so that a hub (a fencing action, a clone's start) stays cheap.
+    /// It searches the shorter of the two edge lists, so that actions with many edges (fencing, a clone's start) stay
+    /// cheap.
     @discardableResult
     mutating func order(_ first: ActionIndex, _ then: ActionIndex, _ relation: Relation) -> Bool {
         if relation.isEmpty { return false }
@@ -84,15 +85,15 @@ struct ActionPlan: Sendable {
         return true
     }
 
-    // An edge that is added while its action's list is walked comes before the place of the walk and is not visited.
+    // New edges go to the front of a list, so a traversal in progress does not visit them.
 
     func firstEdge(before action: ActionIndex) -> EdgeIndex? { actions[action].firstBefore }
 
     func firstEdge(after action: ActionIndex) -> EdgeIndex? { actions[action].firstAfter }
 
-    /// The next edge before the same later action.
+    /// Returns the next edge into the same later action.
     func nextBefore(_ edge: EdgeIndex) -> EdgeIndex? { edges[edge].nextBefore }
 
-    /// The next edge after the same earlier action.
+    /// Returns the next edge out of the same earlier action.
     func nextAfter(_ edge: EdgeIndex) -> EdgeIndex? { edges[edge].nextAfter }
 }

@@ -1,8 +1,7 @@
-/// All actions, and how often anything changed by which one is chosen or its state is judged: whoever keeps what follows from
-/// that can tell whether it still holds.
+/// All actions, with a change counter that lets caches of derived state detect when they are stale.
 struct ActionTable: Sendable {
     private var elements: [Action] = []
-    /// Grows with every new action and every change of an action's flags, node or task.
+    /// Incremented for every new action and every change to an action's flags, node or task.
     private(set) var changeCount = 0
 
     var count: Int { elements.count }

@@ -1,29 +1,30 @@
-/// Something to do because of how things are, wherever anything is placed: reading finds it, planning makes actions of it.
+/// An action that the current state requires regardless of placement. The reading phase finds it, and the planning
+/// phase creates it.
 enum Chore: Sendable {
     case stop(ResourceIndex, on: NodeIndex)
-    /// A stop that was asked for before is not needed.
+    /// A previously requested stop is not needed.
     case stopIsOptional(ResourceIndex, on: NodeIndex)
     case demote(ResourceIndex, on: NodeIndex)
-    /// A recurring operation is active and need not be scheduled again.
+    /// A recurring operation is already active and need not be scheduled again.
     case keepRecurring(ResourceIndex, Task, interval: UInt32, on: NodeIndex)
     case fence(NodeIndex, because: String, isPrioritised: Bool)
-    /// - Parameter remote: a remote node whose fencing would have to come first.
+    /// `afterFencing` is a remote node that must be fenced before the fail count is cleared.
     case clearFailCount(ResourceIndex, on: NodeIndex, because: ChoreReason, afterFencing: NodeIndex?)
     case clearHistory(ResourceIndex, on: NodeIndex)
 
-    // Points that orderings refer to, by their names.
+    // Named actions that orderings refer to.
 
-    /// Reached when so many of the actions before it can run.
+    /// A pseudo-action that is runnable once `minimum` of its predecessors are.
     case reachPoint(Task, minimum: Int)
     case unfence(NodeIndex)
-    /// A node has been relieved of what leaves it.
+    /// The pseudo-action that marks the point when all resources leaving a node have stopped (`load_stopped`).
     case relieve(NodeIndex)
 
     static func fencingName(of node: String, _ operation: String) -> String { "stonith-\(node)-\(operation)" }
     static func reliefName(of node: String) -> String { "load_stopped_\(node)" }
 }
 
-/// The chores in the order in which they were found.
+/// The chores in the order they were found.
 struct Chores: Sendable {
     private struct Place: Hashable {
         var resource: ResourceIndex
@@ -47,7 +48,7 @@ struct Chores: Sendable {
         all.append(chore)
     }
 
-    /// Adds a chore that makes the point of that name, unless there is one.
+    /// Adds a chore that creates a named action, unless one with that name already exists.
     mutating func append(_ chore: Chore, point: Task) { if points.insert(point).inserted { append(chore) } }
 
     func clearsFailCount(of resource: ResourceIndex, on node: NodeIndex) -> Bool {

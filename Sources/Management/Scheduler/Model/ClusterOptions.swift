@@ -1,37 +1,37 @@
 import ClusterTypes
 
-/// What happens to resources in a partition without quorum.
+/// The values of `no-quorum-policy`.
 enum QuorumPolicy: Sendable { case stop, freeze, ignore, demote, fence }
 
 enum PlacementStrategy: Sendable { case standard, utilization, balanced, minimal }
 
 enum HealthStrategy: Sendable { case none, migrateOnRed, onlyGreen, progressive, custom }
 
-/// What the colours of node health attributes are worth.
+/// The scores for the colors of node health attributes.
 struct HealthScores: Sendable {
     var red = Score.zero
     var yellow = Score.zero
     var green = Score.zero
 }
 
-/// The cluster options that decide a schedule.
+/// The cluster options that affect scheduling.
 ///
-/// - Source: pacemaker-schedulerd(7); defaults as there.
+/// - Source: pacemaker-schedulerd(7), including the defaults.
 struct ClusterOptions: Sendable {
     var isQuorate = false
     var quorumPolicy = QuorumPolicy.stop
     var isSymmetric = true
     var isFencingEnabled = true
-    /// What the document calls the option that says so: it has two names.
+    /// Which of its two names the CIB uses for that option.
     var fencingOption = "stonith-enabled"
-    /// A fencing device or a watchdog exists.
+    /// Whether a fence device or watchdog is configured.
     var hasFencing = false
-    /// Nodes that are lost count as reset by their watchdogs after a while.
+    /// Whether unclean nodes are assumed to have been reset by their watchdogs after a timeout.
     var countsOnWatchdogs = false
     var needsUnfencing = false
     var fencingAction = "reboot"
     var concurrentFencing = true
-    /// In milliseconds; 0 is off.
+    /// The delay in milliseconds, or 0 if it is disabled.
     var priorityFencingDelay: UInt32 = 0
     var startupFencing = true
     var startupProbes = true
@@ -52,8 +52,8 @@ struct ClusterOptions: Sendable {
     var fencingTimeout = "60s"
     var batchLimit = "0"
     var migrationLimit: String?
-    /// `pe-error-series-max` and its like: how many inputs of a series are kept; none where nobody says it.
+    /// The number of inputs to keep per series (`pe-error-series-max` and so on). Unset options have no entry.
     var seriesLimits: [InputSeries: Int] = [:]
-    /// The order of placement and of ties; `nil` keeps the default.
+    /// The `cluster-name` option, if it is set.
     var clusterName: String?
 }

@@ -1,6 +1,6 @@
 import ClusterTypes
 
-// Who is who in clones and bundles.
+// Lookups of the instances and replicas of clones and bundles.
 
 extension ClusterState {
     func cloneTraits(_ index: ResourceIndex) -> CloneTraits {
@@ -8,7 +8,7 @@ extension ClusterState {
         return traits
     }
 
-    /// The instance itself, or the member of a cloned group, with that configured id.
+    /// Returns the instance itself, or the member of a cloned group, with the given configuration ID.
     func member(of instance: ResourceIndex, named id: String) -> ResourceIndex? {
         if resources[instance].configurationID == id || resources[instance].id == id { return instance }
         for child in resources[instance].children {
@@ -22,7 +22,7 @@ extension ClusterState {
         return traits
     }
 
-    /// The instance inside the container that is a given node.
+    /// Returns the instance that runs on a bundle node.
     func bundleReplica(of bundle: ResourceIndex, on node: NodeIndex) -> ResourceIndex? {
         bundleTraits(bundle).replicas.first { $0.node == node }?.child
     }
@@ -37,7 +37,7 @@ extension ClusterState {
         return bundleTraits(bundle).replicas.first { $0.container == index }?.child
     }
 
-    /// What has the roles: a container's are those of what is in it.
+    /// Returns the resource whose role counts. For a bundle's container, this is the resource inside it.
     func resourceForRole(_ index: ResourceIndex) -> ResourceIndex {
         guard resources[index].flags.contains(.replicaContainer) else { return index }
         return resourceInContainer(index) ?? index

@@ -1,17 +1,17 @@
 import ClusterTypes
 import XMLTree
 
-/// The first phase's result: the configuration and what is known of the present, as flat tables.
+/// The result of the first phase: the configuration and the current state, as flat tables.
 struct ClusterState: Sendable {
     let input: SchedulerInput
     let references: References
-    /// How everything stands.
+    /// The current state of all resources and nodes.
     var present = Placement()
-    /// What the present calls for.
+    /// The actions that the current state requires.
     var chores = Chores()
     var options = ClusterOptions()
     var nodes = Table<Node>()
-    /// The nodes by name, digits compared as numbers.
+    /// The nodes in natural name order.
     var nodeOrder: [NodeIndex] = []
     var nodeByName: [NodeName: NodeIndex] = [:]
     var resources = Table<Resource>()
@@ -24,15 +24,15 @@ struct ClusterState: Sendable {
     var resourceDefaults: XMLElement?
     var operationDefaults: XMLElement?
     var failedOperations: [FailedOperation] = []
-    /// What runs on, unwatched, on nodes in maintenance whose daemons were stopped.
+    /// The resources left running, unmonitored, on nodes in maintenance mode whose daemons were stopped.
     var leftRunning: [(resource: ResourceIndex, node: NodeIndex)] = []
-    /// Of those nodes, the ones on which a clone has a promoted instance, by the clone.
+    /// For each clone, which of those nodes have a promoted instance.
     var leftPromoted: [ResourceIndex: Set<NodeIndex>] = [:]
-    /// Containers of bundles to stop once all history is read.
+    /// The bundle containers to stop once all history has been read.
     var stopNeeded: [ResourceIndex] = []
-    /// Checks of parameters that wait for the placement of a container.
+    /// The parameter checks that must wait until a container has been placed.
     var delayedChecks: [DelayedCheck] = []
-    /// Recurring operations whose failure expired; they are scheduled again.
+    /// The recurring operations whose failure has expired, which are scheduled again.
     var expiredRecurring: Set<ExpiredOperation> = []
 
     init(_ input: SchedulerInput) {
@@ -41,7 +41,7 @@ struct ClusterState: Sendable {
     }
 }
 
-/// A history entry whose parameters are compared with the configured ones once a container is placed.
+/// A history entry whose parameters are compared with the configuration once its container has been placed.
 struct DelayedCheck: Sendable {
     var element: XMLElement
     var resource: ResourceIndex
@@ -52,7 +52,7 @@ struct DelayedCheck: Sendable {
 struct ExpiredOperation: Hashable, Sendable {
     var resource: ResourceIndex
     var node: NodeIndex
-    /// The id of the history entry.
+    /// The ID of the history entry.
     var entry: String
 }
 
@@ -61,11 +61,11 @@ package struct Ticket: Sendable, Equatable {
     package var id: String
     package var isGranted = false
     package var isStandby = false
-    /// In seconds since the epoch.
+    /// When the ticket was last granted, in seconds since the epoch.
     package var lastGranted: Int64?
 }
 
-/// A failure worth showing to people.
+/// A failed operation to show in the cluster status.
 struct FailedOperation: Sendable {
     var key: String
     var nodeName: String
@@ -74,17 +74,17 @@ struct FailedOperation: Sendable {
 }
 
 extension ClusterState {
-    /// What rules and dates are judged by.
+    /// The clock used to evaluate rules and dates.
     var clock: CivilClock { CivilClock(now: input.now, offset: input.utcOffset) }
 
-    /// The instant as whole seconds, as failure times are kept.
+    /// The current time in whole seconds, the unit of recorded failure times.
     var epoch: Int64 { input.now.seconds }
 
     func node(named name: String?) -> NodeIndex? { name.flatMap { nodeByName[NodeName($0)] } }
 
     // MARK: - Ancestors
 
-    /// The outermost resource around one, itself when in no other.
+    /// Returns a resource's outermost ancestor, or the resource itself if it has no parent.
     func outermost(of resource: ResourceIndex) -> ResourceIndex {
         var current = resource
         while let parent = resources[current].parent { current = parent }
@@ -100,20 +100,20 @@ extension ClusterState {
         return false
     }
 
-    /// Whether it is a bundle or part of one.
+    /// Whether a resource is a bundle or is part of one.
     func isBundled(_ resource: ResourceIndex) -> Bool {
         resources[outermost(of: resource)].isBundle
     }
 
     // MARK: - Nodes
 
-    /// A guest node or the node of a bundle's replica: its connection runs in a container.
+    /// Whether a node is a guest or bundle node, meaning that its connection runs in a container.
     func isGuest(_ node: NodeIndex) -> Bool {
         guard nodes[node].isRemoteKind, let connection = nodes[node].connection else { return false }
         return resources[connection].launcher != nil
     }
 
-    /// The node inside a bundle's replica.
+    /// Whether a node is the node inside a bundle replica.
     func isBundleNode(_ node: NodeIndex) -> Bool {
         nodes[node].isRemoteKind && nodes[node].connection.map(isBundled) ?? false
     }
@@ -134,7 +134,7 @@ extension ClusterState {
         return value != "0"
     }
 
-    /// The role that `target-role` limits a resource to; `nil` when it does not.
+    /// Returns the role that `target-role` limits a resource to, or `nil` if there is no limit.
     func targetRole(of index: ResourceIndex) -> Role? {
         guard let text = resources[index].meta["target-role"], let role = TextValue.role(text) else { return nil }
         switch role {
@@ -145,7 +145,7 @@ extension ClusterState {
         }
     }
 
-    /// Whether `target-role` keeps it from (full) activity.
+    /// Whether `target-role` prevents a resource from starting or being promoted.
     func isDisabled(_ index: ResourceIndex) -> Bool { targetRole(of: index) != nil }
 
     func nodesWithChangedMaintenance() -> [NodeIndex] {

@@ -1,21 +1,21 @@
 import ClusterTypes
 
-/// The second phase's result: what the configuration (and the nature of groups, clones …) demands, by indices.
+/// The result of the second phase: all configured and implicit constraints, with resources and nodes as indices.
 struct ConstraintSet: Sendable {
     var locations: [LocationConstraint] = []
-    /// What is about each resource, the last read first.
+    /// The location constraints of each resource, in reverse order of reading.
     var locationsOfResource = PositionLists()
     var orderings: [Ordering] = []
     var ticketsOfResource: [ResourceIndex: [TicketConstraint]] = [:]
-    /// All tickets by name: those that the cluster knows, and those that constraints name.
+    /// All tickets by name, including those that appear only in constraints.
     var tickets: [String: Ticket] = [:]
-    /// What constraints call for, whatever is placed where.
+    /// The actions that constraints require regardless of placement.
     var chores = Chores()
-    /// How things stand, and what each resource thinks of each node, before anything is placed.
+    /// The state and the initial scores before any resource is placed.
     var outset = Placement()
 }
 
-/// For each resource the positions of constraints in their list; none where none were given.
+/// A list of constraint indices for each resource. The default is an empty list.
 struct PositionLists: Sendable {
     private var lists: [[Int]] = []
 
@@ -28,7 +28,7 @@ struct PositionLists: Sendable {
     }
 }
 
-/// Whether a resource is probed on a node.
+/// The `resource-discovery` mode, which determines whether a resource is probed on a node.
 enum ProbeMode: UInt8, Sendable, Comparable {
     case always, never, exclusive
     static func < (left: ProbeMode, right: ProbeMode) -> Bool { left.rawValue < right.rawValue }
@@ -37,7 +37,7 @@ enum ProbeMode: UInt8, Sendable, Comparable {
 struct LocationConstraint: Sendable {
     var id: String
     var resource: ResourceIndex
-    /// Applies only to a resource whose next role is this.
+    /// If set, the constraint applies only to a resource with this next role.
     var role = Role.unknown
     var probeMode = ProbeMode.always
     var nodes: [(node: NodeIndex, score: Score)] = []
@@ -46,14 +46,14 @@ struct LocationConstraint: Sendable {
 struct Colocation: Sendable {
     struct Flags: OptionSet, Sendable {
         let rawValue: UInt8
-        /// The dependent's preferences count for the primary.
+        /// The dependent's preferences affect the primary.
         static let influence = Flags(rawValue: 1)
-        /// Written by a person, not implied by a group or a container.
+        /// The colocation is configured, rather than implied by a group or container.
         static let explicit = Flags(rawValue: 2)
     }
 
     var id: String
-    /// Nodes with the same value of it are the same place; usually the node's name.
+    /// The attribute that defines "the same place". Nodes with equal values count as colocated.
     var nodeAttribute = "#uname"
     var score: Score
     var dependent: ResourceIndex
@@ -66,26 +66,26 @@ struct Colocation: Sendable {
     var factor: Float { Float(score.value) / 1_000_000 }
 }
 
-/// All colocations, and for each resource those that it takes part in, in the order in which they count.
+/// All colocations, and each resource's colocations in order of precedence.
 struct ColocationTable: Sendable {
     private var colocations: [Colocation] = []
-    /// Where the resource is the dependent.
+    /// The colocations in which each resource is the dependent.
     var ofThis = PositionLists()
-    /// Where it is the primary.
+    /// The colocations in which each resource is the primary.
     var withThis = PositionLists()
 
     subscript(position: Int) -> Colocation { _read { yield colocations[position] } }
 
-    /// Adds one that is in no list yet, and returns its position.
+    /// Adds a colocation without linking it to any resource, and returns its index.
     mutating func append(_ colocation: Colocation) -> Int {
         colocations.append(colocation)
         return colocations.count - 1
     }
 }
 
-/// One end of an ordering: an action, or whatever actions of a resource have a key.
+/// One end of an ordering: either a specific action, or all actions of a resource with a given key.
 struct OrderingEnd: Sendable {
-    /// `nil` for an action that belongs to none: its key is its name.
+    /// The resource, or `nil` for an action without one. The key is then the action's name.
     var resource: ResourceIndex?
     var key: ActionKey
     var task: Task

@@ -2,29 +2,29 @@ import ClusterTypes
 
 typealias NodeIndex = Index<Node>
 
-/// A node: what is configured, and what is recorded of it.
+/// A node's configuration and recorded state.
 struct Node: Sendable {
     enum Kind: Sendable { case cluster, remote }
 
-    /// The `id` of the node entry: what the CIB calls UUID.
+    /// The `id` of the node entry, which Pacemaker calls the node's UUID.
     let id: String
     let name: String
     let kind: Kind
-    /// The score that new placement rows begin with: the entry's `score`, minus infinity once known to be down.
+    /// The initial score for this node: the entry's `score`, or -INFINITY once the node is known to be down.
     var score: Score
-    /// What new placement rows begin with too: nothing but its own is ever probed inside a bundle's container.
+    /// The initial probe mode for this node. Only the bundled resource is ever probed inside a bundle's container.
     var probeMode = ProbeMode.always
     var attributes: [String: String] = [:]
-    /// Those of the attributes that count failures.
+    /// The node's fail count attributes.
     var failures = FailureAttributes()
-    /// The resource that is the connection to this remote or guest node.
+    /// The connection resource of a remote or guest node.
     var connection: ResourceIndex?
     var runningResources: [ResourceIndex] = []
-    /// Its place when nodes are sorted by the bytes of their names.
+    /// The node's rank when all nodes are sorted bytewise by name.
     var nameRank: Int32 = 0
-    /// Its place in `NodeTableOrder`.
+    /// The hash that determines the node's position in `NodeTableOrder`.
     var tableHash: UInt32 = 0
-    /// The sum of the priorities of what runs here, for `priority-fencing-delay`.
+    /// The sum of the priorities of the resources running on the node, for `priority-fencing-delay`.
     var priority = 0
 
     var isRemoteKind: Bool { kind == .remote }

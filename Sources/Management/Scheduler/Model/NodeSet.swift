@@ -1,4 +1,4 @@
-/// A set of nodes: a bit a node.
+/// A set of nodes, stored as one bit per node.
 struct NodeSet: Sendable {
     private var words: [UInt64] = []
 

@@ -1,21 +1,21 @@
 import ClusterTypes
 
-/// What is written down on the way: for the caller, and so that nothing is worked out twice.
+/// The state shared by all phases: output collected for the caller, and caches.
 struct Notes: Sendable {
-    /// In seconds since the epoch, as is the next.
+    /// The current time. This and `recheckAt` are in seconds since the epoch.
     private let now: Int64
     private(set) var recheckAt: Int64?
     private(set) var notices: [SchedulerNotice] = []
-    /// Scores and capacities, when they are asked for.
+    /// The score and capacity lines, if they were requested.
     var scoreLines: [ReportEntry] = []
-    /// How many actions were left out of the graph because they could never run.
+    /// The number of actions omitted from the graph because they could never run.
     var stalledCount = 0
-    /// What is recorded for an explanation; `nil` when none was asked for.
+    /// The ledger being recorded, or `nil` if no explanation was requested.
     var ledger: LedgerRecorder?
 
-    /// Agents' parameters.
+    /// The cache of agent parameters.
     var parameters: [ParameterKey: [String: String]] = [:]
-    /// What is configured for operations, and where in it that of each operation is.
+    /// The cache of operation meta-attributes, and its index.
     var operationMeta: [[String: String]] = []
     var operationMetaIndex: [OperationMetaKey: Int32] = [:]
     var digests: [DigestKey: OperationDigests] = [:]
@@ -25,7 +25,7 @@ struct Notes: Sendable {
 
     struct ParameterKey: Hashable {
         var resource: ResourceIndex
-        /// `nil` where the parameters are the same on all nodes.
+        /// The node, or `nil` if the parameters are the same on all nodes.
         var node: NodeIndex?
     }
 
@@ -34,7 +34,7 @@ struct Notes: Sendable {
         if input.options.explains { ledger = LedgerRecorder() }
     }
 
-    /// Asks for a new schedule at `time` (seconds since the epoch) when that is the earliest future one.
+    /// Requests another scheduler run at `time` (seconds since the epoch), unless an earlier one is already requested.
     mutating func recheck(at time: Int64) {
         guard time > now else { return }
         if let recheckAt, recheckAt <= time { return }
@@ -45,7 +45,7 @@ struct Notes: Sendable {
 
     mutating func complain(_ message: String) { notices.append(SchedulerNotice(.error, message)) }
 
-    // MARK: - Names of tasks
+    // MARK: - Task names
 
     mutating func task(named name: String) -> Task {
         if let task = tasksByName[name] { return task }
@@ -58,7 +58,7 @@ struct Notes: Sendable {
     func name(of task: Task) -> String { taskNames[Int(task.rawValue)] }
 }
 
-/// What an operation's settings depend on.
+/// The cache key for an operation's meta-attributes.
 struct OperationMetaKey: Hashable {
     var resource: ResourceIndex
     var key: ActionKey

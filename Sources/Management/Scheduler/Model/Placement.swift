@@ -1,42 +1,43 @@
 import ClusterTypes
 
-/// What one resource thinks of one node.
+/// A resource's score on one node.
 struct NodeScore: Sendable, Equatable {
     var score = Score.zero
-    /// Instances already put there, in the row of their clone.
+    /// In a clone's row, the number of instances already assigned to the node.
     var count: Int32 = 0
     var probeMode = ProbeMode.always
-    /// Whether the node is in the resource's table at all.
+    /// Whether the node is a candidate for the resource at all.
     var isPresent = false
-    /// Kept out of further additions: its sum fell below zero while only non-negative results were wanted.
+    /// Whether the cell is excluded from further additions, because its sum became negative when only non-negative
+    /// results were allowed.
     var isHeld = false
 }
 
 /// A resource's scores for all nodes, in the order of the node table.
 typealias ScoreRow = [NodeScore]
 
-/// Where everything is and is to be: how each resource and node stands, and what the resources think of the nodes.
+/// The state of every resource and node, and the score matrix.
 ///
-/// It begins as the present, and each decision brings it further.
+/// It starts as the current state, and each decision updates it.
 struct Placement: Sendable {
     private var resources: [ResourceStanding] = []
     private var nodes: [NodeStanding] = []
-    /// The resources that are in no other, in the order in which they are placed.
+    /// The resources that have no parent, in placement order.
     var topLevel: [ResourceIndex] = []
-    /// The instances of clones in the order in which they are gone through, where it is not the configured one.
+    /// The processing order of each clone's instances, where it differs from the configured order.
     private var sortedInstances: [[ResourceIndex]] = []
-    /// Which resources are to be together or apart.
+    /// The colocation constraints.
     var colocations = ColocationTable()
-    /// Resources × nodes, one flat array.
+    /// The score matrix (resources × nodes) as one flat array.
     private var cells: [NodeScore] = []
     private var stride = 0
-    /// The rows whose next change is to be noted.
+    /// The rows whose next change is to be recorded.
     private var isWatched: [Bool] = []
     private var changedRows: [ResourceIndex] = []
 
     init() {}
 
-    /// Makes room for a number of nodes and resources; existing cells keep their place.
+    /// Grows the tables to a number of resources and nodes, preserving existing cells.
     mutating func resize(resources: Int, nodes: Int) {
         while self.resources.count < resources { self.resources.append(ResourceStanding()) }
         while self.nodes.count < nodes { self.nodes.append(NodeStanding()) }
@@ -68,7 +69,7 @@ struct Placement: Sendable {
         _modify { yield &nodes[node.int] }
     }
 
-    /// The instances of a clone in the order in which they are gone through; `nil` for the configured one.
+    /// Returns a clone's instances in processing order, or `nil` if that is the configured order.
     func instances(of clone: ResourceIndex) -> [ResourceIndex]? {
         let position = resources[clone.int].sortedPosition
         return position < 0 ? nil : sortedInstances[Int(position)]
@@ -83,7 +84,7 @@ struct Placement: Sendable {
         }
     }
 
-    /// Whether resources may be placed there, whatever their scores.
+    /// Whether resources may be assigned to a node, regardless of their scores.
     func isAvailable(_ node: NodeIndex) -> Bool {
         nodes[node.int].flags.contains(.online)
             && nodes[node.int].flags.isDisjoint(with: [.shutdown, .unclean, .standby, .maintenance])
@@ -97,7 +98,7 @@ struct Placement: Sendable {
         }
     }
 
-    /// A copy of a row, or its replacement.
+    /// Copies or replaces a resource's row of scores.
     subscript(row resource: ResourceIndex) -> ScoreRow {
         get { Array(cells[(resource.int * stride)..<((resource.int + 1) * stride)]) }
         set {
@@ -110,13 +111,13 @@ struct Placement: Sendable {
 
     // MARK: - Changes
 
-    /// Notes the next change of a row.
+    /// Starts watching a row for its next change.
     mutating func watch(_ resource: ResourceIndex) {
         while isWatched.count <= resource.int { isWatched.append(false) }
         isWatched[resource.int] = true
     }
 
-    /// The rows that were watched and have changed since the last call; they are watched no longer.
+    /// Returns the watched rows that have changed since the last call. They are no longer watched.
     mutating func takeChanges() -> [ResourceIndex] {
         defer { changedRows.removeAll(keepingCapacity: true) }
         return changedRows

@@ -3,14 +3,14 @@ import XMLTree
 
 typealias ResourceIndex = Index<Resource>
 
-/// What runs an agent, as `class`, `provider` and `type` name it.
+/// A resource agent, identified by `class`, `provider` and `type`.
 struct Agent: Sendable, Hashable {
     var standard: String
     var provider: String?
     var type: String
 
     var isFencing: Bool { standard.lowercased() == "stonith" }
-    /// The connection to a remote or guest node.
+    /// Whether the agent is the connection to a remote or guest node.
     var isRemoteConnection: Bool {
         standard.lowercased() == "ocf" && provider?.lowercased() == "pacemaker" && type.lowercased() == "remote"
     }
@@ -19,21 +19,21 @@ struct Agent: Sendable, Hashable {
     var mayBePromotable: Bool { hasProvider }
 }
 
-/// What to do when a resource turns out to be active on more than one node.
+/// The values of `multiple-active`.
 enum MultipleActivePolicy: Sendable { case stopStart, stopOnly, block, stopUnexpected }
 
-/// An `op` element: what is configured for one operation of an agent.
+/// The configuration of one operation, from its `op` element.
 struct OperationDefinition: Sendable {
     var name: String
-    /// In milliseconds; 0 is not recurring.
+    /// The interval in milliseconds, or 0 for a non-recurring operation.
     var interval: UInt32
     var isDisabled: Bool
     var element: XMLElement
 }
 
-/// A resource of any kind, or one instance of a clone: what is configured, and what is recorded of it.
+/// The configuration and recorded state of a resource of any type, or of one clone instance.
 struct Resource: Sendable {
-    /// The kinds of resources; each phase has one switch over them.
+    /// The resource types. Each phase has one switch over them.
     enum Variant: Sendable {
         case primitive
         case group(GroupTraits)
@@ -45,12 +45,12 @@ struct Resource: Sendable {
         let rawValue: UInt32
         static let maintenance = Flags(rawValue: 1 << 0)
         static let ignoreFailure = Flags(rawValue: 1 << 1)
-        /// In the history but no longer in the configuration.
+        /// The resource is an orphan, which has history but is no longer configured.
         static let removed = Flags(rawValue: 1 << 2)
         static let removedLaunched = Flags(rawValue: 1 << 3)
         static let critical = Flags(rawValue: 1 << 4)
         static let notify = Flags(rawValue: 1 << 5)
-        /// Each instance is its own resource; false for the interchangeable instances of an anonymous clone.
+        /// The resource is globally unique. This is not set for the interchangeable instances of an anonymous clone.
         static let unique = Flags(rawValue: 1 << 6)
         static let promotable = Flags(rawValue: 1 << 7)
         static let migratable = Flags(rawValue: 1 << 8)
@@ -61,25 +61,27 @@ struct Resource: Sendable {
         static let needsUnfencing = Flags(rawValue: 1 << 13)
         static let remoteNestingAllowed = Flags(rawValue: 1 << 14)
         static let replicaContainer = Flags(rawValue: 1 << 15)
-        /// Made by the scheduler itself (a guest node's connection); not shown to people.
+        /// The scheduler created the resource implicitly, as for a guest node's connection. It is not shown in the
+        /// status.
         static let internalResource = Flags(rawValue: 1 << 16)
-        /// Its parameters depend on rules, so that they may differ from node to node.
+        /// The resource's parameters depend on rules, so they may differ between nodes.
         static let ruledParameters = Flags(rawValue: 1 << 17)
     }
 
-    /// `web`; with its number for an instance (`web:1`).
+    /// The resource ID, such as `web`, or `web:1` for an instance.
     let id: String
     /// The `id` in the configuration.
     let configurationID: String
-    /// The name under which its history is recorded when that differs from `id`.
+    /// The ID under which the resource's history is recorded, if it differs from `id`.
     var historyID: String?
     var variant: Variant
     let parent: ResourceIndex?
-    /// The outermost resource around it, itself when in no other; for what is in a bundle the outermost one inside.
+    /// The outermost ancestor, or the resource itself. For a bundled resource, this is the outermost one inside the
+    /// bundle.
     let top: ResourceIndex
     var children: [ResourceIndex] = []
     let agent: Agent?
-    /// The configuration after its template was applied.
+    /// The resource's XML with its template applied.
     let element: XMLElement
     var operations: [OperationDefinition] = []
     var meta: [String: String] = [:]
@@ -92,12 +94,12 @@ struct Resource: Sendable {
     var multipleActive = MultipleActivePolicy.stopStart
 
     var activeNodes: [NodeIndex] = []
-    /// Where its state is known, by probe or other history.
+    /// The nodes on which the resource's state is known from a probe or other history.
     var probedNodes = NodeSet()
     var pendingAction: String?
     var pendingNode: NodeIndex?
     var danglingMigrationSources: [NodeIndex] = []
-    /// The resource that contains this one: a guest's virtual machine, a bundle's container.
+    /// The resource that this one runs inside, such as a guest's virtual machine or a bundle's container.
     var launcher: ResourceIndex?
     var launched: [ResourceIndex] = []
 
@@ -105,7 +107,7 @@ struct Resource: Sendable {
     var isGroup: Bool { if case .group = variant { true } else { false } }
     var isClone: Bool { if case .clone = variant { true } else { false } }
     var isBundle: Bool { if case .bundle = variant { true } else { false } }
-    /// The order of variants that priorities of colocations use.
+    /// The rank of the resource's type, used to prioritize colocations.
     var variantRank: Int {
         switch variant {
         case .primitive: 0
@@ -118,7 +120,7 @@ struct Resource: Sendable {
     var isAnonymousClone: Bool { isClone && !flags.contains(.unique) }
 }
 
-/// What makes a group a group; both can be switched off by deprecated meta-attributes.
+/// The ordering and colocation of a group's members. Deprecated meta-attributes can disable either.
 struct GroupTraits: Sendable {
     var isOrdered = true
     var isColocated = true
@@ -130,7 +132,7 @@ struct CloneTraits: Sendable {
     var promotedMaximum = 0
     var promotedMaximumPerNode = 0
     var isOrdered = false
-    /// Instances made so far.
+    /// The number of instances created so far.
     var total = 0
     var childID = ""
     var childElement = XMLElement("primitive")
@@ -140,20 +142,20 @@ struct BundleTraits: Sendable {
     var replicasPerHost = 1
     var count = 1
     var image = ""
-    /// The clone of what runs in the containers.
+    /// The clone of the resource that runs in the containers.
     var child: ResourceIndex?
     var replicas: [BundleReplica] = []
     var attributeTarget: String?
 }
 
-/// One container of a bundle with what belongs to it.
+/// One container of a bundle with its associated resources.
 struct BundleReplica: Sendable {
     var offset: Int
     var container = ResourceIndex(0)
     var ip: ResourceIndex?
-    /// The connection into the container.
+    /// The remote connection into the container.
     var remote: ResourceIndex?
-    /// The node that the container is to what runs in it.
+    /// The bundle node that represents the container.
     var node: NodeIndex?
     var child: ResourceIndex?
     var address: String?

@@ -1,14 +1,14 @@
 import ClusterTypes
 
-/// How a resource stands: at first as it was found, then as each decision leaves it.
+/// The mutable state of a resource. It starts as the current state, and each decision updates it.
 struct ResourceStanding: Sendable {
     struct Flags: OptionSet, Sendable {
         let rawValue: UInt32
         static let managed = Flags(rawValue: 1 << 0)
-        /// An operation failed in a way that forbids further action here.
+        /// A failure prevents any further action on the resource.
         static let blocked = Flags(rawValue: 1 << 1)
         static let failed = Flags(rawValue: 1 << 2)
-        /// The failure calls for a stop (not only for a promotion again).
+        /// The failure requires a stop, rather than only a demote and promote.
         static let stopIfFailed = Flags(rawValue: 1 << 3)
         static let exclusiveProbes = Flags(rawValue: 1 << 4)
         static let startPending = Flags(rawValue: 1 << 5)
@@ -17,11 +17,11 @@ struct ResourceStanding: Sendable {
         static let unassigned = Flags(rawValue: 1 << 9)
         static let assigning = Flags(rawValue: 1 << 10)
         static let updatingScores = Flags(rawValue: 1 << 11)
-        /// Its agents' promotion scores count in the scores of its instances already.
+        /// The promotion scores have already been added to the instances' scores.
         static let promotionScoresAdded = Flags(rawValue: 1 << 12)
-        /// What depends on its promoted instances has been counted.
+        /// The colocations that depend on the promoted instances have been applied.
         static let promotionConstrained = Flags(rawValue: 1 << 13)
-        /// No node was found for it at some time.
+        /// At some point, no node could be found for the resource.
         static let unplaced = Flags(rawValue: 1 << 14)
     }
 
@@ -31,34 +31,34 @@ struct ResourceStanding: Sendable {
     var currentRole = Role.stopped
     var nextRole = Role.unknown
     var assignedNode: NodeIndex?
-    /// What the assigned node was worth when it was chosen; where nothing was chosen, because the resource is not managed, what
-    /// the node is worth by itself.
+    /// The assigned node's score when it was chosen. For an unmanaged resource, this is the node's base score.
     var assignedScore = Score.zero
     var migrationSource: NodeIndex?
     var migrationTarget: NodeIndex?
-    /// The node that it is kept for while that one is down on purpose, and since when.
+    /// The node that the resource is locked to by `shutdown-lock`, and when the lock began.
     var lockNode: NodeIndex?
     var lockTime: Int64 = 0
-    /// `failure-timeout` in milliseconds; 0 once a failure was seen that does not expire.
+    /// `failure-timeout` in milliseconds, or 0 once a failure has been seen that does not expire.
     var failureExpiration: UInt32 = 0
 
-    /// Where `Placement` keeps the order of a clone's instances; negative for the configured one.
+    /// The index of a clone's instance order in `Placement`, or a negative value for the configured order.
     var sortedPosition: Int32 = -1
 
     var isManaged: Bool { flags.contains(.managed) }
 }
 
-/// How a node stands: at first as it was found; whether a remote one is up then follows from where its connection is placed.
+/// The mutable state of a node. It starts as the current state; a remote node's state then follows from the placement
+/// of its connection.
 struct NodeStanding: Sendable {
     struct Flags: OptionSet, Sendable {
         let rawValue: UInt32
         static let online = Flags(rawValue: 1 << 0)
-        /// Its state is unknown or bad: nothing on it may be trusted until it is fenced.
+        /// The node's state is unknown or bad, so nothing on it can be trusted until it is fenced.
         static let unclean = Flags(rawValue: 1 << 1)
-        /// A member that has not joined yet.
+        /// The node is a cluster member but has not joined yet.
         static let pending = Flags(rawValue: 1 << 2)
         static let standby = Flags(rawValue: 1 << 3)
-        /// In standby because an operation with `on-fail=standby` failed there.
+        /// The node is in standby because an operation with `on-fail=standby` failed on it.
         static let failStandby = Flags(rawValue: 1 << 4)
         static let maintenance = Flags(rawValue: 1 << 5)
         static let shutdown = Flags(rawValue: 1 << 6)
@@ -67,16 +67,16 @@ struct NodeStanding: Sendable {
         static let probesAllowed = Flags(rawValue: 1 << 9)
         static let remoteReset = Flags(rawValue: 1 << 10)
         static let remoteFenced = Flags(rawValue: 1 << 11)
-        /// The executor of a remote node was told that it is in maintenance.
+        /// The remote node's executor has been notified that it is in maintenance mode.
         static let remoteMaintenance = Flags(rawValue: 1 << 12)
         static let historyRead = Flags(rawValue: 1 << 13)
-        /// Its messaging takes part, whatever its resource manager does.
+        /// The node is in the cluster layer's membership, regardless of its resource manager.
         static let member = Flags(rawValue: 1 << 14)
     }
 
     var flags: Flags = .probesAllowed
-    /// How many resources are placed there.
+    /// The number of resources assigned to the node.
     var assignedCount = 0
-    /// What is left of its capacities.
+    /// The node's remaining capacity.
     var utilization: [String: Int] = [:]
 }

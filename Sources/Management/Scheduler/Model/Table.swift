@@ -1,4 +1,4 @@
-/// The position of an element in its `Table`: an index that cannot be mistaken for one of another table.
+/// A typed index into a `Table`, which cannot be confused with an index into another table.
 struct Index<Element>: Hashable, Comparable, Sendable {
     let position: Int32
 
@@ -9,7 +9,7 @@ struct Index<Element>: Hashable, Comparable, Sendable {
     static func < (left: Index, right: Index) -> Bool { left.position < right.position }
 }
 
-/// A flat array that is subscripted by its own kind of index.
+/// An array with its own index type.
 struct Table<Element> {
     private(set) var elements: [Element] = []
 
@@ -32,10 +32,10 @@ struct Table<Element> {
 extension Table: Sendable where Element: Sendable {}
 
 extension Array {
-    /// A stable merge sort with a three-way comparison: negative when the first belongs before the second.
+    /// A stable merge sort with a three-way comparison, which is negative if the first element sorts before the second.
     ///
-    /// Comparisons of instances are not always a strict order; splitting at half and preferring the left side on equality
-    /// makes the outcome defined even then.
+    /// Instance comparisons are not always a strict ordering. Splitting in the middle and preferring the left side on
+    /// ties keeps the result deterministic even then.
     func mergeSorted(by compare: (Element, Element) -> Int) -> [Element] {
         guard count > 1 else { return self }
         let left = Array(self[..<(count / 2)]).mergeSorted(by: compare)

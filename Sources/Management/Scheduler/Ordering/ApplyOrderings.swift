@@ -1,6 +1,6 @@
 import ClusterTypes
 
-// Orderings between resources become edges between their actions, and requirements spread along them.
+// Turns the orderings between resources into edges between their actions, and propagates requirements along them.
 
 extension Planner {
     mutating func orderActions() {
@@ -26,7 +26,7 @@ extension Planner {
         }
         var next = ordering.first.action ?? plan.oldest(firstResource, ordering.first.key)
         if next == nil, firstResource != ordering.then.resource {
-            // Something to order after is needed even when the resource has nothing to do.
+            // The ordering needs a first action even if the resource has nothing to do.
             let role = role(of: firstResource, current: true)
             let task = ordering.first.key.task
             let isDone = (role == .stopped && task == .stop) || (role == .unpromoted && task == .demote)
@@ -42,7 +42,8 @@ extension Planner {
         }
     }
 
-    /// The one action that an end names; `nil` where it stands for whatever actions a resource has.
+    /// Returns the specific action that an ordering end names, or `nil` if it stands for all matching actions of a
+    /// resource.
     func action(of end: OrderingEnd) -> ActionIndex? {
         end.action ?? (end.resource == nil ? plan.singletons[end.key.task] : nil)
     }
@@ -65,7 +66,7 @@ extension Planner {
 
     // MARK: - Blocked by colocation
 
-    /// What must run with something that cannot start (or be promoted) cannot either.
+    /// If a resource cannot start or be promoted, blocks the resources that must be colocated with it.
     mutating func blockColocationDependents(_ action: ActionIndex) {
         let blocked = plan.actions[action]
         guard !blocked.flags.contains(.runnable), blocked.task == .start || blocked.task == .promote,
@@ -101,7 +102,7 @@ extension Planner {
         for child in children(of: index) { block(child, task, because: reason, by: cause) }
     }
 
-    // MARK: - Edges that cannot hold
+    // MARK: - Invalid edges
 
     private mutating func disableInvalidEdges() {
         for action in plan.actions.indices.reversed() {

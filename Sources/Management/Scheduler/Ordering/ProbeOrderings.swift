@@ -1,6 +1,6 @@
 import ClusterTypes
 
-// Probes come before whatever depends on knowing where a resource is.
+// Orders probes before all actions that depend on knowing where a resource is active.
 
 extension Planner {
     mutating func orderProbes() {
@@ -13,7 +13,7 @@ extension Planner {
             for child in children(of: index) { addStartAndRestartOrderings(child) }
             return
         }
-        // What is restarted because of a resource is the same for all of its probes.
+        // The restarts caused by a resource are the same for all its probes.
         var restarted: [(after: ActionIndex, undone: [ActionIndex])] = []
         for probe in plan.find(index, ActionKey(.monitor)) where plan.actions[probe].task == .monitor {
             var nextEdge = plan.firstEdge(after: probe)
@@ -31,7 +31,7 @@ extension Planner {
         }
     }
 
-    /// An unrunnable probe of an instance keeps the clone's inactive instances from starting.
+    /// If an instance's probe is unrunnable, prevents the clone's inactive instances from starting.
     private mutating func addStartOrdering(_ probe: ActionIndex, _ edge: EdgeIndex, _ after: ActionIndex) {
         guard let probed = plan.actions[probe].resource, let resource = plan.actions[after].resource,
             state.resources[resource].variantRank > 1, !plan.actions[probe].flags.contains(.runnable),
@@ -49,7 +49,8 @@ extension Planner {
         }
     }
 
-    /// The stops and demotions of whatever is restarted because of the probed resource: they wait for its probes.
+    /// Returns the stops and demotes of the resources that restart because of the probed resource. They must wait for
+    /// its probes.
     private mutating func undone(because probed: ResourceIndex, after: ActionIndex) -> [ActionIndex] {
         var undone: [ActionIndex] = []
         var visited: [ActionIndex] = []
@@ -99,7 +100,7 @@ extension Planner {
         }
     }
 
-    /// What is ordered after a stop is ordered after the probes too, as they may find the resource active.
+    /// Orders everything that follows a stop after the probes too, because a probe may find the resource active.
     private mutating func addStopOrderings() {
         for ordering in orderings {
             guard !ordering.relation.isEmpty, let first = ordering.first.resource, first != ordering.then.resource

@@ -1,19 +1,19 @@
 import ClusterTypes
 
-/// Which side of an edge a step changed.
+/// The ends of an edge that an update changed.
 struct EdgeChange: OptionSet {
     let rawValue: UInt8
     static let first = EdgeChange(rawValue: 1)
     static let then = EdgeChange(rawValue: 2)
 }
 
-// Requirements and impossibilities spread along the edges until nothing changes any more.
+// Propagates the required and unrunnable flags along the edges until nothing changes.
 
 extension Planner {
-    /// How deep the spreading may nest before the rest waits for the outermost call.
+    /// The maximum recursion depth. Deeper updates are postponed until the outermost call.
     private static let propagationDepthLimit = 400
 
-    /// Brings an action in line with everything ordered before it, then whatever that changes.
+    /// Updates an action from all its predecessors, and then propagates any changes.
     mutating func propagate(to then: ActionIndex) {
         guard propagationDepth < Self.propagationDepthLimit else {
             postponedPropagation.append(then)
@@ -58,7 +58,7 @@ extension Planner {
         propagateBeyond(then)
     }
 
-    /// Brings everything ordered after an action in line.
+    /// Updates all successors of an action.
     mutating func propagateBeyond(_ action: ActionIndex) {
         var next = plan.firstEdge(after: action)
         while let edge = next {
@@ -67,7 +67,7 @@ extension Planner {
         }
     }
 
-    /// Applies one edge; what stands for the earlier action is left in `edgeFirst`.
+    /// Applies one edge, and stores the action that stands for its first end in `edgeFirst`.
     private mutating func applyEdge(_ edge: EdgeIndex, _ then: ActionIndex) -> EdgeChange {
         let original = plan.edges[edge].first
         var first = original
@@ -101,7 +101,7 @@ extension Planner {
         return []
     }
 
-    /// A group starts on the node of its members.
+    /// Returns the node to use for an action in orderings. A group starts on the node of its members.
     private func nodeForOrdering(_ action: ActionIndex) -> NodeIndex? {
         guard let resource = plan.actions[action].resource, state.resources[resource].isGroup,
             plan.actions[action].task == .start
@@ -109,7 +109,7 @@ extension Planner {
         return location(of: resource, .assigned)
     }
 
-    /// For a collective action the point where it is complete (and confirmed by notifications).
+    /// For a collective action, returns the pseudo-action that marks its completion, including any notifications.
     private func completion(of action: ActionIndex, _ resource: ResourceIndex) -> ActionIndex {
         let key = plan.actions[action].key
         guard !state.resources[resource].isPrimitive, key.notification == .none, key.interval == 0 else {
@@ -123,13 +123,13 @@ extension Planner {
         return plan.newest(resource, key: wanted) ?? action
     }
 
-    /// The flags of an action as an ordering with something on that node sees them.
+    /// Returns an action's flags as seen by an ordering with an action on the given node.
     private mutating func orderingFlags(_ action: ActionIndex, _ node: NodeIndex?) -> Action.Flags {
         guard let resource = plan.actions[action].resource else { return plan.actions[action].flags }
         let flags = actionFlags(action, nil)
         guard let node, state.resources[resource].isClone else { return flags }
         var onNode = actionFlags(action, node)
-        // An instance that cannot run there does not keep the clone as a whole from running.
+        // An instance that is unrunnable on that node does not make the whole clone unrunnable.
         if flags.contains(.runnable), !onNode.contains(.runnable) { onNode.insert(.runnable) }
         return onNode
     }

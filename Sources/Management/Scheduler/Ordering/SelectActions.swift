@@ -1,6 +1,6 @@
 import ClusterTypes
 
-// Which of the actions are needed and possible, and for which others each of them waits.
+// Selects the required, runnable actions for the graph, and the inputs that each one waits for.
 
 extension Planner {
     mutating func selectActions() {
@@ -10,8 +10,8 @@ extension Planner {
         for action in plan.actions.indices.reversed() { select(action) }
     }
 
-    /// What a history calls stopped may be active elsewhere, after a failed migration: those who are told and those who read
-    /// the summary take it for started.
+    /// Treats active resources as started for notifications and the summary. After a failed migration, a resource whose
+    /// history says stopped may be active elsewhere.
     private mutating func takeActiveForStarted() {
         for index in state.resources.indices
         where placement[index].currentRole == .stopped && state.resources[index].isPrimitive
@@ -48,7 +48,7 @@ extension Planner {
         }
     }
 
-    /// The executors of remote nodes are told when maintenance begins or ends there.
+    /// Adds the action that notifies remote nodes' executors when maintenance mode begins or ends.
     private mutating func addMaintenanceUpdate() {
         if state.nodesWithChangedMaintenance().isEmpty { return }
         let update = pseudoAction(named: "maintenance_nodes")
@@ -72,7 +72,7 @@ extension Planner {
         plan.selected.append(action)
     }
 
-    /// Sorts the inputs by action and joins those of the same action.
+    /// Sorts an action's inputs and merges those from the same action.
     private mutating func mergeInputs(of action: ActionIndex) {
         guard let newest = plan.firstEdge(before: action) else { return }
         if plan.nextBefore(newest) == nil {
@@ -122,7 +122,7 @@ extension Planner {
 
     // MARK: - Inputs
 
-    /// Whether an ordering matters for the actions that are in the graph.
+    /// Whether an edge must appear in the graph as an input of the action.
     mutating func isInputOfGraph(_ edge: EdgeIndex, of action: ActionIndex) -> Bool {
         if plan.edges[edge].isGraphed { return true }
         let relation = plan.edges[edge].relation

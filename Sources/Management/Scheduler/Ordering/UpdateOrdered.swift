@@ -1,7 +1,7 @@
 import ClusterTypes
 
 extension Planner {
-    /// The flags of an action; those of a collective action follow from its members or instances.
+    /// Returns an action's flags. Those of a collective action are derived from its members or instances.
     mutating func actionFlags(_ action: ActionIndex, _ node: NodeIndex?) -> Action.Flags {
         guard let resource = plan.actions[action].resource else { return plan.actions[action].flags }
         switch state.resources[resource].variant {
@@ -35,7 +35,7 @@ extension Planner {
         return flags
     }
 
-    /// Applies one kind of relation to both actions, as the kind of resource that the later belongs to wants it.
+    /// Applies one kind of relation to two actions, according to the type of the given resource.
     mutating func updateOrdered(
         _ resource: ResourceIndex, _ first: ActionIndex, _ then: ActionIndex, _ node: NodeIndex?, _ flags: Action.Flags,
         _ filter: Action.Flags, _ kind: Relation
@@ -145,7 +145,7 @@ extension Planner {
         clear(.runnable, of: then, because: first)
     }
 
-    /// A stop before a start: a required or impossible start needs the stop.
+    /// Applies a restart ordering. A required or unrunnable start makes the stop required.
     private mutating func applyRestart(_ first: ActionIndex, _ then: ActionIndex, _ filter: Action.Flags) {
         var applies = filter.contains(.optional) && !plan.actions[then].flags.contains(.optional)
         if filter.contains(.runnable), !plan.actions[then].flags.contains(.runnable),

@@ -1,9 +1,10 @@
 import ClusterTypes
 
 extension Placer {
-    /// Chooses a node for a resource and everything in it.
+    /// Assigns a resource and all its members to nodes.
     ///
-    /// - Parameter stopIfFailed: whether a resource without node is to be stopped, or left undecided for another try.
+    /// - Parameter stopIfFailed: Whether to stop a resource that gets no node, instead of leaving it unassigned for
+    ///   another attempt.
     mutating func assign(_ index: ResourceIndex, prefer: NodeIndex?, stopIfFailed: Bool) -> NodeIndex? {
         switch state.resources[index].variant {
         case .primitive: assignPrimitive(index, prefer: prefer, stopIfFailed: stopIfFailed)
@@ -49,7 +50,8 @@ extension Placer {
         return placement[index].assignedNode
     }
 
-    /// Mandatory colocations first, then the others; each time what it depends on, then what depends on it.
+    /// Applies the mandatory colocations and then the optional ones. In each pass, the resource's primaries come before
+    /// its dependents.
     private mutating func applyColocations(_ index: ResourceIndex) {
         let ofThis = colocationsOfThis(index)
         let withThis = colocationsWithThis(index)
@@ -95,7 +97,7 @@ extension Placer {
             if !isUniqueInstance, placement[index, best].score > .zero, placement.isAvailable(best),
                 let running = currentNode(of: index), isRunningNodeUsable(running)
             {
-                // Staying is preferred among equals.
+                // Among nodes with equal scores, prefer the current one.
                 for node in sorted.dropFirst() {
                     guard placement[index, node].score == placement[index, best].score else { break }
                     if node == running { chosen = node }

@@ -1,24 +1,24 @@
 import ClusterTypes
 
-/// What a colocation decides for a dependent at this point.
+/// What a colocation can affect for its dependent at the current stage of placement.
 private enum ColocationEffect { case nothing, role, location }
 
-/// Which way and how scores spread along colocations.
+/// Options for propagating scores along colocations.
 struct ScoreSpread: OptionSet {
     let rawValue: UInt8
-    /// Follow what the resource depends on, rather than what depends on it.
+    /// Follow the resource's primaries instead of its dependents.
     static let thisWith = ScoreSpread(rawValue: 1)
     static let nonNegative = ScoreSpread(rawValue: 2)
-    /// Give up when no node is left.
+    /// Discard the scores if no node would be left.
     static let active = ScoreSpread(rawValue: 4)
 }
 
 // MARK: - From the primary to the dependent
 
 extension Placer {
-    /// Lets the primary's place count in the dependent's scores, or in its priority for promotion.
+    /// Applies the primary's placement to the dependent's node scores or promotion priority.
     ///
-    /// - Returns: what was added to the dependent's priority.
+    /// - Returns: The amount added to the dependent's priority.
     mutating func applyColocationScore(
         dependent: ResourceIndex, primary: ResourceIndex, _ colocation: Colocation, forDependent: Bool
     ) -> Score {
@@ -27,7 +27,7 @@ extension Placer {
             case .primitive: break
             case .group(let traits): return colocateGroup(dependent, traits, with: primary, colocation)
             case .clone, .bundle:
-                // Their instances are colocated one by one; a clone or bundle itself has nothing to adjust.
+                // Instances are colocated individually, so the clone or bundle itself needs no adjustment.
                 return .zero
             }
         }

@@ -16,7 +16,7 @@ extension Placer {
         }
     }
 
-    /// Writes the scores of a resource (and of its members) as people read them.
+    /// Adds the scores of a resource and its members to the report.
     mutating func showScores(_ index: ResourceIndex, _ phase: String) {
         guard state.input.options.collectsScores, !state.resources[index].flags.contains(.removed) else { return }
         let id = state.resources[index].id

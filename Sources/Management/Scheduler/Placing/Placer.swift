@@ -1,6 +1,6 @@
 import ClusterTypes
 
-/// The third phase: a node (or none) and a role for every resource.
+/// The third phase. It assigns every resource a role and a node, or no node.
 func place(_ state: ClusterState, _ constraints: ConstraintSet, _ notes: inout Notes) -> Placement {
     var placer = Placer(state: state, constraints: constraints, placement: constraints.outset, notes: notes)
     placer.place()
@@ -14,6 +14,6 @@ struct Placer: DecidingPhase {
     var placement: Placement
     var notes: Notes
     var spreadSums = SpreadSums()
-    /// How many placements of bundles are under way within each other.
+    /// The nesting depth of bundle assignments in progress.
     var bundleDepth = 0
 }

@@ -1,11 +1,11 @@
 import ClusterTypes
 
-// Where something would like to be counts, diminished, for what it is colocated with.
+// A dependent's node preferences, scaled by the colocation score, count toward its primary's scores.
 
 extension Placer {
-    /// Adds what the dependent of a colocation prefers to the primary's scores.
+    /// Adds the preferences of a colocation's dependent to the primary's scores.
     ///
-    /// - Parameter position: that of the colocation.
+    /// - Parameter position: The index of the colocation.
     mutating func addDependentScores(_ position: Int, _ primary: ResourceIndex) {
         let colocation = placement.colocations[position]
         guard hasInfluence(colocation) else { return }
@@ -25,7 +25,8 @@ extension Placer {
         if let row { placement[row: primary] = row }
     }
 
-    /// Adds a resource's scores, and those of what is colocated with it, to a row (which begins as its own when `nil`).
+    /// Adds the scores of a resource and its colocated resources to a row. A `nil` row starts as the resource's own
+    /// scores.
     mutating func addColocatedScores(
         _ source: ResourceIndex, target: ResourceIndex?, _ row: inout ScoreRow?, _ colocation: Colocation?,
         factor: Float,
@@ -93,7 +94,7 @@ extension Placer {
         let sourceRow = scoresForSpreading(colocation, source)
         let byName = colocation.nodeAttribute == "#uname"
         for node in state.nodeOrder where row[node.int].isPresent {
-            // A cluster node's name is its own and nobody else's.
+            // A cluster node's name is unique, so no other node can match.
             let isOwn = byName && !state.nodes[node].isRemoteKind
             let value = isOwn ? nil : placeValue(node, colocation.nodeAttribute, target)
             var best = Score.minusInfinity
@@ -131,7 +132,7 @@ extension Placer {
         }
     }
 
-    /// The source's own scores; a later member of a group speaks for the group's locations too.
+    /// Returns the source's scores. A group member other than the first also includes the group's location constraints.
     private func scoresForSpreading(_ colocation: Colocation, _ source: ResourceIndex) -> ScoreRow {
         var row = placement[row: source]
         guard let group = groupSpokenFor(by: source, colocation) else { return row }
@@ -149,7 +150,7 @@ extension Placer {
         return row
     }
 
-    /// The group whose locations count too when the source's scores are asked for.
+    /// Returns the group whose location constraints are included in the source's scores, if any.
     func groupSpokenFor(by source: ResourceIndex, _ colocation: Colocation) -> ResourceIndex? {
         guard source == colocation.dependent, colocation.flags.contains(.explicit),
             let parent = state.resources[source].parent, state.resources[parent].isGroup,

@@ -1,17 +1,17 @@
 import ClusterTypes
 
-// In a long chain of colocations every resource asks for the preferences of all behind it. Where their order cannot matter,
-// they are added up once; where it could (a sum that reaches infinity on the way, a row that runs out of nodes), the chain is
-// walked as before.
+// In a long colocation chain, every resource needs the preferences of all its dependents. If the order of addition
+// cannot matter, they are summed once and cached. If it can (a sum reaches infinity along the way, or a row runs out of
+// nodes), the chain is traversed each time.
 
-/// What one colocation spreads to its primary: the preferences of its dependent and of all that depend on that.
+/// The total that one colocation adds to its primary: the preferences of its direct and indirect dependents.
 struct SpreadSum: Sendable {
-    /// What is added to the score of one node.
+    /// The total for one node.
     struct Cell: Sendable {
-        /// All that is added, and all that is taken away.
+        /// The sums of the positive and of the negative contributions.
         private(set) var raised = 0
         private(set) var lowered = 0
-        /// Minus infinity is among it.
+        /// Whether any contribution is -INFINITY.
         private(set) var isForbidden = false
 
         private static let infinity = Int(Score.infinity.value)
@@ -22,7 +22,7 @@ struct SpreadSum: Sendable {
             if score.isMinusInfinite {
                 isForbidden = true
             } else if score.isInfinite {
-                raised += 2 * Self.infinity  // Enough for every score but minus infinity.
+                raised += 2 * Self.infinity  // This outweighs every score except -INFINITY.
             } else if score > .zero {
                 raised += Int(score.value)
             } else {
@@ -36,7 +36,7 @@ struct SpreadSum: Sendable {
             if other.isForbidden { isForbidden = true }
         }
 
-        /// A score with all of it, in whatever order it is added; `nil` when the order decides.
+        /// Returns a score with all contributions added, or `nil` if the result depends on their order.
         func added(to score: Score) -> Score? {
             if isForbidden || score.isMinusInfinite { return .minusInfinity }
             if score.isInfinite { return .infinity }
@@ -46,13 +46,13 @@ struct SpreadSum: Sendable {
             return Score(start + raised + lowered)
         }
 
-        /// Whether a score is never below zero on the way.
+        /// Whether a score stays non-negative in any order of addition.
         func keepsAllowed(_ score: Score) -> Bool { !isForbidden && Int(score.value) + lowered >= 0 }
     }
 
-    /// In the order of the node table.
+    /// The totals in node table order.
     private(set) var cells: [Cell]
-    /// Whether all of it arrives undiminished: every colocation on the way is infinite.
+    /// Whether no contribution is scaled down, because every colocation in the chain has the score INFINITY.
     private(set) var isUndiminished = true
 
     init(nodeCount: Int) { cells = [Cell](repeating: Cell(), count: nodeCount) }
@@ -65,17 +65,17 @@ struct SpreadSum: Sendable {
     }
 }
 
-/// The sums made so far, by the position of their colocation, and what they were made from.
+/// The cached sums by colocation index, and their dependencies.
 struct SpreadSums: Sendable {
     private enum Entry {
-        /// Its sum is being made, so that what asks for it is part of a circle.
+        /// The sum is being computed, so a request for it indicates a cycle.
         case underWay
         case mustBeWalked
         case made(SpreadSum)
     }
 
     private var entries: [Int: Entry] = [:]
-    /// The sums that a row, or another sum, is part of.
+    /// The sums that depend on each row, and on each other sum.
     private var rowReaders: [ResourceIndex: [Int]] = [:]
     private var readers: [Int: [Int]] = [:]
 
@@ -88,7 +88,7 @@ struct SpreadSums: Sendable {
 
     mutating func begin(_ position: Int) { entries[position] = .underWay }
 
-    /// - Parameter sum: `nil` when it must be walked.
+    /// - Parameter sum: The sum, or `nil` if the chain must be traversed.
     mutating func keep(_ sum: SpreadSum?, for position: Int) {
         entries[position] = sum.map(Entry.made) ?? .mustBeWalked
     }
@@ -97,7 +97,7 @@ struct SpreadSums: Sendable {
 
     mutating func note(_ part: Int, isPartOf position: Int) { readers[part, default: []].append(position) }
 
-    /// Forgets every sum that a changed row is part of.
+    /// Invalidates every sum that depends on a changed row.
     mutating func forget(_ changedRows: [ResourceIndex]) {
         var pending = changedRows.flatMap { rowReaders.removeValue(forKey: $0) ?? [] }
         while let position = pending.popLast() {
@@ -108,9 +108,9 @@ struct SpreadSums: Sendable {
 }
 
 extension Placer {
-    /// Adds what a colocation spreads to a row in one go; false when it must be walked.
+    /// Adds a colocation's cached sum to a row. Returns false if the chain must be traversed instead.
     mutating func addSpreadSum(_ position: Int, factor: Float, to row: inout ScoreRow) -> Bool {
-        if notes.ledger != nil { return false }  // An explanation names each contribution.
+        if notes.ledger != nil { return false }  // An explanation needs each contribution separately.
         spreadSums.forget(placement.takeChanges())
         guard let sum = spreadSum(position) else { return false }
         if state.nodeOrder.allSatisfy({ sum.cells[$0.int].isZero || !row[$0.int].canChange }) { return true }
@@ -124,7 +124,7 @@ extension Placer {
         return true
     }
 
-    /// Whether some node stays available whatever is added first: otherwise spreading ends on the way.
+    /// Whether some node stays allowed in any order of addition. Otherwise, propagation could stop partway.
     private func keepsNode(_ row: ScoreRow, _ sum: SpreadSum) -> Bool {
         state.nodeOrder.contains {
             row[$0.int].isPresent && placement.isAvailable($0) && sum.cells[$0.int].keepsAllowed(row[$0.int].score)
@@ -142,7 +142,7 @@ extension Placer {
 
     private mutating func makeSpreadSum(_ position: Int) -> SpreadSum? {
         let colocation = placement.colocations[position]
-        // Elsewhere what a node is worth depends on other nodes and on who asks.
+        // In other cases, a node's score depends on other nodes and on the target resource.
         guard colocation.nodeAttribute == "#uname", !state.hasRemoteNodes else { return nil }
         var sum = SpreadSum(nodeCount: state.nodes.count)
         var source = colocation.dependent
@@ -168,6 +168,6 @@ extension Placer {
 }
 
 extension NodeScore {
-    /// Whether an addition can make a difference.
+    /// Whether an addition can change the score.
     fileprivate var canChange: Bool { isPresent && !score.isMinusInfinite }
 }

@@ -1,9 +1,9 @@
 import ClusterTypes
 
-// Capacity: what resources need of named amounts, and what nodes have left.
+// Placement by utilization, which compares resource requirements with the nodes' remaining capacity.
 
 extension Placer {
-    /// Negative when the left node has more left of more of the amounts.
+    /// Returns a negative number if the left node has more free capacity for more of the attributes.
     func compareCapacity(_ left: NodeIndex, _ right: NodeIndex) -> Int {
         compareAmounts(placement[left].utilization, placement[right].utilization)
     }
@@ -12,9 +12,10 @@ extension Placer {
         need.allSatisfy { $0.value <= placement[node].utilization[$0.key] ?? 0 }
     }
 
-    /// Bans nodes that cannot hold a resource with all that must be with it; when none can, those that cannot hold it alone.
+    /// Bans the nodes that lack capacity for a resource and its mandatory colocations. If that is all of them, bans
+    /// only those that lack capacity for the resource alone.
     ///
-    /// - Returns: the node with most left, when none can hold all.
+    /// - Returns: The node with the most free capacity, if none has enough for all the resources.
     mutating func banInsufficientCapacity(_ index: ResourceIndex) -> NodeIndex? {
         guard state.options.placementStrategy != .standard else { return nil }
         var together: [ResourceIndex] = []
@@ -41,7 +42,7 @@ extension Placer {
         return mostCapable
     }
 
-    /// What a node lacks; only worth finding for an explanation.
+    /// Returns a node's capacity shortages. They are computed only for an explanation.
     private func shortages(_ need: [String: Int], _ node: NodeIndex, isTogether: Bool) -> ScoreCause {
         guard notes.ledger != nil else { return .utilization([]) }
         return .utilization(
@@ -52,7 +53,7 @@ extension Placer {
             })
     }
 
-    // MARK: - What goes together
+    // MARK: - Colocated resources
 
     private func collectColocated(_ index: ResourceIndex, original: ResourceIndex, into list: inout [ResourceIndex]) {
         let resource = state.resources[index]
@@ -114,9 +115,10 @@ extension Placer {
         }
     }
 
-    // MARK: - Order of placement
+    // MARK: - Placement order
 
-    /// Sorts the top-level resources by priority, then by what their current node and the best nodes are worth to them.
+    /// Sorts the top-level resources by priority, then by their score on their current node, and then by their scores
+    /// on the best nodes.
     mutating func sortResources() {
         let empty = [NodeScore](repeating: NodeScore(isPresent: true), count: state.nodes.count)
         let nodes = sortedNodes(state.nodeOrder, baseRow(empty), active: nil)
@@ -144,7 +146,7 @@ extension Placer {
         }
     }
 
-    /// The nodes' own scores as a row.
+    /// Returns the nodes' base scores as a row.
     private func baseRow(_ row: ScoreRow) -> ScoreRow {
         var row = row
         for node in state.nodeOrder { row[node.int].score = state.nodes[node].score }

@@ -1,18 +1,18 @@
-/// Why something is tidied up that is no step of a resource from one state to another: the `reason` of such actions.
+/// The reason for a cleanup or cancellation, as opposed to an action that changes a resource's state.
 package enum ChoreReason: String, Sendable {
     /// The failure is older than `failure-timeout`.
     case expired = "failure expired"
     case parametersChanged = "parameters changed"
-    /// No longer configured.
+    /// The resource is no longer configured.
     case removed = "resource removed"
     case agentChanged = "agent changed"
     /// The operation is no longer configured.
     case notConfigured = "operation removed"
-    /// The operation is for another role than the resource has or gets.
+    /// The operation is for a role other than the resource's current or next one.
     case otherRole = "operation of another role"
-    /// What was reserved for a node that shut down (`shutdown-lock`) is free again.
+    /// The resource's `shutdown-lock` has ended.
     case lockEnded = "shutdown lock ended"
     case maintenance = "maintenance"
-    /// The recurring operation's own definition is another.
+    /// The definition of the recurring operation has changed.
     case operationChanged = "operation definition change"
 }

@@ -31,7 +31,7 @@ extension Planner {
         }
     }
 
-    /// Plans the removal of a fail count.
+    /// Schedules the clearing of a fail count.
     @discardableResult
     mutating func clearFailCount(of index: ResourceIndex, on node: NodeIndex, because reason: ChoreReason)
         -> ActionIndex

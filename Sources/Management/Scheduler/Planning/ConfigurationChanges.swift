@@ -1,7 +1,7 @@
 import ClusterTypes
 import XMLTree
 
-// What the history shows was run differently from what is configured now: changed agents and parameters.
+// Handles agents and parameters that have changed since the operations in the history ran.
 
 extension Planner {
     mutating func planForChanges() {
@@ -24,7 +24,7 @@ extension Planner {
         }
     }
 
-    /// The resources of a name whose state its record shows.
+    /// Returns the resources that a history entry belongs to.
     private func owners(
         of id: String, among known: [ResourceIndex], in list: XMLElement, on node: NodeIndex
     ) -> [ResourceIndex] {
@@ -33,13 +33,13 @@ extension Planner {
         let bundled = replica(among: known, on: node)
         return primitives.filter { resource in
             if let bundled, resource != bundled { return false }
-            // An instance that has another history here has long left this one behind.
+            // If an instance has its own history on this node, this entry is stale.
             guard let own = state.resources[resource].historyID, own != id else { return true }
             return list.childIndex("lrm_resource", id: own) == nil
         }
     }
 
-    /// The instance in a container when the node is that container's.
+    /// Returns the bundled instance for a bundle node.
     private func replica(among resources: [ResourceIndex], on node: NodeIndex) -> ResourceIndex? {
         guard state.nodes[node].isRemoteKind else { return nil }
         for index in resources {
@@ -50,7 +50,7 @@ extension Planner {
         return nil
     }
 
-    /// All resources by their id and by the name of their history, the last in order first.
+    /// Returns all resources by ID and by history ID, in reverse configuration order.
     private func resourcesByRecordedName() -> [String: [ResourceIndex]] {
         var result: [String: [ResourceIndex]] = [:]
         func collect(_ index: ResourceIndex) {
@@ -121,7 +121,7 @@ extension Planner {
         return changed
     }
 
-    /// Plans the removal of a resource's history between its stop and start.
+    /// Schedules the deletion of a resource's history between its stop and start.
     private mutating func planCleanup(_ index: ResourceIndex, on node: NodeIndex, because reason: ChoreReason) {
         let flags = placement[node].flags
         if placement[index].flags.contains(.failed) || flags.contains(.unclean) || !flags.contains(.online) {
@@ -133,7 +133,8 @@ extension Planner {
         order(index, .delete, index, .start, .ordered)
     }
 
-    /// Whether an operation is configured differently from how it ran; plans a restart, reload or new schedule then.
+    /// Returns whether an operation's configuration has changed since it ran, and if so schedules a restart, reload or
+    /// rescheduling.
     mutating func definitionChanged(_ index: ResourceIndex, _ element: XMLElement, on node: NodeIndex) -> Bool {
         guard let operation = element["operation"] else { return false }
         let interval = UInt32(clamping: TextValue.leadingInteger(element["interval"]) ?? 0)
@@ -169,7 +170,7 @@ extension Planner {
         return true
     }
 
-    /// Whether only parameters differ that were blanked in the document.
+    /// Whether the only parameters that differ are secrets that were masked in the CIB.
     func onlySecretsChanged(_ digests: OperationDigests, _ element: XMLElement) -> Bool {
         state.input.options.isSanitized && digests.comparison != .matches
             && digests.secure == element["op-secure-digest"]
@@ -196,7 +197,7 @@ extension Planner {
         addOrdering(end(reload), end(index, .demote), [.ordered, .thenCancelsFirst])
     }
 
-    /// The checks that had to wait until containers were placed.
+    /// Runs the parameter checks that had to wait until containers were placed.
     mutating func checkDelayedParameters() {
         for check in plan.delayedChecks.reversed() {
             let changed: Bool

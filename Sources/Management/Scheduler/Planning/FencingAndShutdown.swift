@@ -1,7 +1,7 @@
 import ClusterTypes
 
 extension Planner {
-    /// Fences unclean nodes and shuts down those that asked for it; the designated controller comes last.
+    /// Schedules the fencing of unclean nodes and the requested node shutdowns. The DC goes last.
     mutating func planFencingAndShutdowns() {
         let anyManaged = placement.topLevel.contains { isManaged($0) }
         var lastAction: ActionIndex?
@@ -89,7 +89,7 @@ extension Planner {
         orderAround(fencing)
     }
 
-    // MARK: - What fencing means for resources
+    // MARK: - Ordering resources around fencing
 
     private mutating func orderAround(_ fencing: ActionIndex) {
         for resource in placement.topLevel { orderAround(fencing, resource) }
@@ -105,7 +105,8 @@ extension Planner {
         orderStops(index, after: fencing, of: target)
     }
 
-    /// Nothing that needs fencing starts anywhere before it; with quorum only, nothing whose state there is unknown.
+    /// Orders starts after fencing. A resource that requires fencing always waits; one that requires only quorum waits
+    /// if its state on the target is unknown.
     private mutating func orderStarts(_ index: ResourceIndex, after fencing: ActionIndex, of target: NodeIndex) {
         for action in plan.actions(of: index) {
             switch plan.actions[action].needs {
@@ -129,7 +130,7 @@ extension Planner {
         return state.resources[parent].probedNodes.contains(node)
     }
 
-    /// Fencing stops whatever ran on the node: the stops there become points in the order.
+    /// Turns the stops and demotes on a fenced node into pseudo-actions, because fencing implies them.
     private mutating func orderStops(_ index: ResourceIndex, after fencing: ActionIndex, of target: NodeIndex) {
         let flags = state.resources[index].flags
         let standing = placement[index]

@@ -2,9 +2,10 @@ import ClusterTypes
 import XMLTree
 
 extension Planner {
-    /// The action of a resource with that key (on that node), made when there is none; required when not `optional`.
+    /// Returns a resource's action with a key and node, creating it if necessary. It becomes required unless `optional`
+    /// is true.
     ///
-    /// Whether it can run is judged at each call, by what is known then.
+    /// Each call re-evaluates whether the action is runnable.
     mutating func action(
         _ resource: ResourceIndex, _ key: ActionKey, _ task: Task, on node: NodeIndex?, optional: Bool
     ) -> ActionIndex {
@@ -25,7 +26,8 @@ extension Planner {
         return index
     }
 
-    /// Where the meta-attributes of the same operation on another node are kept; those of fence devices may differ.
+    /// Returns the meta-attribute index of the same operation on another node. Fence devices are excluded, because
+    /// theirs may differ by node.
     private func knownMeta(_ resource: ResourceIndex, _ key: ActionKey, _ task: Task) -> Int32? {
         guard task != .cancel, !state.resources[resource].flags.contains(.fenceDevice),
             let other = plan.newest(resource, key: key), plan.actions[other].task == task
@@ -33,7 +35,7 @@ extension Planner {
         return plan.actions[other].metaIndex
     }
 
-    /// The action that belongs to no resource, by its whole name.
+    /// Returns the named action that belongs to no resource, creating it if necessary.
     mutating func clusterAction(named name: String, _ task: Task?, on node: NodeIndex?, optional: Bool) -> ActionIndex {
         let key = notes.task(named: name)
         if let existing = plan.singletons[key] {
@@ -47,7 +49,7 @@ extension Planner {
                 flags: optional ? [.runnable, .optional] : .runnable))
     }
 
-    /// A point for ordering that belongs to no resource.
+    /// Returns the named pseudo-action that belongs to no resource, creating it if necessary.
     mutating func pseudoAction(named name: String) -> ActionIndex {
         if let existing = plan.singletons[notes.task(named: name)] { return existing }
         let index = clusterAction(named: name, nil, on: nil, optional: true)
@@ -55,7 +57,7 @@ extension Planner {
         return index
     }
 
-    /// A point for ordering of a group, clone or bundle.
+    /// Returns a pseudo-action of a group, clone or bundle, creating it if necessary.
     mutating func pseudoAction(_ resource: ResourceIndex, _ task: Task, optional: Bool, runnable: Bool) -> ActionIndex {
         let index = action(resource, ActionKey(task), task, on: nil, optional: optional)
         plan.actions[index].flags.insert(.pseudo)
@@ -139,7 +141,7 @@ extension Planner {
         }
     }
 
-    /// Keeps an earlier reason unless told to replace it.
+    /// Sets an action's reason. An existing reason is kept unless `overwriting` is true.
     mutating func setReason(_ action: ActionIndex, _ reason: String?, overwriting: Bool = false) {
         if plan.actions[action].reason == nil || overwriting { plan.actions[action].reason = reason }
     }
@@ -148,14 +150,15 @@ extension Planner {
 // MARK: - Fencing
 
 extension Planner {
-    /// Plans the fencing of a node that turned out to need it.
+    /// Marks a node unclean and schedules its fencing.
     mutating func planFencing(of node: NodeIndex, because reason: String) {
         if markUnclean(node) { _ = fencingAction(on: node, optional: true, because: reason) }
     }
 
-    /// The fencing action of a node, made when there is none; required when not `optional` and the node can be fenced.
+    /// Returns a node's fencing action, creating it if necessary. It becomes required if `optional` is false and the
+    /// node can be fenced.
     ///
-    /// - Parameter operation: `on` to unfence; `nil` for the configured way to fence.
+    /// - Parameter operation: `on` to unfence, or `nil` for the configured fencing action.
     mutating func fencingAction(
         on node: NodeIndex, _ operation: String? = nil, optional: Bool, because reason: String?,
         prioritised: Bool = false
@@ -187,7 +190,7 @@ extension Planner {
         return index
     }
 
-    /// Seconds by which fencing of the more important half of a split waits.
+    /// Returns the `priority-fencing-delay` in seconds, which protects the higher-priority node in a split brain.
     private func priorityDelay(of node: NodeIndex) -> Int64 {
         guard state.nodes[node].kind == .cluster, !placement[node].flags.contains(.online) else { return 0 }
         let members = state.nodeOrder.filter { state.nodes[$0].kind == .cluster }

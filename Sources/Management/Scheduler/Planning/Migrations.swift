@@ -10,7 +10,7 @@ extension Planner {
         return !placement[current].flags.contains(.unclean) && !placement[target].flags.contains(.unclean)
     }
 
-    /// A move without interruption: the stop and start stay as the fallback.
+    /// Schedules a live migration. The stop and start remain as a fallback.
     mutating func planMigration(_ index: ResourceIndex, from current: NodeIndex) {
         guard let assigned = placement[index].assignedNode else { return }
         let isPartial = placement[index].migrationTarget != nil

@@ -24,7 +24,8 @@ extension Planner {
         }
     }
 
-    /// What was already planned for a resource that has no node: its stop is needed, the rest impossible.
+    /// Updates the actions already scheduled for an unassigned resource: its stop becomes required, and its start and
+    /// recurring monitors become unrunnable.
     mutating func stopUnplaced(_ index: ResourceIndex) {
         for child in children(of: index) { stopUnplaced(child) }
         for action in plan.actions(of: index) where state.resources[index].isPrimitive {
@@ -171,7 +172,7 @@ extension Planner {
         }
     }
 
-    /// With `stop_unexpected`, the node where the resource is wanted: it keeps running there.
+    /// Returns whether `node` is the one where a resource with `multiple-active=stop_unexpected` keeps running.
     private func isExpected(_ index: ResourceIndex, _ node: NodeIndex?) -> Bool {
         let standing = placement[index]
         return standing.flags.contains(.stopUnexpected) && standing.flags.contains(.restarting)

@@ -1,6 +1,6 @@
 import ClusterTypes
 
-/// Begins the plan with what the present calls for, wherever things are placed.
+/// Starts the plan with the actions that the current state requires regardless of placement.
 func planChores(_ state: ClusterState, _ constraints: ConstraintSet, _ notes: inout Notes) -> ActionPlan {
     var plan = ActionPlan()
     plan.orderings = constraints.orderings
@@ -12,9 +12,10 @@ func planChores(_ state: ClusterState, _ constraints: ConstraintSet, _ notes: in
     return planner.plan
 }
 
-/// The fourth phase: the actions that take every resource from where it is to where it was placed, and which are needed.
+/// The fourth phase: schedules the actions that move each resource to its assigned node and role, and decides which of
+/// them are required.
 ///
-/// - Parameter chores: the plan as far as it does not depend on the placement.
+/// - Parameter chores: The part of the plan that does not depend on placement.
 func planActions(
     _ state: ClusterState, _ placement: Placement, _ chores: ActionPlan, _ notes: inout Notes
 ) -> ActionPlan {
@@ -29,15 +30,15 @@ func planActions(
 
 struct Planner: OrderingPhase {
     let state: ClusterState
-    /// Planning settles which role a resource gets, and may find that one cannot run after all.
+    /// Mutable because planning finalizes each resource's role, and may find that a resource cannot run after all.
     var placement: Placement
     var notes: Notes
     var plan: ActionPlan
-    /// Nesting of the propagation of requirements through the orderings.
+    /// The current recursion depth while action flags are propagated through the orderings.
     var propagationDepth = 0
     var postponedPropagation: [ActionIndex] = []
     var collectiveFlags = CollectiveFlags()
-    /// The action that stood for the earlier one of the edge applied last.
+    /// The action that was used as the `first` action of the most recently applied edge.
     var edgeFirst = ActionIndex(0)
 
     var orderings: [Ordering] {

@@ -1,7 +1,7 @@
 import Agents
 import ClusterTypes
 
-// Probes: one monitor of every resource on every node where its state is unknown.
+// Schedules a probe (a one-time monitor) of each resource on each node where its state is unknown.
 
 extension Planner {
     mutating func planProbes() {
@@ -16,7 +16,7 @@ extension Planner {
         }
     }
 
-    /// Whether any probe was planned.
+    /// Schedules probes of the resources on a node, and returns whether any was scheduled.
     mutating func probe(_ resources: [ResourceIndex], on node: NodeIndex) -> Bool {
         var any = false
         for resource in resources where probe(resource, on: node) { any = true }

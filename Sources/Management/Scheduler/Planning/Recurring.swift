@@ -2,7 +2,8 @@ import Agents
 import ClusterTypes
 import XMLTree
 
-// Recurring operations: started with their resource, cancelled when they no longer fit its role or definition.
+// Schedules recurring operations when their resource starts, and cancels those that no longer match its role or
+// configuration.
 
 extension Planner {
     private static let neverRecurring: Set<String> = [
@@ -57,7 +58,7 @@ extension Planner {
         return RecurringOperation(task: task, key: ActionKey(task, interval: definition.interval), role: role)
     }
 
-    /// Whether it already runs and needs no scheduling.
+    /// Returns whether the recurring operation is already active and does not need to be scheduled.
     private mutating func isAlreadyActive(
         _ index: ResourceIndex, _ key: ActionKey, _ start: ActionIndex, on node: NodeIndex?
     ) -> Bool {
@@ -83,7 +84,8 @@ extension Planner {
             if isOptional, let node { cancelUnfitting(index, operation, on: node) }
             return
         }
-        // Nodes end what recurs when a role changes; so what is demoted and promoted again needs it anew.
+        // The executor cancels recurring operations on a role change, so an instance that is demoted and promoted again
+        // needs them rescheduled.
         if !state.input.options.repeatsIncumbent, let node, changesRole(index, on: node) { isOptional = false }
         let monitor = action(index, operation.key, operation.task, on: node, optional: isOptional)
         if !plan.actions[start].flags.contains(.runnable) {
@@ -116,7 +118,7 @@ extension Planner {
         if let after { addOrdering(end(cancel), end(index, after), .unrunnableFirstBlocks) }
     }
 
-    /// Operations of the stopped role run wherever the resource is not.
+    /// Schedules a monitor for the Stopped role on every node where the resource will not run.
     private mutating func planForInactive(_ index: ResourceIndex, _ operation: RecurringOperation, on node: NodeIndex?)
     {
         guard operation.role == .stopped, state.resources[index].flags.contains(.unique) else { return }
@@ -173,7 +175,7 @@ extension Planner {
         return cancel
     }
 
-    /// Cancels an operation that the history shows but the configuration no longer wants.
+    /// Cancels a recurring operation that is in the history but no longer configured.
     mutating func planCancel(
         _ index: ResourceIndex, _ element: XMLElement, _ task: Task, _ interval: UInt32, on node: NodeIndex,
         because reason: ChoreReason

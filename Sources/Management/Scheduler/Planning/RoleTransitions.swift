@@ -1,7 +1,7 @@
-/// What a step from one role to the next does.
+/// The action that takes a resource from one role to the next.
 enum RoleChange { case stop, start, promote, demote }
 
-/// How a resource gets from one role to another, as two tables: the next role on the way, and what that step does.
+/// The role state machine, as two tables: the next role on the way to a goal, and the action for that step.
 ///
 /// - Source: Pacemaker Explained, roles of promotable clones.
 enum RoleTransitions {
@@ -25,7 +25,7 @@ enum RoleTransitions {
 
     static func step(from role: Role, towards goal: Role) -> Role { steps[Int(role.rawValue)][Int(goal.rawValue)] }
 
-    /// `nil` when the step needs no action.
+    /// Returns the action for a step, or `nil` if it needs none.
     static func change(from role: Role, to next: Role) -> RoleChange? {
         changes[Int(role.rawValue)][Int(next.rawValue)]
     }

@@ -1,6 +1,7 @@
 import ClusterTypes
 
-// Nodes that a device has to let in again before anything that needs it runs there.
+// Unfencing: a fence device restores a node's access (to storage, for example) before resources that require it run
+// there.
 
 extension Planner {
     private func unfencingDevices(_ candidates: [ResourceIndex]) -> [ResourceIndex] {
@@ -13,7 +14,8 @@ extension Planner {
         }
     }
 
-    /// Adds the digests of all unfencing devices; whether one of them changed since the node was unfenced.
+    /// Adds the digests of all unfencing devices to an action, and returns whether any has changed since the node was
+    /// unfenced.
     mutating func addUnfencingDigests(_ action: ActionIndex, _ node: NodeIndex) -> Bool {
         var all = ""
         var secure = ""
@@ -35,7 +37,7 @@ extension Planner {
         return value != "0"
     }
 
-    /// Requires unfencing, of the node or of all nodes a device may run on.
+    /// Schedules unfencing of the given node, or else of every node on which the device may run.
     mutating func triggerUnfencing(_ resource: ResourceIndex?, on node: NodeIndex?, because reason: String) {
         guard state.options.needsUnfencing else { return }
         if let resource, !state.resources[resource].flags.contains(.fenceDevice) { return }
@@ -53,7 +55,7 @@ extension Planner {
         return flags.contains(.online) && flags.isDisjoint(with: [.unclean, .shutdown])
     }
 
-    /// Orders an action after the unfencing of its node, which is required when the node was never unfenced.
+    /// Orders an action after the unfencing of its node. The unfencing is required if the node has never been unfenced.
     mutating func orderAfterUnfencing(
         _ index: ResourceIndex, _ node: NodeIndex, _ action: ActionIndex, _ relation: Relation
     ) {

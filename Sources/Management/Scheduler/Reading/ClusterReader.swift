@@ -1,6 +1,6 @@
 import ClusterTypes
 
-/// The first phase: the document becomes tables.
+/// The first phase: unpacks the CIB into the scheduler's tables.
 func readCluster(_ input: SchedulerInput, _ notes: inout Notes) -> ClusterState {
     var reader = ClusterReader(state: ClusterState(input), notes: notes)
     reader.readCluster()
@@ -9,7 +9,7 @@ func readCluster(_ input: SchedulerInput, _ notes: inout Notes) -> ClusterState 
     return reader.state
 }
 
-/// Fills the tables: whatever is in them later was written here.
+/// Builds the tables of `ClusterState`. Later phases only read them.
 struct ClusterReader: DecidingPhase {
     var state: ClusterState
     var placement = Placement()

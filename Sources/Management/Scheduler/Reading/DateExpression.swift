@@ -1,16 +1,16 @@
 package import ClusterTypes
 package import XMLTree
 
-/// How a moment lies to what a `date_expression` allows.
+/// The position of a point in time relative to the range of a `date_expression`.
 package enum DateJudgement: Sendable, Equatable {
     case within, before, after
-    /// A date, a number or a range in it cannot be read, or something needed is missing.
+    /// A date, number or range is invalid, or a required attribute is missing.
     case malformed
 }
 
-/// The condition of a rule that asks about the time.
+/// A rule condition on the date and time.
 ///
-/// - Source: Pacemaker Explained, "Date/Time Expressions"; behaviour of Pacemaker 3.0.
+/// - Source: Pacemaker Explained, "Date/Time Expressions"; behavior of Pacemaker 3.0.
 package struct DateExpression: Sendable {
     let element: XMLElement
     let clock: CivilClock
@@ -20,9 +20,9 @@ package struct DateExpression: Sendable {
         self.clock = clock
     }
 
-    /// Judges the present.
+    /// Evaluates the expression at the current time.
     ///
-    /// - Returns: and, where it is known, when the judgement will change, in seconds since the epoch.
+    /// - Returns: The result and, if known, the time at which it will change, in seconds since the epoch.
     package func judge() -> (judgement: DateJudgement, nextChange: Int64?) {
         guard element.id != nil else { return (.malformed, nil) }
         return switch element["operation"]?.lowercased() {
@@ -62,7 +62,7 @@ package struct DateExpression: Sendable {
         return (.within, nil)
     }
 
-    /// The fields are looked at in this order; the first that does not hold decides.
+    /// Evaluates a `date_spec`. The first field that does not match, in the order below, determines the result.
     private func judge(specification: XMLElement) -> DateJudgement {
         let now = clock.time
         let (date, week) = (now.date, now.week)
@@ -81,12 +81,12 @@ package struct DateExpression: Sendable {
     }
 }
 
-/// `5`, `5-10`, `5-`, `-10`.
+/// An integer range such as `5`, `5-10`, `5-` or `-10`.
 struct NumberRange: Equatable {
     var low: Int64?
     var high: Int64?
 
-    /// `nil` when it is none of these.
+    /// Parses a range, or returns `nil` if the text is invalid.
     init?(_ text: String) {
         let parts = text.split(separator: "-", maxSplits: 1, omittingEmptySubsequences: false)
         func number(_ part: Substring) -> Int64?? {
@@ -107,7 +107,7 @@ struct NumberRange: Equatable {
 }
 
 extension CivilDuration {
-    /// The `duration` element of a date expression; `nil` when a number in it is malformed or out of range.
+    /// Parses the `duration` element of a date expression. Returns `nil` if a number is malformed or out of range.
     init?(element: XMLElement) {
         self.init()
         let units: [(String, WritableKeyPath<CivilDuration, Int64>, Int64)] = [

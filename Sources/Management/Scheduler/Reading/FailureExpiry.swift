@@ -3,7 +3,7 @@ import ClusterTypes
 import XMLTree
 
 extension ClusterReader {
-    /// Whether a failure is older than `failure-timeout`; counts that no longer count are to be cleared.
+    /// Returns whether a failure is older than `failure-timeout`, and schedules the clearing of expired fail counts.
     mutating func hasExpired(_ entry: inout HistoryEntry, _ reading: HistoryReading) -> Bool {
         if entry.execution == .notInstalled { return false }
         let index = reading.resource
@@ -49,7 +49,8 @@ extension ClusterReader {
         return expired
     }
 
-    /// A remote node's failed monitor stays until the node is fenced.
+    /// Returns whether `failure-timeout` is ignored. A remote connection's monitor failure does not expire until the
+    /// node is fenced.
     private func ignoresTimeout(_ entry: HistoryEntry, _ index: ResourceIndex) -> Bool {
         guard state.resources[index].remoteReconnect > 0, state.options.isFencingEnabled, entry.interval != 0,
             entry.operation == "monitor", let remote = state.node(named: state.resources[index].id)
@@ -71,7 +72,7 @@ extension ClusterReader {
         }
     }
 
-    /// Whether an expired result needs nothing more.
+    /// Handles an expired result, and returns whether it needs no further processing.
     mutating func settleExpired(_ entry: HistoryEntry, _ reading: HistoryReading, _ recorded: ResultCode) -> Bool {
         let index = reading.resource
         if !state.isBundled(index), entry.isMaskedProbeFailure,
@@ -84,7 +85,7 @@ extension ClusterReader {
         if entry.interval == 0 { return true }
         let flags = placement[reading.node].flags
         if flags.contains(.online), !flags.contains(.unclean) {
-            // The recurring operation runs on, but as one whose definition changed, so that it is scheduled anew.
+            // The recurring operation is still active. Treat its definition as changed, so that it is rescheduled.
             state.expiredRecurring.insert(
                 ExpiredOperation(resource: index, node: reading.node, entry: entry.element.id ?? ""))
             return true

@@ -1,6 +1,7 @@
 import ClusterTypes
 
-/// The reaction to a failure, from the mildest to the strictest as failures of one resource on one node combine.
+/// An `on-fail` response, in order of increasing severity. If a resource has several failures on a node, the most
+/// severe response applies.
 enum FailureResponse: Int, Sendable, Comparable {
     case ignore, demote, restart, resetRemote, restartContainer, ban, block, stop, standby, fence
 
@@ -8,7 +9,7 @@ enum FailureResponse: Int, Sendable, Comparable {
 }
 
 extension ClusterReader {
-    /// What a failure of the operation leads to.
+    /// Returns the `on-fail` response for an operation, or its default.
     mutating func configuredResponse(
         _ resource: ResourceIndex, _ task: Task, _ interval: UInt32, on node: NodeIndex
     ) -> FailureResponse {

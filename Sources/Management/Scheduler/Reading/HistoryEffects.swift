@@ -2,7 +2,7 @@ import Agents
 import ClusterTypes
 import XMLTree
 
-/// What has been learned so far from one resource's history on one node.
+/// The state accumulated while unpacking one resource's history on one node.
 struct HistoryReading {
     let resource: ResourceIndex
     let node: NodeIndex
@@ -15,7 +15,7 @@ extension ClusterReader {
         "monitor", "start", "stop", "promote", "demote", "migrate_to", "migrate_from", "asyncmon",
     ]
 
-    /// Applies one history entry, oldest first, to the resource's state.
+    /// Applies one history entry to the resource's state. Call it with the oldest entry first.
     mutating func readOperation(_ element: XMLElement, _ reading: inout HistoryReading) {
         guard let operation = element["operation"], Self.stateChanging.contains(operation),
             var entry = HistoryEntry(element)
@@ -78,7 +78,7 @@ extension ClusterReader {
 
     // MARK: - Results
 
-    /// Corrects the recorded outcome to what it means: expected results are no failures, some statuses are worse than errors.
+    /// Remaps a recorded result: an expected result is not a failure, and some results become hard or fatal errors.
     private mutating func remap(_ entry: inout HistoryEntry, _ reading: inout HistoryReading, expired: Bool) {
         let index = reading.resource
         let effective = entry.result.withoutDegradation
@@ -136,14 +136,15 @@ extension ClusterReader {
         }
     }
 
-    /// A failed stop that fencing cannot repair forbids any further action.
+    /// Blocks a resource whose stop failed on a node that cannot be fenced.
     private mutating func blockIfUnrecoverable(_ entry: HistoryEntry, _ reading: HistoryReading) {
         guard entry.operation == "stop", !canFence(reading.node) else { return }
         placement[reading.resource].flags.remove(.managed)
         placement[reading.resource].flags.insert(.blocked)
     }
 
-    /// Applies a result that is (or is treated as) a success with that result.
+    /// Updates the resource's state for an operation that succeeded, or is treated as having succeeded, with the given
+    /// result.
     mutating func applyResult(_ entry: HistoryEntry, _ status: ResultCode?, _ reading: inout HistoryReading) {
         let index = reading.resource
         var clears = false
@@ -238,7 +239,7 @@ extension ClusterReader {
         return operation == "promote" ? .unpromoted : .started
     }
 
-    /// Starts the row anew from what the nodes are now, and bans all of it.
+    /// Bans the resource from every node, discarding its existing scores.
     mutating func banEverywhere(_ index: ResourceIndex) {
         var target = index
         let ancestor = state.resources[index].top

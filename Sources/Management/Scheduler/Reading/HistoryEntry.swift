@@ -2,23 +2,23 @@ import Agents
 import ClusterTypes
 import XMLTree
 
-/// An `lrm_rsc_op` element, read.
+/// A parsed `lrm_rsc_op` element.
 struct HistoryEntry: Sendable {
     var element: XMLElement
     var id: String
     var operation: String
-    /// The recorded `operation_key`; the id when there is none.
+    /// The recorded `operation_key`, or the ID if there is none.
     var key: String
     var interval: UInt32
     var callID: Int
     var result: ResultCode
     var execution: ExecutionStatus
-    /// The result that the transition which ran the operation wanted; `nil` when not recorded.
+    /// The expected result from the transition key, or `nil` if none was recorded.
     var expected: ResultCode?
-    /// As recorded, a probe that found no usable agent.
+    /// Whether the entry, as recorded, is a probe that found no usable agent.
     let isMaskedProbeFailure: Bool
 
-    /// `nil` when something it cannot do without is missing or malformed.
+    /// Returns `nil` if a required attribute is missing or malformed.
     init?(_ element: XMLElement) {
         guard let id = element.id, let operation = element["operation"] else { return nil }
         guard let statusText = element["op-status"], let statusNumber = TextValue.leadingInteger(statusText),
@@ -39,7 +39,7 @@ struct HistoryEntry: Sendable {
             && (result == .notInstalled || result == .invalidParameter || execution == .notInstalled)
     }
 
-    /// The result that the transition which ran the operation wanted; `nil` without a transition key.
+    /// Returns the expected result from the transition key, or `nil` if there is no key.
     static func expectedResult(of element: XMLElement) -> ResultCode? {
         element["transition-key"].flatMap { ResultCode(wantedBy: $0) }
     }
@@ -50,7 +50,8 @@ struct HistoryEntry: Sendable {
         element["operation"] == "monitor" && (TextValue.leadingInteger(element["interval"]) ?? 0) <= 0
     }
 
-    /// Probes that found no usable agent mean that the resource cannot be active there.
+    /// Returns whether the entry is a probe that found no usable agent, which means that the resource cannot be active
+    /// on that node.
     static func isMaskedProbeFailure(_ element: XMLElement) -> Bool {
         guard isProbe(element) else { return false }
         let result = recordedResult(element)
@@ -59,7 +60,7 @@ struct HistoryEntry: Sendable {
             || status == ExecutionStatus.notInstalled.rawValue
     }
 
-    /// The recorded result as it stands, `ok` when there is none.
+    /// Returns the result exactly as recorded, or `ok` if there is none.
     static func recordedResult(_ element: XMLElement) -> ResultCode {
         ResultCode(rawValue: Int32(clamping: TextValue.leadingInteger(element["rc-code"]) ?? 0))
     }
@@ -69,7 +70,7 @@ struct HistoryEntry: Sendable {
     }
 }
 
-/// Orders two history entries by when they happened: negative when the first is older.
+/// Compares two history entries chronologically. The result is negative if the first is older.
 func compareHistory(_ a: XMLElement, _ b: XMLElement) -> Int {
     let isSameNode = a["on_node"]?.lowercased() == b["on_node"]?.lowercased()
     if isSameNode, a.id == b.id { return 0 }
@@ -97,7 +98,7 @@ func compareHistory(_ a: XMLElement, _ b: XMLElement) -> Int {
     return 0
 }
 
-/// The controller instance and transition number in `transition-magic` (`0:0;5:2:0:uuid`).
+/// Returns the controller UUID and transition number from `transition-magic` (`0:0;5:2:0:uuid`).
 private func transition(of element: XMLElement) -> (source: String, number: Int64)? {
     guard let magic = element["transition-magic"], let semicolon = magic.firstIndex(of: ";") else { return nil }
     let parts = magic[magic.index(after: semicolon)...].split(
@@ -106,7 +107,7 @@ private func transition(of element: XMLElement) -> (source: String, number: Int6
     return (String(parts[3]), number)
 }
 
-/// Which of a sorted history decides the present: the last start and the last stop, -1 when there is none.
+/// Returns the positions of the last start and the last stop in a sorted history, or -1 for one that is missing.
 func activeRange(_ history: [XMLElement]) -> (start: Int, stop: Int) {
     var (start, stop) = (-1, -1)
     var impliedByMonitor = -1
@@ -125,7 +126,7 @@ func activeRange(_ history: [XMLElement]) -> (start: Int, stop: Int) {
     return (start, stop)
 }
 
-/// The operations of a history, the last in the document first.
+/// Returns the operations of a resource history in reverse XML order.
 func newestFirst(_ entry: XMLElement) -> [XMLElement] {
     var operations: [XMLElement] = []
     operations.reserveCapacity(entry.children.count)
@@ -133,7 +134,7 @@ func newestFirst(_ entry: XMLElement) -> [XMLElement] {
     return operations
 }
 
-/// The id without an instance number: `web` of `web:0`.
+/// Returns an ID without its instance number, such as `web` for `web:0`.
 package func baseName(_ id: String) -> String {
     guard let colon = id.lastIndex(of: ":") else { return id }
     let suffix = id[id.index(after: colon)...]

@@ -3,10 +3,10 @@ import ClusterTypes
 import XMLTree
 
 extension ClusterReader {
-    /// Notes what was running on nodes in maintenance when their daemons were stopped: it runs on, and must not be started elsewhere,
-    /// nor another be promoted in its place.
+    /// Records the resources that were running on nodes in maintenance mode when their daemons stopped. These resources
+    /// are still running, so they must not be started elsewhere, and no other instance may be promoted in their place.
     ///
-    /// Deviation from Pacemaker, which forgets it as soon as it plans anew.
+    /// This differs from Pacemaker, which forgets them at the next scheduler run.
     mutating func noteWhatWasLeftRunning(_ status: XMLElement) {
         if state.input.options.repeatsIncumbent { return }
         for element in status.children where element.name == "node_state" {
@@ -16,7 +16,7 @@ extension ClusterReader {
             else { continue }
             for entry in element.child("lrm")?.child("lrm_resources")?.children ?? [] {
                 let history = newestFirst(entry).mergeSorted(by: compareHistory)
-                // The instances of an anonymous clone are recorded without their numbers.
+                // Anonymous clone instances are recorded without instance numbers.
                 if endsPromoted(history), let id = entry.id, let instance = findResource(id) ?? findResource(id + ":0")
                 {
                     state.leftPromoted[state.resources[instance].top, default: []].insert(node)
@@ -31,7 +31,8 @@ extension ClusterReader {
     }
 }
 
-/// Whether the last record that says something of a role, in a history with the oldest first, leaves the instance promoted, or may do so.
+/// Returns whether the instance is, or may be, promoted according to the last entry that indicates a role. The history
+/// must be sorted oldest first.
 private func endsPromoted(_ history: [XMLElement]) -> Bool {
     for record in history.reversed() {
         let result = HistoryEntry.recordedResult(record).withoutDegradation

@@ -2,7 +2,8 @@ import Agents
 import ClusterTypes
 import XMLTree
 
-// What live migrations left behind: a resource may be on its source, its target, both, or half-way.
+// Unpacks the history of live migrations. The resource may be active on the source, the target or both, or the
+// migration may be partial.
 
 extension ClusterReader {
     private func names(_ entry: HistoryEntry, source: NodeIndex?, target: NodeIndex?) -> (
@@ -43,7 +44,8 @@ extension ClusterReader {
         }
     }
 
-    /// The stop that completes a migration changes nothing before it has ended. Pacemaker computes no schedule meanwhile.
+    /// Returns whether the entry is a pending stop. The stop that completes a migration changes nothing until it
+    /// finishes. Pacemaker does not run its scheduler during that time.
     private func isStopUnderWay(_ element: XMLElement) -> Bool {
         element["operation"] == "stop" && element["op-status"] == "-1" && !state.input.options.repeatsIncumbent
     }
@@ -83,7 +85,7 @@ extension ClusterReader {
         let targetIsNewer = stateIsNewer(id, on: target, migrateTo: entry.element, migrateFrom: migrateFrom)
         if sourceIsNewer, targetIsNewer { return }
         if exit == .ok, status == ExecutionStatus.done.rawValue {
-            // Complete but for the stop on the source.
+            // A dangling migration: complete except for the stop on the source.
             placement[index].currentRole = .stopped
             state.resources[index].danglingMigrationSources.insert(reading.node, at: 0)
             return

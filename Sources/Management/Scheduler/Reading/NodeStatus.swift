@@ -1,7 +1,7 @@
 import ClusterTypes
 import XMLTree
 
-// The status section: tickets, who is a member, then what ran where.
+// Unpacks the status section: tickets, node membership, and then resource histories.
 
 extension ClusterReader {
     mutating func readStatus(_ status: XMLElement?) {
@@ -13,7 +13,8 @@ extension ClusterReader {
             default: break
             }
         }
-        // Histories of guest and remote nodes count once their connection is known to be active, so pass until none is new.
+        // The history of a guest or remote node can be unpacked only after its connection is known to be active, so
+        // repeat until a pass finds nothing new.
         while readHistories(status, includingAll: false) {}
         _ = readHistories(status, includingAll: state.options.isFencingEnabled)
         noteWhatWasLeftRunning(status)
@@ -90,7 +91,7 @@ extension ClusterReader {
         if !isOnline || placement[node].flags.contains(.shutdown) { state.nodes[node].score = .minusInfinity }
     }
 
-    /// Since when it is a member; `nil` when never seen, 0 when it is not.
+    /// Returns the time at which the node became a member: 0 if it is not a member, or `nil` if it has never been seen.
     private func memberSince(_ element: XMLElement) -> Int64? {
         guard let text = element["in_ccm"] else { return nil }
         if let isMember = TextValue.boolean(text) { return isMember ? state.epoch : 0 }
@@ -98,7 +99,7 @@ extension ClusterReader {
         return time
     }
 
-    /// Since when its controller is in the group; 0 when it is not.
+    /// Returns the time at which the node's controller joined the process group, or 0 if it is not in the group.
     private func onlineSince(_ element: XMLElement) -> Int64 {
         switch element["crmd"]?.lowercased() {
         case nil, "offline": return 0
@@ -213,7 +214,7 @@ extension ClusterReader {
 
     // MARK: - Histories
 
-    /// Reads the histories that can be read now; whether any was.
+    /// Unpacks the node histories that are ready, and returns whether there were any.
     private mutating func readHistories(_ status: XMLElement, includingAll: Bool) -> Bool {
         var any = false
         for element in status.children where element.name == "node_state" {
@@ -243,15 +244,15 @@ extension ClusterReader {
         return state.options.isFencingEnabled || state.options.shutdownLock || placement[node].flags.contains(.online)
     }
 
-    // MARK: - What has to be done because of what was found
+    // MARK: - Actions required by the current state
 
-    /// A resource has to be stopped on a node, or the node to be fenced where it cannot.
+    /// Requires a resource to stop on a node, and fences the node if the stop cannot run.
     mutating func requireStop(of index: ResourceIndex, on node: NodeIndex) {
         state.chores.append(.stop(index, on: node))
         if cannotStop(index, on: node) { fence(node, because: "stop is unrunnable") }
     }
 
-    /// A node has to be fenced, or what fencing means for it.
+    /// Schedules the fencing of a node. For a guest node, marks its container as failed instead.
     mutating func fence(_ node: NodeIndex, because reason: String, prioritised: Bool = false) {
         if markUnclean(node) { state.chores.append(.fence(node, because: reason, isPrioritised: prioritised)) }
     }

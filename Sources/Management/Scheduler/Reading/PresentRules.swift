@@ -1,20 +1,21 @@
 package import ClusterTypes
 package import XMLTree
 
-/// Judges rules at one moment for those who need an answer without a schedule.
+/// Evaluates rules at a fixed time, for callers that do not need a full scheduler run.
 package struct PresentRules {
     private let clock: CivilClock
     private let references: References
 
-    /// - Parameter configuration: where the rules are; they may refer to others in it.
+    /// - Parameter configuration: The element that contains the rules, used to resolve `id-ref` references.
     package init(_ configuration: XMLElement, clock: CivilClock) {
         self.clock = clock
         references = References(configuration)
     }
 
-    /// Whether a rule is satisfied.
+    /// Returns whether a rule is satisfied.
     ///
-    /// - Parameter nodeAttributes: of the node in question, `#uname` and its like included; `nil` where no node is.
+    /// - Parameter nodeAttributes: The node's attributes, including built-in ones such as `#uname`, or `nil` if no node
+    ///   is involved.
     package func passes(_ rule: XMLElement, nodeAttributes: [String: String]? = nil) -> Bool {
         var evaluator = RuleEvaluator(clock: clock, references: references)
         var context = RuleContext()

@@ -143,7 +143,7 @@ extension ClusterReader {
         let index = state.nodes.append(Node(id: id, name: name, kind: kind, score: score))
         state.nodes[index].attributes["#kind"] = kind == .remote ? "remote" : "cluster"
         if kind == .remote { state.hasRemoteNodes = true }
-        // A stable place among equals: before the first that does not compare less.
+        // Keep the nodes sorted by name: insert before the first one that does not compare less.
         let position =
             state.nodeOrder.firstIndex { TextValue.compareNumerically(state.nodes[$0].name, name) >= 0 }
             ?? state.nodeOrder.count
@@ -178,7 +178,7 @@ extension ClusterReader {
         }
     }
 
-    /// Numbers the nodes by name once and hashes their ids, as they are sorted for every resource.
+    /// Precomputes each node's name rank and ID hash, because the nodes are sorted once per resource.
     mutating func rankNodes() {
         let nodes = state.nodes
         let sorted = nodes.indices.sorted { nodes[$0].name.utf8.lexicographicallyPrecedes(nodes[$1].name.utf8) }
@@ -190,7 +190,8 @@ extension ClusterReader {
         }
     }
 
-    /// A node of which nothing has been heard must be fenced at startup, except a remote one without connection.
+    /// Marks an unseen node as unclean if `startup-fencing` is enabled. Remote nodes without a connection resource are
+    /// exempt.
     mutating func markUnseen(_ node: NodeIndex) {
         if state.nodes[node].isRemoteKind, state.nodes[node].connection == nil { return }
         if state.options.startupFencing {
@@ -200,7 +201,7 @@ extension ClusterReader {
         }
     }
 
-    /// Adds the node attributes of a `node` or `transient_attributes` element, and the built-in ones.
+    /// Adds the node attributes from a `node` or `transient_attributes` element, along with the built-in attributes.
     mutating func addAttributes(_ element: XMLElement?, to node: NodeIndex, overwriting: Bool) {
         var attributes = state.nodes[node].attributes
         attributes["#uname"] = state.nodes[node].name
@@ -215,7 +216,7 @@ extension ClusterReader {
         }
         if let name = state.options.clusterName { attributes["#cluster-name"] = name }
         if overwriting {
-            // Within the element the first value counts, as everywhere.
+            // Within the element, the first value wins as usual.
             var newer: [String: String] = [:]
             collectPairs(element, "instance_attributes", into: &newer)
             attributes.merge(newer) { $1 }

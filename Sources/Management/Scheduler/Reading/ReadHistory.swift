@@ -2,7 +2,7 @@ import ClusterTypes
 import XMLTree
 
 extension ClusterReader {
-    /// Reads `lrm` of a node state: the history of every resource there.
+    /// Unpacks the `lrm` element of a node state, which holds the history of each resource on that node.
     mutating func readHistory(of node: NodeIndex, _ nodeState: XMLElement) {
         guard let list = nodeState.child("lrm")?.child("lrm_resources") else { return }
         var foundRemovedLaunched = false
@@ -29,7 +29,7 @@ extension ClusterReader {
 
     private mutating func readResourceHistory(_ entry: XMLElement, on node: NodeIndex) -> ResourceIndex? {
         guard let id = entry.id else { return nil }
-        // Newest document order first, as equal entries then keep it through the stable sort.
+        // Start from reverse XML order. The sort is stable, so entries that compare equal stay in that order.
         let history = newestFirst(entry).mergeSorted(by: compareHistory)
         if history.isEmpty, !state.options.shutdownLock { return nil }
         let index: ResourceIndex
@@ -62,7 +62,7 @@ extension ClusterReader {
         guard let since = HistoryEntry.time(entry, "shutdown-lock"), since != 0 else { return }
         let limit = state.options.shutdownLockLimit
         if limit > 0, state.epoch > since + seconds(limit) {
-            // What starts there may go elsewhere now, but not be forgotten.
+            // The lock has expired, so the resource may move, but the history of a pending start must not be cleared.
             let isStarting = entry.children.contains { $0["operation"] == "start" && $0["op-status"] == "-1" }
             if state.input.options.repeatsIncumbent || !isStarting {
                 state.chores.append(.clearHistory(index, on: node))
@@ -73,13 +73,13 @@ extension ClusterReader {
         }
     }
 
-    /// Notes recurring operations that are active, so that they need not be scheduled again.
+    /// Records the active recurring operations, so that they are not scheduled again.
     private mutating func keepRecurring(_ history: [XMLElement], _ index: ResourceIndex, on node: NodeIndex) {
         guard placement[node].flags.contains(.online) else { return }
         func interval(_ element: XMLElement) -> UInt32 {
             UInt32(clamping: TextValue.leadingInteger(element["interval"]) ?? 0)
         }
-        // Most histories are a probe's result and nothing else.
+        // Most histories contain only a probe result.
         guard history.contains(where: { interval($0) > 0 }) else { return }
         let range = activeRange(history)
         for (position, element) in history.enumerated() {
@@ -92,7 +92,7 @@ extension ClusterReader {
         }
     }
 
-    // MARK: - Whose history it is
+    // MARK: - Matching histories to resources
 
     private mutating func resourceOfHistory(_ id: String, on node: NodeIndex) -> ResourceIndex? {
         var found = findResource(id)
@@ -111,7 +111,8 @@ extension ClusterReader {
         }
         if let clone = ancestor, state.resources[clone].isAnonymousClone {
             if state.isBundled(clone), let bundle = state.resources[clone].parent {
-                // On a host the name is that of something that ran there before it was bundled.
+                // On a host node, this history belongs to a resource that ran there before it was moved into the
+                // bundle.
                 found = state.bundleReplica(of: bundle, on: node) ?? removed
             } else {
                 found = anonymousInstance(of: clone, named: baseName(id), on: node)

@@ -2,7 +2,7 @@ import ClusterTypes
 import XMLTree
 
 extension ClusterReader {
-    /// The resources section with the connections that guest nodes imply, and their nodes made.
+    /// Creates the remote and guest nodes, and returns the resources section with the implicit guest connections added.
     mutating func resourcesWithGuests(_ section: XMLElement?) -> XMLElement? {
         guard var section else { return nil }
         for element in section.children {
@@ -31,7 +31,7 @@ extension ClusterReader {
         return Agent(standard: standard, provider: element["provider"], type: element["type"] ?? "")
     }
 
-    /// The connection resource that `remote-node` of a primitive stands for.
+    /// Returns the implicit connection resource for a primitive's `remote-node` meta-attribute.
     private func guestConnection(of primitive: XMLElement, in section: XMLElement) -> XMLElement? {
         var values: [String: String] = [:]
         for block in primitive.children("meta_attributes") {
@@ -46,7 +46,7 @@ extension ClusterReader {
             server: values["remote-addr"], port: values["remote-port"])
     }
 
-    /// The `primitive` element of a connection that the scheduler makes itself.
+    /// Returns the `primitive` element for an implicit connection resource.
     func remoteConnection(
         name: String, container: String?, allowMigrate: String?, isManaged: String?, startTimeout: String?,
         server: String?, port: String?
@@ -131,7 +131,7 @@ extension ClusterReader {
         }
     }
 
-    /// A resource by its id, or by the name its history is recorded under.
+    /// Finds a resource by its ID or its history ID.
     func findResource(_ id: String) -> ResourceIndex? {
         if let index = state.resourceByID[id] { return index }
         return state.resources.indices.first { state.resources[$0].historyID == id }
@@ -139,10 +139,10 @@ extension ClusterReader {
 
     // MARK: - One resource
 
-    /// Adds a resource with everything in it; `nil` when its configuration cannot be used.
+    /// Adds a resource and its descendants. Returns `nil` if its configuration is invalid.
     ///
-    /// - Parameter mayShareID: whether it is only known from a node's history, where it may have the name that a resource
-    ///   of the configuration has elsewhere.
+    /// - Parameter mayShareID: Whether the resource is known only from a node's history, in which case it may have the
+    ///   same ID as a configured resource.
     mutating func addResource(
         _ original: XMLElement, parent: ResourceIndex?, mayShareID: Bool = false
     ) -> ResourceIndex? {
@@ -182,13 +182,14 @@ extension ClusterReader {
         if state.options.isSymmetric {
             addScore(index, on: nil, .zero, because: .symmetricCluster)
         } else if isGuest {
-            // Its container decides; so even other containers' nodes get a score, which only says no.
+            // The container determines placement, so every node is allowed, including other guest nodes, where the
+            // score can only be a ban.
             addScore(index, on: nil, .zero, because: .container)
         }
         var utilization: [String: String] = [:]
         collectPairs(element, "utilization", into: &utilization)
         state.resources[index].utilization = utilization.mapValues { Int(clamping: TextValue.leadingInteger($0) ?? 0) }
-        // Instances of a clone count once.
+        // List a clone's instances only once.
         if let template = original["template"], state.templates[template]?.contains(configurationID) != true {
             state.templates[template, default: []].append(configurationID)
         }
@@ -204,7 +205,8 @@ extension ClusterReader {
         }
     }
 
-    /// The element with what its template gives it; its own settings come later and so win only where a set says so.
+    /// Returns the element merged with its template. The resource's own attribute sets come after the template's, so
+    /// the usual set precedence decides between them.
     private mutating func applyTemplate(_ original: XMLElement) -> XMLElement? {
         guard let name = original["template"] else { return original }
         guard name != original.id,
@@ -240,7 +242,7 @@ extension ClusterReader {
         return element
     }
 
-    /// Reads the members of a group, the instances of a clone, the replicas of a bundle.
+    /// Unpacks a group's members, a clone's instances or a bundle's replicas.
     private mutating func readMembers(of index: ResourceIndex) -> Bool {
         switch state.resources[index].variant {
         case .primitive: return readPrimitive(index)

@@ -1,11 +1,11 @@
 import ClusterTypes
 import XMLTree
 
-/// Finds the elements that `id-ref` attributes stand for.
+/// Resolves `id-ref` attributes.
 struct References: Sendable {
     private var targets: [String: XMLElement] = [:]
 
-    /// Indexes a document once, and only when it has any reference.
+    /// Indexes the referenced elements. No index is built if the XML contains no references.
     init(_ document: XMLElement) {
         var wanted: Set<String> = []
         Self.visit(document) { if let id = $0["id-ref"] { wanted.insert($0.name + " " + id) } }
@@ -17,14 +17,15 @@ struct References: Sendable {
         }
     }
 
-    /// Visits all but the histories of resources, which refer to nothing and are most of a large document.
+    /// Visits every element except resource histories, which contain no references and make up most of a large CIB.
     private static func visit(_ element: XMLElement, _ body: (XMLElement) -> Void) {
         body(element)
         if element.name == "lrm" { return }
         for child in element.children { visit(child, body) }
     }
 
-    /// The element itself, or what it refers to; itself also when the target is missing.
+    /// Returns the element that `element` refers to, or `element` itself if it is not a reference or the target is
+    /// missing.
     func resolve(_ element: XMLElement) -> XMLElement {
         guard let id = element["id-ref"] else { return element }
         return targets[element.name + " " + id] ?? element

@@ -2,7 +2,8 @@ import ClusterTypes
 import XMLTree
 
 extension ClusterReader {
-    /// Collects the meta-attributes of a resource: its own, those its ancestors set, the defaults, then the parent's.
+    /// Collects a resource's meta-attributes in order of precedence: its own, those set on its ancestors, the resource
+    /// defaults, and the parent's effective values.
     mutating func readMeta(of index: ResourceIndex) {
         let resource = state.resources[index]
         var meta = resource.meta
@@ -27,7 +28,7 @@ extension ClusterReader {
         state.resources[index].meta = meta
     }
 
-    /// Turns meta-attributes into flags and numbers.
+    /// Sets a resource's flags and numeric options from its meta-attributes.
     mutating func applyMeta(of index: ResourceIndex) {
         let meta = state.resources[index].meta
         let agent = state.resources[index].agent
@@ -99,7 +100,7 @@ extension ClusterReader {
         }
     }
 
-    /// `requires`: what must hold before a start.
+    /// Applies the `requires` meta-attribute, which sets the conditions for starting the resource.
     private mutating func applyRequirement(of index: ResourceIndex, _ text: String?) {
         let options = state.options
         let isDevice = state.resources[index].flags.contains(.fenceDevice)

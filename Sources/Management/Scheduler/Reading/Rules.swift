@@ -1,7 +1,7 @@
 import ClusterTypes
 import XMLTree
 
-/// What a rule may ask about, beyond the time.
+/// The inputs to rule evaluation, other than the time.
 struct RuleContext {
     var nodeAttributes: [String: String]?
     var parameters: [String: String]?
@@ -9,15 +9,15 @@ struct RuleContext {
     var agent: Agent?
     var operationName: String?
     var operationInterval: UInt32 = 0
-    /// The captures of the pattern that selected the resource: `%0` to `%9`.
+    /// The submatches `%0` to `%9` of the `rsc-pattern` that matched the resource.
     var captures: [String] = []
 }
 
-/// Judges rules at one moment, and notes when a judgement will change.
+/// Evaluates rules at a fixed time, and tracks when a result will next change.
 struct RuleEvaluator {
     let clock: CivilClock
     let references: References
-    /// Seconds since the epoch; the earliest change seen so far.
+    /// The earliest time at which an evaluated rule will change its result, in seconds since the epoch.
     private(set) var nextChange: Int64?
 
     init(clock: CivilClock, references: References) {
@@ -30,7 +30,7 @@ struct RuleEvaluator {
         nextChange = epoch
     }
 
-    /// Whether the rule is satisfied. Malformed conditions are not.
+    /// Returns whether the rule is satisfied. Malformed conditions are false.
     mutating func passes(_ element: XMLElement, _ context: RuleContext) -> Bool {
         let rule = references.resolve(element)
         guard rule.id != nil else { return false }
@@ -119,7 +119,7 @@ struct RuleEvaluator {
     }
 }
 
-/// Replaces `%1` to `%9` by what the resource pattern captured.
+/// Replaces `%1` to `%9` with the submatches of the resource pattern.
 func expandCaptures(_ text: String, _ captures: [String]) -> String {
     guard !captures.isEmpty, text.contains("%") else { return text }
     var result = ""
@@ -135,7 +135,7 @@ func expandCaptures(_ text: String, _ captures: [String]) -> String {
     return result
 }
 
-/// How the two sides of an expression are compared.
+/// The `type` of an attribute expression, which determines how its operands are compared.
 enum ComparisonKind {
     case string, integer, number, version
 
@@ -155,7 +155,7 @@ enum ComparisonKind {
         }
     }
 
-    /// Negative, zero or positive; a missing value is less than any.
+    /// Returns a negative number, zero or a positive number. A missing value is less than any other.
     func compare(_ left: String?, _ right: String?) -> Int {
         guard let right else { return left == nil ? 0 : 1 }
         guard let left else { return -1 }

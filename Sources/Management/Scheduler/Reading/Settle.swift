@@ -2,7 +2,8 @@ import ClusterTypes
 import XMLTree
 
 extension ClusterReader {
-    /// Draws the conclusions once a resource's whole history on a node is read: activity, failure response, fencing.
+    /// Finalizes a resource's state on a node after its history is unpacked: records whether it is active, applies
+    /// `on-fail`, and fences the node if necessary.
     mutating func settle(_ index: ResourceIndex, on node: NodeIndex, _ combined: FailureResponse) {
         let knownActive = placement[index].currentRole > .stopped
         noteProbed(index, on: node)
@@ -26,7 +27,7 @@ extension ClusterReader {
                 placement[index].flags.formUnion([.failed, .stopIfFailed])
             }
         } else if state.resources[index].historyID?.contains(":") == true {
-            // Only active anonymous instances keep the number that the node knows them by.
+            // Only active anonymous instances keep the instance number from the node's history.
             state.resources[index].historyID = nil
         } else {
             state.chores.append(.stopIsOptional(index, on: node))
@@ -117,7 +118,7 @@ extension ClusterReader {
         if state.resources[index].remoteReconnect > 0 { placement[index].nextRole = .stopped }
     }
 
-    /// Records that a resource is active on a node, with what follows from that (priorities, multiple activity).
+    /// Records that a resource is active on a node, updates node priorities, and applies `multiple-active`.
     mutating func addRunning(_ index: ResourceIndex, on node: NodeIndex, failed: Bool) {
         if state.resources[index].activeNodes.contains(node) { return }
         state.resources[index].activeNodes.append(node)

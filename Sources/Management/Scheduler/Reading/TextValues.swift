@@ -1,12 +1,12 @@
 package import ClusterTypes
 
-/// How the CIB spells values. Every reader is total: what cannot be read gives `nil` or the stated default.
+/// Parsers for CIB values. Invalid text yields `nil` or the documented default.
 package enum TextValue {
     package static func boolean(_ text: String?) -> Bool? { text.flatMap { Bool(flagText: $0) } }
 
     static func isTrue(_ text: String?) -> Bool { boolean(text) ?? false }
 
-    /// The integer at the beginning of the text, after white space, saturated; `nil` when there is none.
+    /// Parses a leading integer, skipping whitespace and saturating on overflow. Returns `nil` if there is none.
     static func leadingInteger(_ text: String?) -> Int64? {
         guard var text else { return nil }
         return text.withUTF8 { bytes in
@@ -32,20 +32,20 @@ package enum TextValue {
         }
     }
 
-    /// Seconds since the epoch, kept within 30,000 years of it, so that sums of times cannot overflow.
+    /// Parses seconds since the epoch, clamped to about ±30,000 years so that time arithmetic cannot overflow.
     static func time(_ text: String?) -> Int64? {
         leadingInteger(text).map { max(-farthestTime, min($0, farthestTime)) }
     }
 
     private static let farthestTime: Int64 = 1_000_000_000_000
 
-    /// An integer not below `minimum`; the default when the text has none.
+    /// Parses an integer and raises it to at least `minimum`. Returns the default if the text has no integer.
     static func integer(_ text: String?, atLeast minimum: Int = 0, default fallback: Int) -> Int {
         guard let value = leadingInteger(text) else { return fallback }
         return Int(max(Int64(minimum), min(value, Int64(Int32.max))))
     }
 
-    /// A score: `INFINITY`, `-INFINITY`, a number, or a health colour. `nil` when it is none of them.
+    /// Parses a score: `INFINITY`, `-INFINITY`, a number, or a health color. Returns `nil` for anything else.
     package static func score(_ text: String?) -> Score? { score(text, health: HealthScores()) }
 
     static func score(_ text: String?, health: HealthScores) -> Score? {
@@ -63,15 +63,15 @@ package enum TextValue {
         }
     }
 
-    /// A timeout or delay in milliseconds; `nil` when malformed.
+    /// Parses a timeout or delay into milliseconds. Returns `nil` if it is malformed.
     static func milliseconds(_ text: String?) -> Int64? { text.flatMap { Duration(timeText: $0) }?.milliseconds }
 
-    /// An interval in milliseconds; malformed and negative ones are 0, as for the incumbent.
+    /// Parses an interval into milliseconds. Malformed and negative intervals are 0, as in Pacemaker.
     package static func interval(_ text: String?) -> UInt32 {
         UInt32(clamping: text.flatMap { Duration(intervalText: $0) }?.milliseconds ?? 0)
     }
 
-    /// A role by its present or old name; `nil` when it is neither.
+    /// Parses a role's current or legacy name. Returns `nil` for anything else.
     package static func role(_ text: String?) -> Role? {
         switch text?.lowercased() {
         case "stopped": .stopped
@@ -83,7 +83,7 @@ package enum TextValue {
         }
     }
 
-    /// Compares as people number things: digits as numbers, letters in any case.
+    /// Compares strings in natural order: runs of digits numerically, and letters case-insensitively.
     package static func compareNumerically(_ left: String, _ right: String) -> Int {
         var l = Array(left.utf8)[...]
         var r = Array(right.utf8)[...]
@@ -116,7 +116,7 @@ package enum TextValue {
     }
 }
 
-/// Milliseconds as whole seconds, rounded to the nearest; at least 1 unless 0.
+/// Converts milliseconds to the nearest whole second. A nonzero input yields at least 1.
 func seconds(_ milliseconds: UInt32) -> Int64 {
     milliseconds == 0 ? 0 : max(1, (Int64(milliseconds) + 500) / 1000)
 }

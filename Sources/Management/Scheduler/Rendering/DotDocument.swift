@@ -1,7 +1,7 @@
 extension PicturedGraph {
-    /// The plan as a Graphviz document.
+    /// Returns the graph in Graphviz DOT format.
     ///
-    /// - Parameter allActions: whether what is not to be done is shown, too.
+    /// - Parameter allActions: Whether to include actions that will not be executed.
     package func dot(allActions: Bool) -> String {
         var text = " digraph \"g\" {\n"
         for action in actions {

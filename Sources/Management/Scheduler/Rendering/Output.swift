@@ -3,7 +3,7 @@ import TransitionGraph
 
 extension PlanReader {
     mutating func output(_ graph: TransitionGraph) -> SchedulerOutput {
-        let summary = buildSummary()  // Gives actions without a node the one they are for; the picture shows it.
+        let summary = buildSummary()  // Also sets the node of actions that lack one, which the DOT graph shows.
         let pictured = state.input.options.picturesGraph ? picture() : PicturedGraph()
         var output = SchedulerOutput(
             placement: placedResources(), graph: graph, summary: summary, scores: notes.scoreLines,
@@ -12,7 +12,7 @@ extension PlanReader {
             recordedNames: Set(state.resources.elements.flatMap { [$0.id, $0.historyID].compactMap { $0 } }),
             pictured: pictured, ledger: buildLedger())
         output.stalledCount = notes.stalledCount
-        // A node that must be fenced is worth a warning, too.
+        // An unclean node also puts this input in the warning series.
         let isWorrying = state.nodes.indices.contains { placement[$0].flags.contains(.unclean) }
         if isWorrying || !notes.notices.isEmpty { output.series = .warning }
         if notes.notices.contains(where: { $0.severity == .error }) { output.series = .error }

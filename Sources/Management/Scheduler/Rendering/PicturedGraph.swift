@@ -1,4 +1,4 @@
-/// The plan as a picture shows it: nodes are actions, edges are orderings.
+/// The plan in a form suitable for drawing: vertices are actions, and edges are orderings.
 package struct PicturedGraph: Sendable {
     package struct Action: Sendable {
         package var name: String
@@ -11,7 +11,7 @@ package struct PicturedGraph: Sendable {
     package struct Edge: Sendable {
         package var first: Int
         package var then: Int
-        /// Part of the graph, rather than considered and found unnecessary.
+        /// Whether the edge is in the transition graph, as opposed to having been found unnecessary.
         package var isGraphed: Bool
         package var isDrawn: Bool
     }

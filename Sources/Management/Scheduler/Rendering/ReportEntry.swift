@@ -1,6 +1,6 @@
 package import XMLTree
 
-/// One thing to tell: a line for people and an element for programs.
+/// One item of output, as both a line of text and an XML element.
 package struct ReportEntry: Sendable, Equatable {
     package var text: String
     package var element: XMLElement

@@ -1,6 +1,6 @@
 import XMLTree
 
-// Capacities and what is taken from them, as `crm_simulate --show-utilization` tells it.
+// Reports node capacity and resource utilization in the format of `crm_simulate --show-utilization`.
 
 extension DecidingPhase {
     mutating func showCapacities(_ moment: String) {
@@ -37,10 +37,10 @@ extension DecidingPhase {
     }
 }
 
-/// The order in which the incumbents' tools list a table of names.
+/// The order in which Pacemaker's tools list the entries of a table keyed by name.
 ///
-/// They walk GLib's hash table from its first slot to its last. A name's slot is its hash times 11 modulo the greatest prime
-/// below the size, and with every collision one step further than at the last.
+/// They iterate over a GLib hash table from its first slot to its last. A name's slot is its hash times 11, modulo the
+/// largest prime below the table size. Collisions are resolved with a step that grows by one each time.
 package enum TableOrder {
     private static let primes: [UInt32] = [7, 13, 31, 61, 127, 251, 509, 1021, 2039, 4093]
 
@@ -48,7 +48,7 @@ package enum TableOrder {
         sorted(entries: table.sorted { $0.key < $1.key })
     }
 
-    /// - Parameter entries: in the order in which they came into the table, each name once.
+    /// - Parameter entries: The entries in insertion order, with unique names.
     package static func sorted<Value>(entries table: [(key: String, value: Value)]) -> [(key: String, value: Value)] {
         var shift = 0
         while table.count >= 8 << shift, shift < primes.count - 1 { shift += 1 }
@@ -67,7 +67,7 @@ package enum TableOrder {
         return (slots.compactMap { $0 } + overflowing).map { table[$0] }
     }
 
-    /// 31 times the hash so far plus the next byte; 0 and 1 mark slots that are free.
+    /// Hashes a name by multiplying by 31 and adding each byte. The values 0 and 1 are reserved for free slots.
     private static func hash(_ name: String) -> UInt32 {
         let value = name.utf8.reduce(UInt32(0)) { $0 &* 31 &+ UInt32(bitPattern: Int32(Int8(bitPattern: $1))) }
         return max(value, 2)

@@ -1,6 +1,6 @@
 import ClusterTypes
 
-// Which colocations count for a resource, and in which order.
+// Determines which colocations apply to a resource, and in what order.
 
 extension DecidingPhase {
     mutating func add(_ colocation: Colocation) {
@@ -32,7 +32,7 @@ extension Situation {
             list = addition
         } else {
             for _ in addition {
-                // Every insertion repeats the first, as the incumbents do.
+                // Insert the first element every time, as Pacemaker does.
                 if byPrimary {
                     insertByPrimary(addition[0], into: &list)
                 } else {
@@ -42,7 +42,7 @@ extension Situation {
         }
     }
 
-    /// Most primitives stand alone.
+    /// A fast path, because most primitives have no parent and no colocations.
     private func hasNoColocations(_ index: ResourceIndex, _ original: ResourceIndex, _ own: [Int]) -> Bool {
         own.isEmpty && state.resources[index].isPrimitive
             && (index != original || state.resources[index].parent == nil)
@@ -87,7 +87,8 @@ extension Situation {
             }
             return
         }
-        // A later member takes part itself once an earlier one is unmanaged and so cannot pull it along.
+        // If an earlier member is unmanaged, it cannot bring this member along, so the group's mandatory colocations
+        // apply to this member directly.
         for member in children(of: group) {
             if member == original { return }
             guard !placement[member].isManaged else { continue }
@@ -130,7 +131,7 @@ extension Situation {
         }
     }
 
-    /// Whether the dependent's preferences count for the primary.
+    /// Returns whether the dependent's location preferences influence the primary.
     func hasInfluence(_ colocation: Colocation, _ resource: ResourceIndex? = nil) -> Bool {
         let subject = state.resources[resource ?? colocation.primary]
         let standing = placement[resource ?? colocation.primary]
@@ -143,7 +144,8 @@ extension Situation {
         return colocation.flags.contains(.influence) || subject.activeNodes.isEmpty
     }
 
-    /// Whether the colocations of a bundle count for one of its parts: for containers, and for promotion inside.
+    /// Returns whether a bundle's colocations apply to one of its parts. They apply to containers, and to the promotion
+    /// of the bundled resource.
     func bundleTakesPart(_ bundle: ResourceIndex, for original: ResourceIndex) -> Bool {
         if original == bundle || state.resources[original].flags.contains(.replicaContainer) { return true }
         guard let child = state.bundleTraits(bundle).child, state.resources[child].flags.contains(.promotable),
@@ -153,7 +155,7 @@ extension Situation {
         return !placement[original].flags.contains(.unassigned)
     }
 
-    // MARK: - Their order
+    // MARK: - Sort order
 
     func insertByPrimary(_ position: Int, into list: inout [Int]) {
         insert(position, into: &list) { placement.colocations[$0].primary }
@@ -168,7 +170,8 @@ extension Situation {
         list.insert(position, at: place)
     }
 
-    /// The order in which colocations are considered: by priority, then the larger kind, then the name.
+    /// Compares resources for colocation processing: by priority, then by variant (bundle, clone, group, primitive),
+    /// then by ID.
     private func comparePriority(_ left: ResourceIndex, _ right: ResourceIndex) -> Int {
         if left == right { return 0 }
         let (first, second) = (placement[left].priority, placement[right].priority)

@@ -1,13 +1,13 @@
 import ClusterTypes
 
-// Instances that belong together: of clones and bundles that are colocated or ordered with each other.
+// Matches up the instances of clones and bundles that are colocated or ordered with each other.
 
 extension Situation {
     func instances(of index: ResourceIndex) -> [ResourceIndex] {
         state.resources[index].isBundle ? state.bundleContainers(index) : children(of: index)
     }
 
-    /// The instance that goes with another resource: on its node, or on the best node it may have.
+    /// Returns the instance on the other resource's node or, if that resource has no node, on its best allowed node.
     func compatibleInstance(
         of collective: ResourceIndex, for index: ResourceIndex, role: Role, current: Bool, attribute: String? = nil
     ) -> ResourceIndex? {

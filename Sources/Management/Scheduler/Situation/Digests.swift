@@ -2,7 +2,7 @@ import Agents
 import ClusterTypes
 import XMLTree
 
-/// What a recorded digest says about the parameters an operation ran with.
+/// The result of comparing an operation's recorded digests with the current configuration.
 enum DigestComparison: Sendable { case matches, unknown, mismatch, restart }
 
 struct DigestKey: Hashable, Sendable {
@@ -12,7 +12,7 @@ struct DigestKey: Hashable, Sendable {
     var interval: UInt32
 }
 
-/// Digests of the parameters an operation would run with now.
+/// The digests of an operation's currently configured parameters.
 struct OperationDigests: Sendable {
     var all = ""
     var restart: String?
@@ -20,13 +20,14 @@ struct OperationDigests: Sendable {
     var comparison = DigestComparison.matches
 }
 
-/// The digest of the parameters an operation runs with, as history entries record it (`op-digest`).
+/// Calculates the parameter digest that history entries record as `op-digest`.
 package enum OperationDigest {
     private static let bookkeeping: Set<String> = [
         "id", "crm_feature_set", "op-digest", "on_node", "on_node_uuid", "pcmk_external_ip",
     ]
 
-    /// The digest of everything an action carries; meta-attributes do not count, but the timeout of recurring ones does.
+    /// Returns the digest of an action's attributes. Meta-attributes are excluded, except for a recurring operation's
+    /// timeout.
     package static func of(attributes: [String: String]) -> String {
         let interval = TextValue.leadingInteger(attributes["CRM_meta_interval"]) ?? 0
         return of(filter(attributes, timeout: interval != 0 ? attributes["CRM_meta_timeout"] : nil))
@@ -42,7 +43,7 @@ package enum OperationDigest {
 }
 
 extension Situation {
-    /// Compares the digests of a history entry with those of the present configuration.
+    /// Compares the digests of a history entry with those of the current configuration.
     mutating func compareDigests(_ resource: ResourceIndex, _ element: XMLElement, on node: NodeIndex)
         -> OperationDigests
     {
@@ -102,7 +103,8 @@ extension Situation {
         return result
     }
 
-    /// The digest without secrets, as the executor that recorded the entry made it; `digest` is that of all parameters.
+    /// Returns the digest without private parameters, calculated as by the version that recorded the entry. `digest` is
+    /// the digest of all parameters.
     private mutating func secureDigest(
         _ resource: ResourceIndex, _ node: NodeIndex, _ element: XMLElement?, _ all: [String: String], _ digest: String
     ) -> String {

@@ -2,20 +2,22 @@ import Agents
 import ClusterTypes
 import XMLTree
 
-// Fail counts live in node attributes: `fail-count-RESOURCE#OPERATION_INTERVAL`, with `last-failure-…` beside them.
+// Fail counts are stored in the node attributes `fail-count-RESOURCE#OPERATION_INTERVAL` and `last-failure-…`.
 
-/// Failures of one resource on one node.
+/// A resource's fail count on one node.
 struct FailCount: Sendable {
     var count = Score.zero
-    /// Seconds since the epoch; 0 when unknown.
+    /// The time of the last failure in seconds since the epoch, or 0 if unknown.
     var lastFailure: Int64 = 0
 }
 
 extension DecidingPhase {
+    /// Returns a resource's fail count on a node.
+    ///
     /// - Parameters:
-    ///   - effective: whether an expired count is 0.
-    ///   - includingLaunched: whether failures of what the resource contains count too.
-    ///   - element: a history entry, to judge `on-fail=block` by.
+    ///   - effective: Whether to treat an expired count as 0.
+    ///   - includingLaunched: Whether to include the failures of resources that this one launches.
+    ///   - element: The history entry to check for `on-fail=block`.
     mutating func failCount(
         of index: ResourceIndex, on node: NodeIndex, effective: Bool = true, includingLaunched: Bool = false,
         for element: XMLElement? = nil
@@ -56,7 +58,8 @@ extension DecidingPhase {
 }
 
 extension Situation {
-    /// Whether `rest` is `NAME#OPERATION_INTERVAL`, for anonymous instances with any number after the name.
+    /// Returns whether `rest` has the form `NAME#OPERATION_INTERVAL`. For anonymous instances, any instance number may
+    /// follow the name.
     fileprivate func matches(_ rest: Substring, _ name: String, _ isUnique: Bool) -> Bool {
         guard rest.hasPrefix(name) else { return false }
         var tail = rest.dropFirst(name.count)
@@ -71,7 +74,7 @@ extension Situation {
         return !operation.isEmpty && !interval.isEmpty && interval.allSatisfy { $0.isASCII && $0.isNumber }
     }
 
-    /// Whether an operation configured with `on-fail=block` is what failed: such failures do not expire.
+    /// Returns whether the failed operation has `on-fail=block`. Such failures do not expire.
     fileprivate func isBlockedFailure(_ index: ResourceIndex, on node: NodeIndex, _ element: XMLElement?) -> Bool {
         let name = baseName(state.resources[index].id)
         return state.resources[index].operations.contains { operation in
@@ -94,12 +97,12 @@ extension Situation {
         return HistoryEntry.recordedResult(element).withoutDegradation != HistoryEntry.expectedResult(of: element)
     }
 
-    /// The history entries of a resource (by its recorded name) on a node.
+    /// Returns a resource's history entries on a node, given its history ID.
     func recordedOperations(_ name: String, on node: NodeIndex) -> [XMLElement] {
         recordedHistory(name, on: state.nodes[node].name)?.children("lrm_rsc_op") ?? []
     }
 
-    /// The `lrm_resource` element of a name on a node, by the node's name.
+    /// Returns the `lrm_resource` element with the given ID on the named node.
     func recordedHistory(_ name: String, on nodeName: String) -> XMLElement? {
         for element in state.input.cib.child("status")?.children ?? []
         where element.name == "node_state" && element["uname"] == nodeName {
@@ -113,7 +116,7 @@ extension Situation {
 }
 
 extension DecidingPhase {
-    /// The resource to keep off the node, when failures reached `migration-threshold`.
+    /// Returns the resource to ban from the node if the fail count has reached `migration-threshold`.
     mutating func thresholdReached(_ index: ResourceIndex, on node: NodeIndex) -> ResourceIndex? {
         let resource = state.resources[index]
         guard resource.banAfterFailures != .zero, !resource.flags.contains(.ignoreFailure),

@@ -1,18 +1,18 @@
-/// The attributes of a node that count failures, by the resources that they may be of: `fail-count-RESOURCE#OPERATION_INTERVAL`
-/// and `last-failure-…`.
+/// A node's `fail-count-RESOURCE#OPERATION_INTERVAL` and `last-failure-…` attributes, indexed by possible resource
+/// name.
 ///
-/// Thousands of failures are not looked through once for each resource.
+/// The index avoids scanning thousands of failures once per resource.
 struct FailureAttributes: Sendable {
     struct Entry: Sendable {
-        /// A time rather than a count.
+        /// Whether this is a `last-failure` time rather than a count.
         var isTime: Bool
-        /// What follows `fail-count-` or `last-failure-`.
+        /// The part of the name after `fail-count-` or `last-failure-`.
         var rest: String
         var value: String
     }
 
     private var entries: [String: [Entry]] = [:]
-    /// Whether any of them is a count, so that most nodes need no closer look.
+    /// Whether the node has any fail counts. Most nodes have none and can be skipped.
     private(set) var hasCounts = false
 
     init(_ attributes: [String: String] = [:]) {
@@ -27,7 +27,7 @@ struct FailureAttributes: Sendable {
 
     subscript(resource: String) -> [Entry] { entries[resource] ?? [] }
 
-    /// What may be the resource's name: what is before a `#`, and the same without the number of an instance.
+    /// Returns the possible resource names: the text before each `#`, with and without an instance number.
     private static func resources(_ rest: String) -> [String] {
         var result: [String] = []
         for position in rest.utf8.indices where rest.utf8[position] == UInt8(ascii: "#") {

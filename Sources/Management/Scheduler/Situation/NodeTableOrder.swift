@@ -1,22 +1,24 @@
-/// The order in which a hash table holds its nodes. Where nodes are equally good by free capacities, or each better than the
-/// next in a circle, the order in which they are looked at decides, and the incumbent's is that of such a table.
+/// The iteration order of nodes in a GLib hash table.
 ///
-/// - Source: GLib's open addressing (sizes are powers of two, a prime below each as modulus, growing steps), with the
-///   multiplicative string hash by 31.
+/// If nodes tie on free capacity, or the comparison is not transitive, the result depends on the order in which they
+/// are compared. Pacemaker uses hash table order.
+///
+/// - Source: GLib's open addressing (power-of-two sizes, the largest prime below the size as modulus, growing steps),
+///   with the multiply-by-31 string hash.
 struct NodeTableOrder {
     private var slots: [NodeIndex?] = Array(repeating: nil, count: 8)
     private var count = 0
 
-    /// The nodes in the order of the table after these were put into it one after the other.
+    /// Returns the nodes in table order after inserting them in the given order.
     ///
-    /// - Parameter hashes: the `hash` of each node.
+    /// - Parameter hashes: The `hash` of each node.
     static func of(_ nodes: [NodeIndex], hashes: (NodeIndex) -> UInt32) -> [NodeIndex] {
         var table = NodeTableOrder()
         for node in nodes { table.insert(node, hashes) }
         return table.slots.compactMap { $0 }
     }
 
-    /// The hash of a node's id.
+    /// Returns the hash of a node ID.
     static func hash(_ id: String) -> UInt32 {
         id.utf8.reduce(0) { $0 &* 31 &+ UInt32(bitPattern: Int32(Int8(bitPattern: $1))) }
     }
@@ -28,7 +30,7 @@ struct NodeTableOrder {
     }
 
     private func home(_ hash: UInt32) -> Int {
-        // 0 and 1 mark free places.
+        // The values 0 and 1 are reserved for free slots.
         let hash = hash < 2 ? 2 : hash
         return Int((hash &* 11) % UInt32(Self.modulus(slots.count)))
     }
@@ -42,7 +44,8 @@ struct NodeTableOrder {
         return slot
     }
 
-    /// Moves the nodes in place: each takes its new slot and puts out who is there and has not moved yet.
+    /// Grows the table and rehashes in place. Each node takes its new slot, displacing any node there that has not
+    /// moved yet.
     private mutating func grow(_ hashes: (NodeIndex) -> UInt32) {
         let old = slots.count
         var wanted = 8
@@ -61,7 +64,7 @@ struct NodeTableOrder {
         }
     }
 
-    /// The largest prime below a power of two.
+    /// Returns the largest prime below a power of two.
     private static func modulus(_ size: Int) -> Int {
         let primes = [7, 13, 31, 61, 127, 251, 509, 1021, 2039, 4093, 8191, 16381, 32749, 65521]
         return primes.last { $0 < size } ?? 7

@@ -2,7 +2,7 @@ import ClusterTypes
 import XMLTree
 
 extension Situation {
-    /// The definition of an operation; disabled ones only when wanted. Migrations may be configured as `migrate`.
+    /// Returns an operation's definition. `migrate_to` and `migrate_from` fall back to an operation named `migrate`.
     func definition(
         _ resource: ResourceIndex, _ name: String, _ interval: UInt32, includingDisabled: Bool
     ) -> OperationDefinition? {
@@ -15,7 +15,7 @@ extension Situation {
         return name == "migrate_to" || name == "migrate_from" ? find("migrate", 0) : nil
     }
 
-    /// Where the meta-attributes of an operation are kept; those of one definition are read once.
+    /// Returns the index of an operation's meta-attributes in `notes.operationMeta`, unpacking them on first use.
     mutating func operationMeta(
         _ resource: ResourceIndex, _ key: ActionKey, _ task: Task, on node: NodeIndex?
     ) -> Int32 {
@@ -35,7 +35,8 @@ extension Situation {
         return index
     }
 
-    /// What is configured for an operation: its attributes and sets, the defaults, and the timeouts that follow.
+    /// Unpacks an operation's meta-attributes from its XML attributes, its attribute sets and the operation defaults,
+    /// and derives its timeout.
     mutating func readOperationMeta(
         _ resource: ResourceIndex, _ name: String, _ interval: UInt32, _ definition: OperationDefinition?,
         on node: NodeIndex?
@@ -77,7 +78,7 @@ extension Situation {
             .min { $0.interval < $1.interval }
     }
 
-    /// Milliseconds until the next multiple of the interval after the origin.
+    /// Returns the milliseconds until the next multiple of the interval after `interval-origin`.
     private func delayFromOrigin(_ text: String?, _ interval: UInt32) -> Int64? {
         guard let text, interval > 0, let origin = CivilTime(text, clock: state.clock) else { return nil }
         let period = seconds(interval)

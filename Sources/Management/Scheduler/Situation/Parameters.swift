@@ -2,19 +2,19 @@ import ClusterTypes
 import XMLTree
 
 extension Situation {
-    /// Whether any of the blocks called `name` within `element` counts only where a rule says so.
+    /// Returns whether any attribute set called `name` in `element` has a rule.
     func usesRules(_ element: XMLElement, in name: String) -> Bool {
         element.children.contains { $0.name == name && state.references.resolve($0).child("rule") != nil }
     }
 
-    /// Adds what the blocks called `name` within `element` set, blocks of higher score first; the first value of a name wins,
-    /// and one that was there before.
+    /// Adds the name/value pairs of the attribute sets called `name` in `element`, highest score first. Existing values
+    /// are kept, so the first value of each name wins.
     mutating func collectPairs(
         _ element: XMLElement?, _ name: String, first: String? = nil, _ context: RuleContext = RuleContext(),
         into values: inout [String: String]
     ) {
         guard let element else { return }
-        // Among blocks of equal score the last counts first.
+        // Among sets with equal scores, the last one takes precedence.
         var blocks = Array(element.children(name).reversed())
         guard !blocks.isEmpty else { return }
         for index in blocks.indices { blocks[index] = state.references.resolve(blocks[index]) }
@@ -48,7 +48,7 @@ extension Situation {
         }
     }
 
-    /// The agent's parameters on a node: its own first, then its ancestors'.
+    /// Returns a resource's agent parameters on a node. Its own parameters take precedence over its ancestors'.
     mutating func parameters(of index: ResourceIndex, on node: NodeIndex?) -> [String: String] {
         let key = Notes.ParameterKey(
             resource: index, node: state.resources[index].flags.contains(.ruledParameters) ? node : nil)

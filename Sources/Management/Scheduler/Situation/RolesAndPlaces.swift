@@ -1,31 +1,33 @@
 import ClusterTypes
 
-// Where resources are or are to be, and in which role: of those with members or instances what follows from these.
+// The current and next locations and roles of resources. For groups, clones and bundles, these are derived from their
+// children.
 
-/// How many nodes a resource is active on, and the one that counts.
+/// The number of nodes on which a resource is active, and the one that is considered its current node.
 struct Activity {
     var node: NodeIndex?
     var all = 0
     var clean = 0
 }
 
-/// Which of a resource's places are meant.
+/// Selects a resource's current, assigned, or current and pending locations.
 enum PlaceKind { case current, assigned, currentOrPending }
 
 extension Situation {
-    /// The members of a group, or the instances of a clone in the order that placing them gave.
+    /// Returns a group's members, or a clone's instances in placement order.
     func children(of index: ResourceIndex) -> [ResourceIndex] {
         placement.instances(of: index) ?? state.resources[index].children
     }
 
-    /// Whether `flag` is set on the resource or anything in it.
+    /// Returns whether `flag` is set on the resource or any of its descendants.
     func anyHas(_ flag: ResourceStanding.Flags, in index: ResourceIndex) -> Bool {
         if placement[index].flags.contains(flag) { return true }
         for child in state.resources[index].children where anyHas(flag, in: child) { return true }
         return false
     }
 
-    /// The node a resource is considered to run on: the first clean one, or the source of a partial migration.
+    /// Returns the node on which a resource is considered to run: the first clean one, or the source of a partial
+    /// migration.
     func currentNode(of resource: ResourceIndex) -> NodeIndex? { activity(of: resource).node }
 
     func activity(of index: ResourceIndex) -> Activity {
@@ -49,7 +51,7 @@ extension Situation {
         placement[node].flags.contains(.online) && !placement[node].flags.contains(.unclean)
     }
 
-    /// The role of a resource; for those with members or instances the highest of theirs.
+    /// Returns a resource's role. For a group or clone, this is the highest role of its children.
     func role(of index: ResourceIndex, current: Bool) -> Role {
         switch state.resources[index].variant {
         case .primitive: return current ? placement[index].currentRole : placement[index].nextRole
@@ -61,7 +63,7 @@ extension Situation {
         }
     }
 
-    /// The nodes a resource or any of its members is (or will be) on, without repetition.
+    /// Returns the distinct nodes on which a resource or its descendants run or will run.
     func locations(of index: ResourceIndex, _ place: PlaceKind) -> [NodeIndex] {
         var result: [NodeIndex] = []
         collectLocations(of: index, place, into: &result)
@@ -84,7 +86,7 @@ extension Situation {
         }
     }
 
-    /// The node when there is exactly one.
+    /// Returns the resource's node if there is exactly one.
     func location(of index: ResourceIndex, _ place: PlaceKind) -> NodeIndex? {
         if state.resources[index].isPrimitive {
             if place == .assigned { return placement[index].assignedNode }
@@ -96,7 +98,7 @@ extension Situation {
         return all.count == 1 ? all[0] : nil
     }
 
-    /// Whether it is active somewhere; `all` asks whether every member or instance is.
+    /// Returns whether the resource is active anywhere. If `all` is true, every member or instance must be active.
     func isActive(_ index: ResourceIndex, all: Bool) -> Bool {
         let resource = state.resources[index]
         switch resource.variant {

@@ -1,9 +1,10 @@
 import ClusterTypes
 
-// What counts as the same place for a colocation: nodes with the same value of an attribute, by default their name.
+// A colocation treats nodes as the same location if they have the same value for its `node-attribute`, which defaults
+// to the node name.
 
 extension Situation {
-    /// The value that says which place a node is for a colocation.
+    /// Returns a node's value for a colocation's node attribute.
     func placeValue(_ node: NodeIndex, _ attribute: String, _ resource: ResourceIndex?) -> String? {
         if attribute == "#uname", !state.nodes[node].isRemoteKind { return state.nodes[node].name }
         return attribute.isEmpty
@@ -14,18 +15,20 @@ extension Situation {
         left == right || left?.lowercased() == right?.lowercased()
     }
 
-    /// Whether a colocation looks at the attributes of a guest or of its host.
+    /// Returns the attribute target, which determines whether a colocation uses the attributes of a guest node or of
+    /// its host.
     func placeTarget(_ node: NodeIndex, _ resource: ResourceIndex?) -> String? {
         guard let resource else { return nil }
         if state.isBundleNode(node), state.isBundled(resource) {
             let bundle = state.outermost(of: resource)
-            // What is inside a bundle counts as being where the containers are.
+            // A bundled resource is considered to be on its container's host.
             if state.bundleTraits(bundle).child == state.resources[resource].top { return "host" }
         }
         return state.resources[resource].meta["container-attribute-target"]
     }
 
-    /// The value of a node attribute for a resource; one that targets the host looks at the node its container is on.
+    /// Returns the value of a node attribute. For a guest node with target `host`, uses the node that runs its
+    /// container.
     func attribute(_ name: String, of node: NodeIndex, target: String? = nil, assigned: Bool = false) -> String? {
         guard target?.lowercased() == "host", let launcher = state.guestLauncher(of: node) else {
             return state.nodes[node].attributes[name]

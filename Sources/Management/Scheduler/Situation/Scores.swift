@@ -2,7 +2,7 @@ import ClusterTypes
 import XMLTree
 
 extension DecidingPhase {
-    /// Adds to a resource's score on a node (on all nodes when `node` is nil), and to those of everything in it.
+    /// Adds to the score of a resource and its descendants on a node, or on all nodes if `node` is `nil`.
     mutating func addScore(_ index: ResourceIndex, on node: NodeIndex?, _ score: Score, because cause: ScoreCause) {
         if let node {
             addNodeScore(index, node, score, cause)
@@ -32,17 +32,17 @@ extension DecidingPhase {
 }
 
 extension Situation {
-    /// Applies one location; later members of a colocated group take the node but not the score.
+    /// Returns whether a location constraint applies only to a role other than the resource's next role.
     func isFilteredByRole(_ location: LocationConstraint, _ index: ResourceIndex) -> Bool {
         location.role != .unknown && location.role != placement[index].nextRole
     }
 
-    /// Whether the node may take the resource by its score too.
+    /// Returns whether the node is available and the resource's score there is not negative.
     func isAllowed(_ index: ResourceIndex, _ node: NodeIndex) -> Bool {
         placement[index, node].isPresent && placement[index, node].score >= .zero && placement.isAvailable(node)
     }
 
-    /// Whether any node in a row can be used.
+    /// Returns whether any node in a row is available with a non-negative score.
     func anyAvailable(_ row: ScoreRow) -> Bool {
         state.nodeOrder.contains { row[$0.int].isPresent && row[$0.int].score >= .zero && placement.isAvailable($0) }
     }

@@ -1,7 +1,7 @@
 import ClusterTypes
 
 extension DecidingPhase {
-    /// Puts a resource on a node (or on none); whether that changes anything.
+    /// Assigns a resource to a node, or to none, and returns whether its assignment changed.
     @discardableResult
     mutating func setNode(_ index: ResourceIndex, _ wanted: NodeIndex?, force: Bool, stopIfFailed: Bool) -> Bool {
         guard children(of: index).isEmpty else {

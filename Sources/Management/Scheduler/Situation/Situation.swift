@@ -1,16 +1,16 @@
-/// What is found and how things stand: for everybody who asks.
+/// Read access to the cluster state and the placement, shared by all scheduler phases.
 protocol Situation {
     var state: ClusterState { get }
     var placement: Placement { get }
     var notes: Notes { get set }
 }
 
-/// A phase, which changes how things stand by what it finds or decides.
+/// A scheduler phase that can modify the placement.
 protocol DecidingPhase: Situation {
     var placement: Placement { get set }
 }
 
-/// A phase that orders what resources do.
+/// A scheduler phase that can add orderings between actions.
 protocol OrderingPhase: DecidingPhase {
     var orderings: [Ordering] { get set }
 }

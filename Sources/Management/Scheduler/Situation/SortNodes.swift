@@ -1,21 +1,22 @@
 import ClusterTypes
 
-// Which nodes are better than others: asked for every resource, so what counts is looked up once a node.
+// Sorts nodes by preference. This runs for every resource, so each node's sort keys are looked up only once.
 
-/// What speaks for a node.
+/// A node's sort keys.
 private struct Candidate {
     let node: NodeIndex
-    /// Minus infinity while nothing may be placed there.
+    /// The node's score, or `-INFINITY` if the node is unavailable.
     let score: Score
-    /// What is left of its capacities; empty unless placement is to be balanced by them.
+    /// The node's free capacity. Empty unless `placement-strategy` is `balanced`.
     let capacity: [String: Int]
-    /// How many resources are placed there already, and whether this one runs there: where few nodes are to be used neither
-    /// counts.
+    /// The number of resources already assigned to the node. This and `isActive` are ignored if `placement-strategy` is
+    /// `minimal`.
     let load: Int
     let isActive: Bool
     let nameRank: Int32
 
-    /// Negative when the left one is better: by score, then by capacity and load, then where it is, then by name.
+    /// Returns a negative number if `left` is preferred. Compares score, free capacity, load, whether the resource is
+    /// active there, and name.
     static func compare(_ left: Candidate, _ right: Candidate) -> Int {
         if left.score != right.score { return left.score > right.score ? -1 : 1 }
         let order = compareAmounts(left.capacity, right.capacity)
@@ -27,7 +28,7 @@ private struct Candidate {
     }
 }
 
-/// Negative when the left one has more of more of the amounts.
+/// Returns a negative number if `left` has the larger amount for more of the utilization attributes.
 func compareAmounts(_ left: [String: Int], _ right: [String: Int]) -> Int {
     if left.isEmpty, right.isEmpty { return 0 }
     var result = 0
@@ -39,12 +40,12 @@ func compareAmounts(_ left: [String: Int], _ right: [String: Int]) -> Int {
 }
 
 extension Situation {
-    /// The nodes of a row, best first.
+    /// Returns the nodes of a row, best first.
     ///
-    /// - Parameter active: where the resource runs.
+    /// - Parameter active: The node on which the resource is running.
     func sortedNodes(_ row: ScoreRow, active: NodeIndex?) -> [NodeIndex] {
         let present = state.nodeOrder.filter { row[$0.int].isPresent }
-        // A list of what a table holds begins with its end.
+        // A list built from a hash table is in reverse table order.
         let list = state.options.placementStrategy == .balanced ? inTableOrder(present).reversed() : present
         return sortedNodes(list, row, active: active)
     }
@@ -53,7 +54,8 @@ extension Situation {
         NodeTableOrder.of(nodes) { state.nodes[$0].tableHash }
     }
 
-    /// As above; the order of the nodes counts with balanced placement: free capacities of several kinds do not give one.
+    /// Sorts the given nodes, best first. With `balanced` placement the input order matters, because capacities with
+    /// several attributes have no total order.
     func sortedNodes(_ nodes: [NodeIndex], _ row: ScoreRow, active: NodeIndex?) -> [NodeIndex] {
         let strategy = state.options.placementStrategy
         var candidates: [Candidate] = []

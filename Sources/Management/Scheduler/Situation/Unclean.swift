@@ -1,11 +1,12 @@
 import ClusterTypes
 
-// Nodes on which nothing can be trusted any more.
+// Unclean nodes, on which the state of resources is unknown.
 
 extension DecidingPhase {
-    /// Marks a node as unclean, or its connection or container as failed where that is what fencing means.
+    /// Marks a node unclean or, if fencing it means recovering its container or connection, marks that resource as
+    /// failed.
     ///
-    /// - Returns: whether the node itself is to be fenced, as far as that was not known.
+    /// - Returns: Whether fencing must now be scheduled for the node itself.
     mutating func markUnclean(_ node: NodeIndex) -> Bool {
         if let launcher = state.guestLauncher(of: node) {
             if !placement[launcher].flags.contains(.failed), placement[launcher].isManaged {
@@ -27,22 +28,23 @@ extension DecidingPhase {
         return placement[node].flags.insert(.unclean).inserted
     }
 
-    /// Whether nothing can be asked of a node.
+    /// Returns whether actions cannot be executed on a node.
     func isOutOfReach(_ node: NodeIndex) -> Bool {
         let flags = placement[node].flags
         return !flags.contains(.online) && (!state.isGuest(node) || flags.contains(.remoteReset))
     }
 
-    /// Whether a resource would have to be stopped on a node that nobody can ask and that nobody is to fence yet.
+    /// Returns whether a managed resource would have to stop on an unreachable node that is not yet marked for fencing.
     func cannotStop(_ index: ResourceIndex, on node: NodeIndex) -> Bool {
         isOutOfReach(node) && placement[index].isManaged && !placement[node].flags.contains(.unclean)
     }
 }
 
 extension Situation {
-    /// Whether the cluster is able to fence the node.
+    /// Returns whether the cluster can fence the node.
     ///
-    /// - Parameter guests: the guests whose hosts are asked for, so that guests recorded as running in each other end.
+    /// - Parameter guests: The guest nodes already visited. This ends the recursion if guests are recorded as running
+    ///   inside each other.
     func canFence(_ node: NodeIndex, for guests: [NodeIndex] = []) -> Bool {
         if let launcher = state.guestLauncher(of: node) {
             if guests.contains(node) { return false }
@@ -55,7 +57,8 @@ extension Situation {
         return placement[node].flags.contains(.online) && !mayBeInOtherPartition(node)
     }
 
-    /// Whether the connection to a remote node may run on a node that is not in this partition, which has no quorum.
+    /// Returns whether a remote node's connection could be running on a node outside this partition, which does not
+    /// have quorum.
     private func mayBeInOtherPartition(_ node: NodeIndex) -> Bool {
         guard !state.options.fenceRemoteWithoutQuorum, let connection = state.nodes[node].connection else {
             return false

@@ -1,38 +1,39 @@
 package import Agents
 package import ClusterTypes
 
-/// The present state of a cluster, as the scheduler finds it before anything is decided.
+/// The current state of a cluster, as unpacked by the scheduler before it makes any decisions.
 ///
-/// A value for everybody who tells people or programs how things stand; how it looks is up to them.
+/// This is the input to every status display; formatting is left to the caller.
 package struct ClusterStatus: Sendable, Equatable {
     package var summary: Summary
-    /// By name, digits compared as numbers.
+    /// The nodes, sorted by name in natural order.
     package var nodes: [NodeCondition]
-    /// The resources that are in no other, highest priority first; removed ones at the end, and only while they are active.
+    /// The top-level resources, highest priority first. Removed resources come last, and are included only while
+    /// active.
     package var resources: [ResourceCondition]
-    /// Failed operations that count, without probes that found no usable agent.
+    /// The failed operations that are still in effect, excluding probes that found no usable agent.
     package var failures: [FailedAction]
 
-    // What follows is filled with `SchedulerOptions.reportsDetails` only.
+    // The following properties are set only with `SchedulerOptions.reportsDetails`.
 
-    /// What was recorded on each node that is online, in the order of the status section.
+    /// The operation history of each online node, in the order of the status section.
     package var histories: [NodeHistory] = []
-    /// By name; those that are only mentioned in constraints included.
+    /// The tickets sorted by name, including those that appear only in constraints.
     package var tickets: [Ticket] = []
-    /// The constraint that was written last comes first.
+    /// The bans, in reverse configuration order.
     package var bans: [Ban] = []
-    /// What each tag stands for.
+    /// The IDs that each tag refers to.
     package var tags: [String: [String]] = [:]
-    /// The agents of all resources, by their names and by those their histories are recorded under.
+    /// The agent of each resource, keyed by both resource ID and history ID.
     package var agents: [String: AgentName] = [:]
 
     package struct Summary: Sendable, Equatable {
-        /// What the cluster says it runs on; `unknown` when it says nothing.
+        /// The `cluster-infrastructure` property, or `unknown` if it is not set.
         package var stack = "unknown"
-        /// Of the designated controller; `nil` when not recorded.
+        /// The DC's version, or `nil` if it is not recorded.
         package var version: String?
         package var isQuorate = false
-        /// Who changed the configuration last, when, with what and where, as far as recorded.
+        /// The time, user, client and node of the last configuration change, where recorded.
         package var lastChange = Change()
         package var instanceCount = 0
         package var disabledCount = 0
@@ -47,89 +48,89 @@ package struct ClusterStatus: Sendable, Equatable {
         package var node: String?
     }
 
-    /// Cluster options that change what everything else means.
+    /// The cluster options that affect how the status is interpreted.
     package struct Options: Sendable, Equatable {
         package var isFencingEnabled = true
-        /// Whether a fence device is configured, or nodes are reset by their watchdogs.
+        /// Whether a fence device or watchdog self-fencing is configured.
         package var hasFencing = false
-        /// Whether a lost node counts as reset by its watchdog after a while.
+        /// Whether a lost node is assumed to have been reset by its watchdog after a timeout.
         package var countsOnWatchdogs = false
         package var isSymmetric = true
         /// `stop`, `freeze`, `ignore`, `demote` or `suicide`.
         package var quorumPolicy = "stop"
         package var isInMaintenance = false
         package var stopsAllResources = false
-        /// In milliseconds, as is the next.
+        /// In milliseconds, like `priorityFencingDelay`.
         package var fencingTimeout: UInt32 = 60_000
         package var priorityFencingDelay: UInt32 = 0
-        /// Whether one failed start keeps a resource from a node.
+        /// Whether a single failed start bans a resource from a node.
         package var startFailureIsFatal = true
     }
 
-    /// The node that decides.
+    /// The DC.
     package var controller: NodeCondition? { nodes.first(where: \.isController) }
 
-    /// Every primitive, instances of clones one by one.
+    /// All primitives, with each clone instance listed separately.
     package var instances: [ResourceCondition] { resources.flatMap(\.instances) }
 
-    /// The resources of a name, outermost first; an anonymous clone's member has as many as the clone has instances.
+    /// Returns the resources with a name, outermost first. The child of an anonymous clone matches once per instance.
     package func resources(named name: String) -> [ResourceCondition] { resources.flatMap { $0.find(name) } }
 }
 
-/// What runs a resource, as far as it is configured.
+/// The configured standard, provider and type of a resource agent.
 package struct AgentName: Sendable, Equatable {
     package var standard: String?
     package var provider: String?
     package var type: String?
 }
 
-/// An operation that did not end as it should.
+/// A failed operation.
 package struct FailedAction: Sendable, Equatable {
     package var node: String
-    /// `web_monitor_10000`; the id of its record when it was recorded without.
+    /// The operation key, such as `web_monitor_10000`, or the history entry's ID if no key was recorded.
     package var key: String
     package var hasKey: Bool
-    /// What the key says.
+    /// The parsed operation key.
     package var name: OperationName
     package var code: ResultCode
-    /// `nil` when the recorded number means nothing.
+    /// The execution status, or `nil` if the recorded number is invalid.
     package var status: ExecutionStatus?
     package var call: String?
     package var exitReason: String?
-    /// When the result was first seen, in seconds since the epoch.
+    /// The time at which the result was first seen, in seconds since the epoch.
     package var changed: Int64?
-    /// Milliseconds before it ran, and those that it ran.
+    /// The queue time in milliseconds. `duration` is the execution time in milliseconds.
     package var queued: String?
     package var duration: String?
-    /// As recorded, in case that the key says something else.
+    /// The recorded operation name, which may differ from the one in the key.
     package var operation: String?
     package var interval: String?
 }
 
-/// What a node remembers of the operations on it.
+/// A node's operation history.
 package struct NodeHistory: Sendable, Equatable {
     package var node: String
     package var resources: [ResourceHistory]
 }
 
 package struct ResourceHistory: Sendable, Equatable {
-    /// The name under which it is recorded.
+    /// The ID under which the history is recorded.
     package var recordedName: String
     package var name: String
-    /// The names of the resource and of what it is in.
+    /// The names of the resource and its ancestors.
     package var names: Set<String>
     package var threshold: Score
     package var failCount: Score
-    /// Seconds since the epoch; 0 when unknown.
+    /// The time of the last failure in seconds since the epoch, or 0 if unknown.
     package var lastFailure: Int64
-    /// Oldest first, without notifications and probes that found nothing.
+    /// The operations, oldest first, excluding notifications and probes that found the resource stopped.
     package var operations: [Operation]
 
     package struct Operation: Sendable, Equatable {
         package var call: String?
-        /// `probe` for a monitor that ran once.
+        /// The action name, or `probe` for a non-recurring monitor.
         package var task: String
-        /// In milliseconds; `nil` when it does not recur.
+        /// The interval in milliseconds, or `nil` for a non-recurring operation.
         package var interval: String?
         package var code: ResultCode
         package var changed: Int64?
@@ -138,12 +139,12 @@ package struct ResourceHistory: Sendable, Equatable {
     }
 }
 
-/// A score that keeps a resource from a node.
+/// A location constraint with a negative score for a node.
 package struct Ban: Sendable, Equatable {
-    /// Of the constraint, or of its rule.
+    /// The ID of the constraint or its rule.
     package var id: String
     package var resource: String
-    /// The names of the resource and of what it is in.
+    /// The names of the resource and its ancestors.
     package var names: Set<String>
     package var node: String
     package var score: Score

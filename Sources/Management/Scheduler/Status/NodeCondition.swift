@@ -1,8 +1,8 @@
-/// A node as the cluster sees it.
+/// The status of a node.
 package struct NodeCondition: Sendable, Equatable {
     package enum Kind: Sendable, Equatable {
         case member, remote
-        /// Its host is the node that `launcher`, a virtual machine or container, runs on.
+        /// A guest node. `launcher` is its virtual machine or container resource, and `host` is the node that runs it.
         case guest(launcher: String, host: String?)
     }
 
@@ -12,31 +12,31 @@ package struct NodeCondition: Sendable, Equatable {
     package var id: String
     package var kind = Kind.member
     package var isOnline = false
-    /// Its state is unknown and dangerous: it must be fenced.
+    /// Whether the node's state is unknown, so that it must be fenced.
     package var isUnclean = false
-    /// It comes: a member that has not joined yet.
+    /// Whether the node is a member that has not finished joining.
     package var isPending = false
     package var isStandby = false
-    /// Standby because a resource failed there with `on-fail=standby`.
+    /// Whether the node is in standby because a resource with `on-fail=standby` failed there.
     package var isStandbyAfterFailure = false
     package var isInMaintenance = false
     package var isShuttingDown = false
     package var isExpectedUp = false
     package var isController = false
-    /// Whether its messaging takes part, whatever its resource manager does.
+    /// Whether the node is a member at the messaging layer, regardless of the state of its resource manager.
     package var isMember = false
     package var health = Health.green
-    /// What its software can do; `nil` where nobody asks: on nodes that are not online and on remote ones.
+    /// The node's feature set, or `nil` for offline and remote nodes.
     package var featureSet: String?
-    /// The primitives that are active there, in the order in which that was found.
+    /// The primitives active on the node, in the order in which they were unpacked.
     package var running: [ResourceCondition] = []
-    /// Set by people or agents; ascending by name. Filled with `SchedulerOptions.reportsDetails` only.
+    /// The attributes set by users or agents, sorted by name. Set only with `SchedulerOptions.reportsDetails`.
     package var attributes: [Attribute] = []
 
     package struct Attribute: Sendable, Equatable {
         package var name: String
         package var value: String
-        /// What a connectivity attribute has when every ping target answers; `nil` for other attributes.
+        /// The value of a connectivity attribute when every ping target responds, or `nil` for other attributes.
         package var expected: Int?
     }
 

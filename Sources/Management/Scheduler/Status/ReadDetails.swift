@@ -2,7 +2,7 @@ import Agents
 import ClusterTypes
 import XMLTree
 
-// Parts of the status that are shown on request: node attributes, what was recorded, failures, bans.
+// The optional parts of the status: node attributes, operation history, failures and bans.
 
 extension StatusReader {
     private static let hiddenAttributes = ["fail-count", "last-failure", "shutdown", "terminate", "standby", "#"]
@@ -19,7 +19,7 @@ extension StatusReader {
         return result
     }
 
-    /// What an attribute is when every target of the ping resource that maintains it answers.
+    /// Returns the value that an attribute has when every target of the ping resource that sets it responds.
     private mutating func expectedConnectivity(
         _ attribute: String, _ resources: [ResourceIndex], on node: NodeIndex
     ) -> Int? {
@@ -60,7 +60,7 @@ extension StatusReader {
         return result
     }
 
-    /// The resources by the names that their histories have.
+    /// Returns the resources keyed by history ID.
     private func recordedNames() -> [String: ResourceIndex] {
         var result: [String: ResourceIndex] = [:]
         for index in state.resources.indices {
@@ -83,7 +83,7 @@ extension StatusReader {
             operations: operations.compactMap(ResourceHistory.Operation.init))
     }
 
-    /// The names by which people may ask for a resource: its own and those of what it is in.
+    /// Returns the names that select a resource: its own and its ancestors'.
     private func names(of index: ResourceIndex) -> Set<String> {
         var names: Set<String> = []
         var current: ResourceIndex? = index
@@ -94,7 +94,8 @@ extension StatusReader {
         return names
     }
 
-    /// The names by which people may ask for what was recorded of it: what clones and bundles have in them belongs together.
+    /// Returns the names that select a resource's history. In a clone or bundle, the name of any part selects all
+    /// parts.
     private mutating func namesOfHistory(of index: ResourceIndex) -> Set<String> {
         let top = state.outermost(of: index)
         guard !state.resources[top].isGroup, top != index else { return names(of: index) }
@@ -145,7 +146,7 @@ extension ResourceHistory.Operation {
 }
 
 extension FailedAction {
-    /// `nil` when the record does not even say which operation it is about.
+    /// Returns `nil` if the entry's operation key cannot be parsed.
     fileprivate init?(_ failure: FailedOperation) {
         guard let name = OperationName(failure.key) else { return nil }
         let record = failure.element

@@ -1,9 +1,9 @@
-/// The parameters that a resource's agent gets, wherever they are written: in its template, in a group around it, under a rule.
+/// Returns a resource's effective agent parameters, including those from its template, its parent and rules.
 ///
 /// - Parameters:
-///   - resource: its `id` in the configuration.
-///   - node: the name of the node where it is to run, for rules; `nil`: where it runs now.
-/// - Returns: `nil` for a resource that there is not.
+///   - resource: The resource's `id` in the configuration.
+///   - node: The name of the node for which to evaluate rules, or `nil` for the resource's current node.
+/// - Returns: `nil` if the resource does not exist.
 package func readParameters(_ input: SchedulerInput, of resource: String, on node: String? = nil) -> [String: String]? {
     var notes = Notes(input)
     let state = readCluster(input, &notes)

@@ -1,7 +1,7 @@
 package import Agents
 package import XMLTree
 
-/// A resource with its state; a group, clone or bundle with what is in it.
+/// The status of a resource, including the children of a group, clone or bundle.
 package struct ResourceCondition: Sendable, Equatable {
     package enum Kind: Sendable, Equatable {
         case primitive(AgentName)
@@ -11,40 +11,40 @@ package struct ResourceCondition: Sendable, Equatable {
     }
 
     package struct Clone: Sendable, Equatable {
-        /// The id of what is cloned.
+        /// The ID of the cloned resource.
         package var child: String
         package var maximum: Int
-        /// Nodes where an instance may run and none does.
+        /// The nodes on which an instance is allowed but none is running.
         package var idle: [IdleNode]
     }
 
     package struct IdleNode: Sendable, Equatable {
         package var name: String
-        /// Why the agent cannot even look there.
+        /// The result of a probe that could not run the agent on this node.
         package var probeFailure: ResultCode?
     }
 
     package struct Bundle: Sendable, Equatable {
-        /// `podman`, `docker`, …
+        /// The container technology, such as `podman` or `docker`.
         package var technology: String
         package var image: String
         package var replicas: [Replica]
     }
 
-    /// A container and what belongs to it; the parts that there are.
+    /// A container and its associated resources, where present.
     package struct Replica: Sendable, Equatable {
         package var number: Int
         package var address: String?
         package var ip: ResourceCondition?
         package var child: ResourceCondition?
         package var container: ResourceCondition
-        /// The connection into the container.
+        /// The remote connection to the container.
         package var connection: ResourceCondition?
 
         package var parts: [ResourceCondition] { [ip, child, container, connection].compactMap(\.self) }
     }
 
-    /// A node that it is active on.
+    /// A node on which the resource is active.
     package struct Place: Sendable, Equatable {
         package var node: String
         package var id: String
@@ -57,71 +57,71 @@ package struct ResourceCondition: Sendable, Equatable {
         package var code: ResultCode
     }
 
-    /// `web`; with its number for an instance (`web:1`).
+    /// The ID, such as `web`, including the instance number for a clone instance (`web:1`).
     package var id: String
-    /// What people know it by: without number, unless each instance is a resource of its own.
+    /// The display name. It has no instance number unless the clone is globally unique.
     package var name: String
     /// The `id` in the configuration.
     package var configuredID: String
     package var kind: Kind
-    /// The names of what it is in, innermost first.
+    /// The names of the resource's ancestors, innermost first.
     package var owners: [String] = []
-    /// For a group or clone the highest role in it.
+    /// The role. For a group or clone, this is the highest role of its children.
     package var role = Role.stopped
-    /// The operation that is in flight, probes aside.
+    /// The pending operation, unless it is a probe.
     package var pending: String?
     package var places: [Place] = []
-    /// The one node that it counts as being on, or is about to be.
+    /// The node on which the resource is considered to be running or about to run.
     package var place: Place?
-    /// The node that it waits for while that one is down on purpose.
+    /// The node to which the resource is locked by `shutdown-lock`.
     package var lock: Place?
-    /// For a stopped primitive: probes that could not run the agent.
+    /// For a stopped primitive, the probes that could not run the agent.
     package var probeFailures: [ProbeFailure] = []
-    /// What it should be, as configured for it or around it.
+    /// The configured or inherited `target-role`.
     package var targetRole: String?
-    /// Whether the target role keeps it from (full) activity.
+    /// Whether `target-role` keeps the resource from being fully active.
     package var isDisabled = false
     package var isManaged = true
     package var isInMaintenance = false
     package var isBlocked = false
     package var hasFailed = false
     package var ignoresFailure = false
-    /// No longer configured.
+    /// Whether the resource has been removed from the configuration.
     package var isOrphaned = false
     package var isUnique = false
     package var isPromotable = false
-    /// Made by the cluster itself, such as the connection to a guest node.
+    /// Whether the resource is implicit, such as the connection to a guest node.
     package var isImplied = false
-    /// Whether all of it is active, and whether any of it is.
+    /// Whether the whole resource is active. `isPartlyActive` is true if any part is.
     package var isActive = false
     package var isPartlyActive = false
     package var description: String?
-    /// Its element of the configuration, after its template was applied.
+    /// The resource's XML, with its template applied.
     package var definition: XMLElement
-    /// All meta attributes that hold for it, wherever they are written.
+    /// The effective meta-attributes, including inherited values and defaults.
     package var meta: [String: String] = [:]
-    /// What is in a group, or the instances of a clone.
+    /// A group's members or a clone's instances.
     package var members: [ResourceCondition] = []
 
-    /// Everything that is directly in it.
+    /// The resource's direct children.
     package var parts: [ResourceCondition] {
         if case .bundle(let bundle) = kind { return bundle.replicas.flatMap(\.parts) }
         return members
     }
 
-    /// Every primitive in it, itself included.
+    /// All primitives in the resource, or the resource itself if it is a primitive.
     package var instances: [ResourceCondition] {
         if case .primitive = kind { return [self] }
         return parts.flatMap(\.instances)
     }
 
-    /// Itself when it has that name, else what has it inside.
+    /// Returns this resource if it has the name, or else its descendants that do.
     package func find(_ name: String) -> [ResourceCondition] {
         if id == name || self.name == name || configuredID == name { return [self] }
         return parts.flatMap { $0.find(name) }
     }
 
-    /// Whether something holds for it or anything in it.
+    /// Returns whether the predicate is true for the resource or any of its descendants.
     package func any(_ property: (ResourceCondition) -> Bool) -> Bool {
         property(self) || parts.contains { $0.any(property) }
     }

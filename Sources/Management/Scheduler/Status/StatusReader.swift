@@ -2,16 +2,16 @@ import Agents
 import ClusterTypes
 import XMLTree
 
-/// The present state, off the tables of the first phase.
+/// Builds the cluster status from the tables of the first phase.
 func clusterStatus(of state: ClusterState, _ notes: Notes) -> ClusterStatus { StatusReader(state, notes).read() }
 
 struct StatusReader: DecidingPhase {
     let state: ClusterState
     var placement: Placement
     var notes: Notes
-    /// By the operations' keys.
+    /// The probes that could not run the agent, by operation key.
     private var probeFailures: [String: [ResourceCondition.ProbeFailure]] = [:]
-    /// The names of everything in a clone or bundle, by the outermost one.
+    /// A cache of the names of all parts of a clone or bundle, keyed by the outermost resource.
     var familyNames: [ResourceIndex: Set<String>] = [:]
 
     init(_ state: ClusterState, _ notes: Notes) {
@@ -27,7 +27,7 @@ struct StatusReader: DecidingPhase {
     consuming func read() -> ClusterStatus {
         let constraints = state.input.options.reportsDetails ? readConstraints(state, &notes) : nil
         if let constraints {
-            // A lost ticket blocks what it freezes.
+            // Losing a ticket with `loss-policy=freeze` blocks its resources.
             for index in state.resources.indices where constraints.outset[index].flags.contains(.blocked) {
                 placement[index].flags.remove(.managed)
                 placement[index].flags.insert(.blocked)
@@ -126,7 +126,7 @@ struct StatusReader: DecidingPhase {
         condition.isMember = flags.contains(.member)
         condition.health = health(of: node)
         if condition.isOnline, !node.isRemoteKind {
-            // The software says it itself since 3.15.1.
+            // Nodes have published this attribute since feature set 3.15.1.
             condition.featureSet = node.attributes["#feature-set"] ?? "<3.15.1"
         }
         condition.running = node.runningResources.map { resource($0) }
@@ -205,14 +205,14 @@ struct StatusReader: DecidingPhase {
         return owners
     }
 
-    /// Only a promotable clone's instances are called unpromoted.
+    /// Returns the role to display. A started instance of a promotable clone is shown as unpromoted.
     private func displayableRole(_ index: ResourceIndex) -> Role {
         let role = role(of: index, current: true)
         let isPromotable = state.resources[state.resources[index].top].flags.contains(.promotable)
         return role == .started && isPromotable ? .unpromoted : role
     }
 
-    /// Anonymous instances are probed under the name of what is cloned.
+    /// Returns the operation key of a resource's probe. Anonymous instances are probed under the cloned resource's ID.
     private func probeKey(_ index: ResourceIndex) -> String {
         let top = state.resources[index].top
         return (state.resources[top].isClone ? state.cloneTraits(top).childID : state.resources[index].id)
@@ -242,7 +242,7 @@ struct StatusReader: DecidingPhase {
     private func idleNodes(_ index: ResourceIndex) -> [ResourceCondition.IdleNode] {
         let resource = state.resources[index]
         var nodes = state.nodeOrder.filter { placement[index, $0].isPresent }
-        // Without symmetry nobody knows yet where it may run, but where it was looked for.
+        // In an asymmetric cluster the allowed nodes are not known yet, so use the nodes where it was probed.
         if nodes.isEmpty { nodes = state.nodeOrder.filter { resource.probedNodes.contains($0) } }
         let failures = probeFailures[probeKey(index)] ?? []
         return nodes.filter { !resource.activeNodes.contains($0) }.map { node in

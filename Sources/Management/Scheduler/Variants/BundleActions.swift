@@ -16,7 +16,8 @@ extension ConstraintReader {
         orderPair(index, child, .promote, .promoted)
     }
 
-    /// What is inside does something when the bundle does; the bundle is done when what is inside is.
+    /// Orders the bundled resource's action after the bundle's begins, and the bundle's completion after the bundled
+    /// resource's.
     private mutating func orderPair(_ bundle: ResourceIndex, _ child: ResourceIndex, _ task: Task, _ done: Task) {
         order(bundle, task, child, task, .thenImpliesFirstGraphed)
         order(child, done, bundle, done, .firstImpliesThenGraphed)
@@ -73,7 +74,7 @@ extension Planner {
                 if traits.replicasPerHost == 1 { orderStarts(of: traits, afterProbeOf: replica) }
             }
             if let remote = replica.remote, probe(remote, on: node) {
-                // The connection cannot be probed before there is something to connect to.
+                // The connection cannot be probed until its container has started.
                 for probe in plan.findExact(remote, ActionKey(.monitor), on: node).prefix(1) {
                     any = true
                     addOrdering(end(replica.container, .start), end(probe), .nestedRemoteProbe)

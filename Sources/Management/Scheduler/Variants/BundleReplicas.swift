@@ -1,12 +1,13 @@
 import ClusterTypes
 import XMLTree
 
-// Who is who in a bundle, and where its containers, addresses, connections and contents are placed.
+// Looks up and places the parts of a bundle: containers, IP addresses, connections and bundled resources.
 
 extension Situation {
     // MARK: - Addresses
 
-    /// Without an address of its own a container is reached through the node it runs on.
+    /// Returns whether a connection uses its host's name as its address, because the container has no address of its
+    /// own.
     func needsRemoteName(_ index: ResourceIndex) -> Bool {
         guard state.resources[index].flags.contains(.remoteConnection) else { return false }
         return state.resources[index].element.child("instance_attributes")?.children.contains {
@@ -42,9 +43,9 @@ extension Placer {
     // MARK: - Placing
 
     mutating func assignBundle(_ index: ResourceIndex, prefer: NodeIndex?, stopIfFailed: Bool) -> NodeIndex? {
-        // One that is just being placed is gone through within itself when what a container depends on depends on the
-        // bundle: containers that are under way are passed over, the others are placed now, and the bundle counts as placed
-        // for the one that asked. Its other parts then go through it again: nothing changes any more, but the scores show it.
+        // This is re-entered if a container's colocation primary depends on the bundle. Containers that are being
+        // assigned are then skipped, the others are assigned now, and the caller sees the bundle as assigned. The
+        // bundle's remaining parts re-enter it too, which changes nothing but appears in the score output.
         guard bundleDepth < Self.bundleDepthLimit, state.input.options.collectsScores || !isPlaced(index) else {
             return nil
         }
@@ -67,7 +68,7 @@ extension Placer {
         return nil
     }
 
-    /// So many containers of a circle of bundles are under way at once at most: the stack is not endless.
+    /// The maximum recursion depth for bundles in a colocation loop, which prevents stack overflow.
     private static let bundleDepthLimit = 64
 
     private func isPlaced(_ bundle: ResourceIndex) -> Bool {
@@ -81,7 +82,7 @@ extension Placer {
     private mutating func assignReplica(_ replica: BundleReplica, prefer: NodeIndex?, stopIfFailed: Bool) {
         if let ip = replica.ip { _ = assign(ip, prefer: prefer, stopIfFailed: stopIfFailed) }
         if let remote = replica.remote {
-            // A connection through a connection has to be where that one is.
+            // A container on a remote node must have its connection on the same node as that remote node's connection.
             if let host = placement[replica.container].assignedNode, state.nodes[host].isRemoteKind,
                 let connection = state.nodes[host].connection
             {
@@ -150,7 +151,7 @@ extension Placer {
         return delta
     }
 
-    /// The container on the node where the dependent is, or on the best it may have.
+    /// Returns the container on the dependent's node, or else on its best allowed node.
     private func compatibleContainer(of bundle: ResourceIndex, for dependent: ResourceIndex) -> ResourceIndex? {
         func container(on node: NodeIndex) -> ResourceIndex? {
             guard let host = hostOfBundleNode(node) else { return nil }

@@ -1,6 +1,6 @@
 import ClusterTypes
 
-/// What any instance of a collective is going to do.
+/// The combined state of the instances of a clone or bundle.
 private struct InstanceActivity: OptionSet {
     let rawValue: UInt8
     static let starting = InstanceActivity(rawValue: 1)

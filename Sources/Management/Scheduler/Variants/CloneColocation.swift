@@ -50,7 +50,7 @@ extension Placer {
         }
     }
 
-    /// Bans a dependent from all but some nodes; the scores of what it goes with may count too.
+    /// Bans a dependent from all nodes except `nodes`, and optionally adds the primary's scores on those nodes.
     mutating func restrict(
         _ dependent: ResourceIndex, to nodes: [NodeIndex], mergingScoresOf source: [NodeIndex: Score]?
     ) {
@@ -65,7 +65,7 @@ extension Placer {
         }
     }
 
-    /// Goes where instances of the wanted role are.
+    /// Colocates a dependent with the clone instances that have the required role.
     private mutating func colocate(
         _ dependent: ResourceIndex, withRoleOf clone: ResourceIndex, _ colocation: Colocation
     ) {

@@ -1,5 +1,5 @@
-/// The flags of collective actions as they were read last. Every ordering of a clone with one of its instances asks for them,
-/// and its instances are as many.
+/// A cache of the flags of clone and bundle actions. Each ordering between a clone and one of its instances needs them,
+/// and computing them visits every instance.
 struct CollectiveFlags: Sendable {
     private struct Key: Hashable {
         let action: ActionIndex
@@ -8,7 +8,7 @@ struct CollectiveFlags: Sendable {
 
     private var known: [Key: (flags: Action.Flags, changeCount: Int)] = [:]
 
-    /// What was kept when no action has changed since.
+    /// Returns the cached flags if no action has changed since they were stored.
     func flags(of action: ActionIndex, on node: NodeIndex?, at changeCount: Int) -> Action.Flags? {
         guard let entry = known[Key(action: action, node: node)], entry.changeCount == changeCount else { return nil }
         return entry.flags
@@ -20,10 +20,10 @@ struct CollectiveFlags: Sendable {
 }
 
 extension Planner {
-    /// With how many instances it pays to remember what they say.
+    /// The minimum number of instances for which caching is worthwhile.
     private static let rememberedCount = 8
 
-    /// The flags of a collective action, from those of the instances.
+    /// Returns the flags of a clone or bundle action, derived from its instances' actions.
     mutating func collectiveFlags(_ action: ActionIndex, _ instances: [ResourceIndex], _ node: NodeIndex?)
         -> Action.Flags
     {
@@ -49,7 +49,8 @@ extension Planner {
                 plan.actions[action].flags.remove(.optional)
             }
             if instanceFlags.contains(.runnable) { anyRunnable = true }
-            // Nothing more can change; only groups and bundles bring their own action up to date when they are asked.
+            // The result is now final. Group and bundle instances must still be visited, because reading their flags
+            // updates their own actions.
             if anyRunnable, !flags.contains(.optional), state.resources[instance].isPrimitive { break }
         }
         if !anyRunnable {
@@ -59,7 +60,7 @@ extension Planner {
         return flags
     }
 
-    /// The task of the instances that a collective action stands for.
+    /// Returns the instance task that corresponds to a clone or bundle action.
     func instanceTask(of action: ActionIndex) -> Task {
         var task = plan.actions[action].task
         if task == .notify || task == .notified { task = plan.actions[action].key.task }

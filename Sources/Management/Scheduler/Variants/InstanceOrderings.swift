@@ -19,7 +19,8 @@ extension Planner {
         return changed
     }
 
-    /// Whether a relation changes no pair of actions, given the flags of the first: not worth going through many instances.
+    /// Returns whether an ordering cannot change any action, given the first action's flags, so that the instances can
+    /// be skipped.
     private func isIdle(_ kind: Relation, _ flags: Action.Flags) -> Bool {
         kind == .ordered || kind == .firstImpliesThen && flags.contains(.optional)
             || kind == .unrunnableFirstBlocks && flags.contains(.runnable)
@@ -38,7 +39,7 @@ extension Planner {
         _ instance: ResourceIndex, _ first: ActionIndex, _ then: ActionIndex, _ node: NodeIndex?, _ flags: Action.Flags,
         _ filter: Action.Flags, _ kind: Relation
     ) -> EdgeChange {
-        let task = plan.actions[then].task  // Read before: as an argument it would cost a copy of the plan.
+        let task = plan.actions[then].task  // Passing this directly as an argument would copy the plan.
         guard let action = plan.newest(instance, task, on: node),
             actionFlags(action, node).contains(.runnable)
         else { return [] }
@@ -47,7 +48,7 @@ extension Planner {
         return changed
     }
 
-    /// Orders each instance after the one it belongs with, instead of after all.
+    /// Applies an interleaved ordering: each instance waits only for its matching instance, not for all of them.
     private mutating func updateInterleaved(
         _ first: ActionIndex, _ then: ActionIndex, _ node: NodeIndex?, _ filter: Action.Flags, _ kind: Relation
     ) -> EdgeChange {
@@ -81,7 +82,7 @@ extension Planner {
         return changed
     }
 
-    /// The action of an instance; in a bundle often that of what is in the container.
+    /// Returns an instance's action. For a bundle, this may be the action of the resource inside the container.
     private func instanceAction(
         _ action: ActionIndex, _ instance: ResourceIndex, _ task: Task, _ node: NodeIndex?, isFirst: Bool
     ) -> ActionIndex? {

@@ -1,13 +1,13 @@
 import ClusterTypes
 
-/// The notifications around one collective action: points before and after, and what they tell.
+/// The notifications for one clone action: the pre and post pseudo-actions, and the data passed to agents.
 struct NotificationData: Sendable {
     var task: Task
     var pre: ActionIndex?
     var preDone: ActionIndex?
     var post: ActionIndex?
     var postDone: ActionIndex?
-    /// Resources and nodes by what they are or are about to do.
+    /// The resources and nodes, grouped by current role or upcoming action.
     var lists: [NotificationList: [NotificationEntry]] = [:]
     var values: [(name: String, value: String)] = []
     var allowedNodes: [NodeIndex]?
@@ -29,7 +29,7 @@ struct CloneNotifications: Sendable {
     var demote: NotificationData?
 }
 
-// MARK: - Points
+// MARK: - Pseudo-actions
 
 extension Planner {
     mutating func planStartStopNotifications(
@@ -126,7 +126,7 @@ extension Planner {
         return data
     }
 
-    /// What is implied by fencing is told to the survivors afterwards.
+    /// Schedules post-stop notifications to the surviving instances for a stop that is implied by fencing.
     mutating func notifyAfterFencing(_ stop: ActionIndex, _ index: ResourceIndex, _ fencing: ActionIndex) {
         var data = notificationPoints(index, .stop, nil, fencing)
         collect(index, withActivity: false, &data)
@@ -136,7 +136,7 @@ extension Planner {
     }
 }
 
-// MARK: - What is told, and to whom
+// MARK: - Notification data and recipients
 
 extension Planner {
     mutating func planNotifications(_ clone: ResourceIndex) {
@@ -191,7 +191,7 @@ extension Planner {
         }
     }
 
-    /// The ids and node names of a list, sorted, each resource once.
+    /// Returns a list's resource IDs and node names as sorted, space-separated strings without duplicate resources.
     private func texts(_ entries: [NotificationEntry], needsNode: Bool) -> (resources: String, nodes: String) {
         let sorted = entries.mergeSorted { left, right in
             let (a, b) = (state.resources[left.resource].id, state.resources[right.resource].id)

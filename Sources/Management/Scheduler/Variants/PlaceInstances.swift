@@ -1,6 +1,6 @@
 import ClusterTypes
 
-// Placing the instances of a clone (or the replicas of a bundle): those that are where they may stay first.
+// Assigns clone instances and bundle replicas to nodes, starting with those that can stay where they are.
 
 extension Placer {
     mutating func assignClone(_ index: ResourceIndex, prefer: NodeIndex?, stopIfFailed: Bool) -> NodeIndex? {
@@ -53,12 +53,12 @@ extension Placer {
         }
     }
 
-    /// The row that counts instances a node: the clone's.
+    /// Returns the resource whose score row holds the per-node instance counts, which is the instance's parent.
     private func countingRow(_ instance: ResourceIndex) -> ResourceIndex {
         state.resources[instance].parent ?? instance
     }
 
-    /// The node an instance is on, when it may stay there.
+    /// Returns an instance's current node if it can stay there.
     private func preferredNode(_ instance: ResourceIndex, optimalPerNode: Int) -> NodeIndex? {
         let resource = state.resources[instance]
         let standing = placement[instance]
@@ -109,7 +109,7 @@ extension Placer {
         return cell.isPresent && cell.score >= .zero && Int(cell.count) < perNode
     }
 
-    /// Tries to keep an instance where it is; puts everything back when it would go elsewhere.
+    /// Tries to assign an instance to its current node, and rolls back if it would be assigned elsewhere.
     private mutating func assignEarly(_ instance: ResourceIndex, on current: NodeIndex, perNode: Int, available: Int)
         -> Bool
     {
@@ -130,7 +130,7 @@ extension Placer {
                 placement[instance].flags.insert(.unassigned)
                 break
             }
-            // Another instance will want the node it would have taken.
+            // Reserve the node that it would have taken for another instance.
             reserved += 1
             unassign(instance)
             chosen = nil
@@ -148,7 +148,7 @@ extension Placer {
 
     // MARK: - Order of instances
 
-    /// Negative when the first is to be placed before the second.
+    /// Returns a negative number if `left` should be assigned before `right`.
     mutating func compareInstances(_ left: ResourceIndex, _ right: ResourceIndex) -> Int {
         let (first, second) = (instanceActivity(left), instanceActivity(right))
         if first.all > 0, second.all > 0, first.all != second.all { return first.all < second.all ? -1 : 1 }
@@ -170,7 +170,7 @@ extension Placer {
         return byColocation != 0 ? byColocation : compareInstanceNumbers(left, right)
     }
 
-    /// Activity of an instance; a cloned group is active where its members are.
+    /// Returns where an instance is active. A cloned group is active wherever its members are.
     private func instanceActivity(_ index: ResourceIndex) -> Activity { activity(of: index) }
 
     private func allowedCurrent(_ instance: ResourceIndex, _ node: NodeIndex?) -> (isAllowed: Bool, node: NodeIndex?) {

@@ -1,10 +1,10 @@
 import ClusterTypes
 import XMLTree
 
-// Which instances of a promotable clone are promoted: those whose agents (and constraints) ask for it most.
+// Chooses which instances of a promotable clone to promote, based on promotion scores and constraints.
 
 extension Placer {
-    /// Lets promotion scores count when instances are placed.
+    /// Adds promotion scores to the instances' node scores before they are assigned.
     mutating func addPromotionScores(_ clone: ResourceIndex) {
         if placement[clone].flags.contains(.promotionScoresAdded) { return }
         placement[clone].flags.insert(.promotionScoresAdded)
@@ -29,15 +29,15 @@ extension Placer {
         for instance in children(of: clone) { setInstanceRole(instance, &promoted) }
     }
 
-    /// How much of `promoted-max` is used by instances that were left promoted on nodes in maintenance; never so much that one which is
-    /// promoted here would have to be demoted.
+    /// Returns how much of `promoted-max` is used by instances left promoted on nodes in maintenance mode. The result
+    /// is capped so that no currently promoted instance has to be demoted.
     private func placesTakenByAbsent(_ clone: ResourceIndex) -> Int {
         guard let nodes = state.leftPromoted[clone] else { return 0 }
         let present = children(of: clone).count { role(of: $0, current: true) == .promoted }
         return max(0, min(nodes.count, state.cloneTraits(clone).promotedMaximum - present))
     }
 
-    /// As a score, so that `explain` names the reason.
+    /// Prevents promotion by setting a score, so that `lockstep explain` can report the reason.
     private mutating func forbidPromotion(_ clone: ResourceIndex) {
         for instance in children(of: clone) {
             guard let node = location(of: instance, .assigned) else { continue }
@@ -76,7 +76,8 @@ extension Placer {
         return (TextValue.score(text, health: state.options.health) ?? .zero, false)
     }
 
-    /// Scores count where the instance is known (or any interchangeable one is), and where it may run.
+    /// Returns whether a node's promotion score applies. The instance must be allowed there, and its state there (or
+    /// that of any anonymous instance) must be known.
     private func promotionScoreApplies(_ index: ResourceIndex, _ node: NodeIndex) -> Bool {
         let resource = state.resources[index]
         var isKnown = false
@@ -152,7 +153,7 @@ extension Placer {
         for child in children(of: index) { setCurrentUnpromoted(child) }
     }
 
-    /// Sorts the instances by how much they are wanted in the promoted role.
+    /// Sorts the instances by promotion priority.
     private mutating func sortPromotable(_ clone: ResourceIndex) {
         if placement[clone].flags.contains(.promotionConstrained) { return }
         placement[clone].flags.insert(.promotionConstrained)
@@ -187,7 +188,7 @@ extension Placer {
         placement[clone].flags.remove(.updatingScores)
     }
 
-    /// Keeps a promotable clone unpromoted while a ticket for the promoted role is missing.
+    /// Prevents promotion while a ticket required for the promoted role is not granted or is in standby.
     private mutating func requirePromotionTickets(_ clone: ResourceIndex) {
         for constraint in constraints.ticketsOfResource[clone] ?? [] where constraint.role == .promoted {
             guard let ticket = constraints.tickets[constraint.ticket], !ticket.isGranted || ticket.isStandby else {

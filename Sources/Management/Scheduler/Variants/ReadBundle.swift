@@ -1,14 +1,14 @@
 import ClusterTypes
 import XMLTree
 
-// A bundle is written as a description of containers; here it becomes the resources that the description implies:
-// for every replica a container, perhaps an address, and (with a primitive inside) a connection into the container.
+// Expands a bundle into its implicit resources. Each replica has a container, an optional IP address, and, if the
+// bundle contains a primitive, a remote connection to the container.
 
 extension ClusterReader {
     private static let remotePort = "3121"
     private static let executor = "/usr/sbin/pacemaker-remoted"
 
-    /// Reads a bundle; `false` when its description cannot be used.
+    /// Unpacks a bundle. Returns `false` if its configuration is invalid.
     mutating func readBundle(_ index: ResourceIndex) -> Bool {
         let element = state.resources[index].element
         guard let launcher = element.child("docker") ?? element.child("podman") else {
@@ -80,7 +80,7 @@ extension ClusterReader {
         return true
     }
 
-    /// The connection into a container, and the node it makes of the container.
+    /// Creates a replica's remote connection and its bundle node.
     private mutating func makeConnection(
         _ replica: inout BundleReplica, _ child: ResourceIndex, of index: ResourceIndex,
         _ description: BundleDescription
@@ -124,7 +124,7 @@ extension ClusterReader {
         for child in state.resources[index].children { keep(child, offBundleNode: node) }
     }
 
-    // MARK: - Implied configuration
+    // MARK: - Implicit resources
 
     private func implied(
         id: String, type: String, _ description: BundleDescription, _ offset: Int, _ parameters: [(String, String?)]
@@ -190,13 +190,13 @@ extension ClusterReader {
     }
 }
 
-/// What the elements of a bundle say.
+/// The parsed configuration of a bundle.
 private struct BundleDescription {
     struct Mount {
         var source: String
         var target: String
         var options: String?
-        /// Every replica has its own directory under the source.
+        /// Whether each replica gets its own subdirectory of the source (`source-dir-root`).
         var isRoot = false
     }
 
@@ -216,11 +216,12 @@ private struct BundleDescription {
     let addsHosts: Bool
     private(set) var ports: [(source: String, target: String)] = []
     private(set) var mounts: [Mount] = []
-    /// Options that tell every container the names of all.
+    /// The container options that add a hosts entry for each replica.
     private(set) var hostEntries = ""
     private var lastAddress: String?
 
-    /// Each replica takes three resources and a node: more than could ever run would only cost memory.
+    /// The maximum number of replicas. Each needs three resources and a node, so an unrealistic count would only waste
+    /// memory.
     private static let replicaLimit = 256
 
     init(prefix: String, launcher: XMLElement, _ element: XMLElement) {
@@ -262,13 +263,13 @@ private struct BundleDescription {
 
     var hasNetwork: Bool { firstAddress != nil || controlPort != nil }
 
-    /// A control port of the host serves one replica only.
+    /// Limits the bundle to one replica per host if it uses a control port on the host.
     mutating func limitForControl() -> Bool {
         if firstAddress == nil, controlPort != nil { replicasPerHost = 1 }
         return true
     }
 
-    /// The clone whose instances run in the containers.
+    /// Returns the implicit clone whose instances run in the containers.
     func clone(of primitive: XMLElement) -> XMLElement {
         let set = "\(prefix)-clone-meta"
         var values = [
@@ -284,7 +285,7 @@ private struct BundleDescription {
             children: [XMLElement("meta_attributes", ["id": set], children: pairs), primitive])
     }
 
-    /// The key, a place for logs, and the port that controlling what is inside takes.
+    /// Adds the authentication key, log directory and port that Pacemaker Remote needs inside the container.
     mutating func addControl() {
         let needsLog = !mounts.contains { $0.target == "/var/log" }
         mounts.append(Mount(source: "/etc/pacemaker/authkey", target: "/etc/pacemaker/authkey"))
@@ -294,7 +295,7 @@ private struct BundleDescription {
         ports.append((controlPort ?? "3121", controlPort ?? "3121"))
     }
 
-    /// The address of the next replica, after that of the one before.
+    /// Allocates the next replica's IP address.
     mutating func nextAddress(_ offset: Int) -> String? {
         guard let firstAddress else { return nil }
         let address = lastAddress.map { Self.following($0) ?? "" } ?? firstAddress
@@ -318,7 +319,7 @@ private struct BundleDescription {
 }
 
 extension XMLElement {
-    /// The text with everything replaced that may not be in an XML id.
+    /// Replaces the characters that are not valid in an XML ID.
     fileprivate static func idText(_ text: String) -> String {
         var result = ""
         for scalar in text.unicodeScalars {

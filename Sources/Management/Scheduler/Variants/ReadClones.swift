@@ -26,7 +26,7 @@ extension ClusterReader {
         traits.childID = child.id ?? ""
         if meta["resource-stickiness"] == nil { state.resources[index].meta["resource-stickiness"] = "1" }
         state.resources[index].meta["globally-unique"] = String(resource.flags.contains(.unique))
-        // More instances than could ever run would only cost memory.
+        // An unrealistic instance count would only waste memory.
         traits.maximum = min(traits.maximum, Self.instanceLimit)
         state.resources[index].variant = .clone(traits)
         for _ in 0..<max(1, traits.maximum) where addInstance(to: index) == nil { return false }
@@ -41,7 +41,7 @@ extension ClusterReader {
         state.resources[index].variant = .clone(traits)
     }
 
-    /// Adds the next instance; one beyond the maximum counts as removed.
+    /// Adds the next instance. An instance beyond `clone-max` is marked as removed.
     @discardableResult
     mutating func addInstance(to clone: ResourceIndex) -> ResourceIndex? {
         let traits = state.cloneTraits(clone)
@@ -60,7 +60,7 @@ extension ClusterReader {
         for child in state.resources[index].children { markRemoved(child) }
     }
 
-    /// Agents that cannot be unique make their clone anonymous: one instance a node.
+    /// Limits a clone to one instance per node, because its agent does not support unique instances.
     mutating func forceAnonymous(_ clone: ResourceIndex) {
         let nodeCount = state.nodes.count
         updateClone(clone) {
@@ -69,9 +69,9 @@ extension ClusterReader {
         }
     }
 
-    // MARK: - History of interchangeable instances
+    // MARK: - History of anonymous instances
 
-    /// The instance that a node's history of an anonymous clone belongs to.
+    /// Returns the instance to which a node's history of an anonymous clone belongs.
     mutating func anonymousInstance(of clone: ResourceIndex, named id: String, on node: NodeIndex) -> ResourceIndex? {
         var found: ResourceIndex?
         var inactive: ResourceIndex?
@@ -84,7 +84,7 @@ extension ClusterReader {
                     found = member
                     break
                 }
-                // Active twice on one node: the second is one too many.
+                // The clone is already active on this node, so this history belongs to a surplus instance.
                 skipInactive = true
             } else if !skipInactive, inactive == nil, !placement[child].flags.contains(.blocked) {
                 inactive = state.member(of: child, named: id)

@@ -1,6 +1,6 @@
 import ClusterTypes
 
-/// What can be said about the connection to a remote node.
+/// The state of the connection to a remote node.
 private enum RemoteState { case unknown, alive, resting, failed, stopped }
 
 extension Planner {
@@ -34,7 +34,7 @@ extension Planner {
 
     // MARK: - Orderings
 
-    /// Actions on remote and guest nodes go through a connection, which must stand for as long.
+    /// Orders actions on remote and guest nodes so that the connection is active while they run.
     mutating func orderRemoteConnections() {
         guard state.hasRemoteNodes else { return }
         for index in plan.actions.indices.reversed() {
@@ -126,7 +126,7 @@ extension Planner {
 extension PlanReader {
     // MARK: - Graph
 
-    /// The cluster node through whose connection an action on a remote node runs.
+    /// Returns the cluster node that routes an action to a remote node.
     func connectionHost(for index: ActionIndex) -> NodeIndex? {
         guard let node = plan.actions[index].node, state.nodes[node].isRemoteKind else { return nil }
         let action = plan.actions[index]
@@ -147,7 +147,7 @@ extension PlanReader {
         return leaves && !isPartial && canBegin ? began : ended
     }
 
-    /// Tells an agent in a guest where its host is.
+    /// Adds the meta-attributes that give an agent on a guest node the name of its physical host.
     func addGuestMeta(_ index: ActionIndex, _ values: inout [String: String]) {
         let action = plan.actions[index]
         guard let node = action.node, let launcher = state.guestLauncher(of: node), let resource = action.resource
