@@ -83,6 +83,6 @@ extension NodeClient {
                 default: .failed
                 }
             }()
-        return RequestFailure(code, error?["message"]?.string ?? "the daemon answers with HTTP status \(status)")
+        return RequestFailure(code, error?["message"]?.string ?? "the daemon responded with HTTP status \(status)")
     }
 }

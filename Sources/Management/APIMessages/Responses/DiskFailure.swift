@@ -14,7 +14,7 @@ package struct DiskFailure: Sendable, Equatable {
     /// The warning that every tool prints after a change.
     package var warning: String {
         "the change is in effect, but node \(node) could not write it to disk: \(reason). It may be lost if the nodes restart "
-            + "before that disk works again"
+            + "before that disk is working again"
     }
 
     /// Returns the value of `disk_failures`, or `nil` to leave that member out.
