@@ -56,7 +56,7 @@ refused "an unknown command" 'unknown|did you mean|usage' on n1 ressource start 
 [ "$before" = "$(on n1 configure show)" ] || fail "refused changes left something: $(on n1 configure show)"
 
 # An agent that is missing here may be on another node: whoever insists gets a warning, and a failure in words where it was tried.
-refused "an agent that is not installed" 'only other nodes have it: --force' on n1 configure primitive missing ocf:lockstep:NoSuchAgent
+refused "an agent that is not installed" 'installed only on other nodes, use --force' on n1 configure primitive missing ocf:lockstep:NoSuchAgent
 said=$(on n1 configure primitive missing ocf:lockstep:NoSuchAgent --force 2>&1) || fail "a missing agent was refused: $said"
 grep -q 'NoSuchAgent is not installed' <<<"$said" || fail "nothing was said about a missing agent: $said"
 wait_for 20 "the missing agent to be shown" \

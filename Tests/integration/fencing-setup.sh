@@ -72,9 +72,9 @@ says() {
     tr -s ' \n' ' ' <"$scratch/said" | grep -qF -- "$words" || fail "'$*' does not say \"$words\": $(cat "$scratch/said")"
 }
 on n1 configure primitive d ocf:lockstep:Dummy 2>/dev/null
-says "Nothing is started or stopped: there is no fence device" on n1 status
-says "fence_board needs n2:ip" on n1 fencing setup fence_board username=admin password=x n1:ip=10.0.9.1
-says "does not answer: Unable to connect/login to fencing device" \
+says "Resources cannot be started or stopped because no fence device is configured" on n1 status
+says "missing parameters for fence_board: n2:ip" on n1 fencing setup fence_board username=admin password=x n1:ip=10.0.9.1
+says "could not query the fence device of n2: Unable to connect/login to fencing device" \
     on n1 fencing setup fence_board password=x n1:ip=10.0.9.1 n2:ip=10.0.9.2
 on n1 configure show | grep -q fence- && fail "a device that does not answer was written"
 on n1 fencing setup fence_board username=admin password=- n1:ip=10.0.9.1 n2:ip=10.0.9.2 <<<swordfish 2>"$scratch/said" ||
@@ -82,17 +82,17 @@ on n1 fencing setup fence_board username=admin password=- n1:ip=10.0.9.1 n2:ip=1
 on n2 configure show | grep -q swordfish && fail "the password is in the configuration"
 started() { runs_on n1 fence-n1 'n[12]' && runs_on n1 fence-n2 'n[12]' && runs_on n1 d 'n[12]'; }
 wait_for 20 "the devices and the service" started
-says "n1: fence-n1 answers n2 n2: fence-n2 answers n1" on n1 fencing test
-says "never tried" on n1 status
+says "n1: fence-n1 is reachable from n2 n2: fence-n2 is reachable from n1" on n1 fencing test
+says "has not been tested" on n1 status
 
 on n1 fencing test --for-real n2 --yes --return 20 2>"$scratch/said" || fail "the proof: $(cat "$scratch/said")"
 on n2 fencing test --for-real n1 --yes --return 20 2>"$scratch/said" || fail "the other proof: $(cat "$scratch/said")"
-[ "$(on n2 fencing status 2>/dev/null | grep -c 'proven on')" = 2 ] || fail "not both are proven: $(on n2 fencing status)"
+[ "$(on n2 fencing status 2>/dev/null | grep -c 'tested successfully on')" = 2 ] || fail "not both are proven: $(on n2 fencing status)"
 on n2 status | grep -q Attention && fail "something is still to be done: $(on n2 status)"
 
 # Somebody gives n1's device the address of another machine.
 on n1 resource param fence-n1 set ip 10.0.9.9 2>/dev/null
-says "worked on" on n2 fencing status
+says "but the devices have changed since" on n2 fencing status
 wait_for 20 "the changed device" started
-says "but n1 still ran then" on n2 fencing test --for-real n1 --yes --return 2
+says "but n1 kept running" on n2 fencing test --for-real n1 --yes --return 2
 echo "two devices by one command, both nodes switched off and on, and a wrong address found out"

@@ -47,9 +47,9 @@ same_lists alpha beta
 is_closed() { ! in_node gamma bash -c ': </dev/tcp/10.97.0.1/2224'; }
 wait_for 5 "the door to close" is_closed
 # shellcheck disable=SC2086
-refuses "nobody waits for this machine" gamma ${join#crm }
-refuses "is a node already" beta cluster init
-refuses "is a node already" beta cluster join "${join##* }"
+refuses "cannot connect to .* on TCP port" gamma ${join#crm }
+refuses "is already the cluster node" beta cluster init
+refuses "is already the cluster node" beta cluster join "${join##* }"
 
 crm alpha configure property stonith-enabled=false 2>/dev/null
 crm alpha configure primitive srv ocf:heartbeat:Dummy op monitor interval=10s
@@ -66,11 +66,11 @@ crm alpha cluster invite --withdraw
 first=$(crm alpha cluster invite --quiet)
 second=$(crm alpha cluster invite --quiet)
 [ "${first##*@}${second##*@}${withdrawn##*@}" = 10.97.0.110.97.0.110.97.0.1 ] || fail "an invitation has a port of its own: $first, $second"
-refuses "does not know this invitation" gamma cluster join "${withdrawn##* }"
+refuses "does not recognize this invitation" gamma cluster join "${withdrawn##* }"
 token=${first##* }
 case $token in z*) wrong=y ;; *) wrong=z ;; esac
-refuses "a letter is wrong" gamma cluster join "$wrong${token:1}"
-refuses "has a node beta already" gamma cluster join "${first##* }" --as beta
+refuses "a mistyped character" gamma cluster join "$wrong${token:1}"
+refuses "already has a node named beta" gamma cluster join "${first##* }" --as beta
 [ ! -e "$scratch/gamma/etc/corosync.conf" ] || fail "a machine that was refused is configured"
 
 # 4. Two at once, by the two invitations.
@@ -92,7 +92,7 @@ untouched "when nodes joined"
 crm gamma cluster remove delta 2>"$scratch/said" || fail "remove: $(cat "$scratch/said")"
 online alpha "alpha beta gamma" || fail "delta is still there: $(crm alpha status)"
 if crm alpha status | grep -q delta; then fail "the cluster still knows delta"; fi
-refuses "configured for a cluster already" delta cluster init
+refuses "already configured for a cluster" delta cluster init
 power_off gamma
 wait_for 20 "gamma to be gone" online alpha "alpha beta"
 refuses "gamma cannot learn of it now" alpha cluster remove beta
@@ -128,7 +128,7 @@ for node in delta gamma beta; do
     crm alpha cluster remove $node 2>"$scratch/said" || fail "remove $node: $(cat "$scratch/said")"
     crm $node cluster remove --force 2>/dev/null
 done
-refuses "another one must remove it" alpha cluster remove alpha
+refuses "cannot remove itself" alpha cluster remove alpha
 [ "$(votes alpha)" = 0 ] || fail "a node alone has two_node"
 cat >"$scratch/bin/ssh" <<SSH
 #!/bin/bash

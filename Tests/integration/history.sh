@@ -59,15 +59,15 @@ for ((death = 1; death <= ${DEATHS:-1}; death++)); do
     start_node n1
     wait_for 20 "n1 again" runs_on n2 ticker n1
 done
-on n2 history outages | grep -q 'until n1 was surely off' || fail "no fencing in: $(on n2 history outages)"
+on n2 history outages | grep -q 'until n1 was fenced' || fail "no fencing in: $(on n2 history outages)"
 on n2 history events node-lost | grep -q 'node=n1' || fail "n1 was never lost: $(on n2 history events)"
-on n2 history outages --until 1d | grep -q 'None' || fail "outages before there was a cluster"
+on n2 history outages --until 1d | grep -q 'No outages' || fail "outages before there was a cluster"
 on n2 events --since 1h --until 2100-01-01 | grep 'node-lost' >/dev/null || fail "no past in: $(on n2 events --since 1h --until 2100-01-01)"
 
 # A past moment is explained by the node that decided then, and the other one says so.
 on n2 explain ticker --at 0s >"$scratch/said" 2>&1 || fail "no explanation of the past: $(cat "$scratch/said")"
-grep -q 'as decided in transition' "$scratch/said" || fail "which decision is it: $(cat "$scratch/said")"
-on n1 explain ticker --at 0s 2>&1 | grep -q 'the controller was n2' || fail "n1 says: $(on n1 explain ticker --at 0s 2>&1)"
+grep -q 'using transition' "$scratch/said" || fail "which decision is it: $(cat "$scratch/said")"
+on n1 explain ticker --at 0s 2>&1 | grep -q 'the DC at .* was n2' || fail "n1 says: $(on n1 explain ticker --at 0s 2>&1)"
 if on n2 explain ticker --at 1d 2>/dev/null; then fail "an explanation of before there was a cluster"; fi
 
 # Changes, and one of them back.
@@ -83,7 +83,7 @@ if on n2 configure show | grep -q 'cluster-delay'; then fail "change $number is 
 has_option() { on n2 configure show | grep -q "$1"; }
 lacks_option() { ! has_option "$1"; }
 on n2 --confirm-within 3s configure property cluster-delay=81s 2>"$scratch/trial" || fail "a change on trial: $(cat "$scratch/trial")"
-grep -q "takes itself back at" "$scratch/trial" || fail "nobody says that it is on trial: $(cat "$scratch/trial")"
+grep -q "will be rolled back at" "$scratch/trial" || fail "nobody says that it is on trial: $(cat "$scratch/trial")"
 has_option cluster-delay=81s || fail "the change on trial was not made"
 wait_for 20 "the change on trial to be taken back" lacks_option cluster-delay=81s
 on n2 --confirm-within 3s configure property cluster-delay=82s 2>/dev/null

@@ -176,7 +176,7 @@ while IFS= read -r line; do
     ! grep -q "crm cluster join" "$screen" || token=$(tr -d '\r' <"$screen" | sed -n 's/^crm cluster join //p')
 done < <(grep -E '^(alpha|beta)# ' "$top/README.md")
 [[ "$count" =~ ^[1-6]$ ]] || fail "the README needs $count commands for a protected service"
-proven() { [ "$(at beta crm fencing status 2>/dev/null | grep -c 'proven on')" = 2 ]; }
+proven() { [ "$(at beta crm fencing status 2>/dev/null | grep -c 'tested successfully on')" = 2 ]; }
 answers() { nsenter --target "$(init boards)" --net curl -sf -m 1 http://10.0.0.10/ | grep -q Apache; }
 both() { at beta crm status | grep -q 'Online: \[ alpha beta \]'; }
 wait_for 60 "both nodes to be proven: $(cat "$screen")" proven

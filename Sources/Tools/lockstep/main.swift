@@ -40,53 +40,53 @@ console.program = CommandLine.arguments.first ?? ""
 @Sendable func root() -> String? { getenv("LOCKSTEP_ROOT").map { String(cString: $0) } }
 @Sendable func place() -> ServicePlace { root().map { .folder(NodeDirectory(root: $0).run) } ?? .machine }
 let hosted = [
-    HostedProgram("iso8601", "Read dates, durations and periods as the cluster does", tool: .iso8601) {
+    HostedProgram("iso8601", "Parse ISO 8601 dates, durations and periods", tool: .iso8601) {
         [console] in runDateTool($0, console)
     },
     HostedProgram(
-        "crm_verify", "Check a configuration, in the incumbent's words", tool: .crmVerify, readsCIB: true
+        "crm_verify", "Check a configuration (Pacemaker-compatible)", tool: .crmVerify, readsCIB: true
     ) { [console] in runVerifyTool($0, console) },
-    HostedProgram("rule", "Say whether rules of the configuration are in effect", tool: .crmRule) {
+    HostedProgram("rule", "Check whether configured rules are in effect", tool: .crmRule) {
         [console] in runRuleTool($0, console)
     },
     HostedProgram(
-        "simulate", "Show what the cluster would do, with the present configuration or a changed one",
+        "simulate", "Simulate the cluster's response to changes and failures",
         tool: .crmSimulate, readsCIB: true
     ) { runSimulateCommand(arguments: $0) },
-    HostedProgram("convert", "Make a corosync.conf from a cluster.conf (CMAN) or an ha.cf (Heartbeat)") {
+    HostedProgram("convert", "Convert cluster.conf (CMAN) or ha.cf (Heartbeat) to corosync.conf") {
         runConvertCommand(arguments: $0)
     },
     HostedProgram(
-        .corosyncCmapctl, "Read, change and follow the configuration map and statistics, in the incumbent's words"
+        .corosyncCmapctl, "Access the configuration map (Corosync-compatible)"
     ) { runMapTool($0, program: programName("corosync-cmapctl"), place: place()) },
     HostedProgram(
-        .corosyncCfgtool, "Show links and nodes, reload, end daemons, in the incumbent's words"
+        .corosyncCfgtool, "Show links, reload or shut down (Corosync-compatible)"
     ) { runLinkTool($0, program: programName("corosync-cfgtool"), place: place()) },
     HostedProgram(
-        .corosyncQuorumtool, "Show quorum and change votes, in the incumbent's words"
+        .corosyncQuorumtool, "Show quorum and change votes (Corosync-compatible)"
     ) { runQuorumTool($0, program: programName("corosync-quorumtool"), place: place()) },
     HostedProgram(
-        .corosyncCpgtool, "Show process groups, in the incumbent's words"
+        .corosyncCpgtool, "Show process groups (Corosync-compatible)"
     ) { runGroupTool($0, program: programName("corosync-cpgtool"), place: place()) },
     HostedProgram(
-        .corosyncVqsim, "Try out votes, splits and joins on simulated nodes, in the incumbent's words"
+        .corosyncVqsim, "Simulate quorum and partitions (Corosync-compatible)"
     ) {
         let directory = NodeDirectory(root: root())
         return runVoteSimulator(
             $0, program: programName("corosync-vqsim"), defaultConfiguration: directory.configuration)
     },
     HostedProgram(
-        .corosyncKeygen, "Make the key of a cluster, in the incumbent's words"
+        .corosyncKeygen, "Generate a cluster key (Corosync-compatible)"
     ) {
         let directory = NodeDirectory(root: root())
         return runKeyTool($0, program: programName("corosync-keygen"), defaultPath: directory.authKey)
     },
     HostedProgram(
-        "demo", "Start a pair, kill the active node, watch the service come back",
+        "demo", "Demonstrate a failover in a temporary two-node cluster",
         options: [
             CommandOption(
                 "messaging", value: "KIND", choices: DemoMessaging.allCases.map(\.rawValue),
-                "What the nodes talk with: Lockstep's own messaging (builtin), or daemons of an installed corosync")
+                "Messaging layer: builtin (Lockstep) or corosync (must be installed)")
         ]
     ) { runDemoCommand(arguments: $0) },
 ]

@@ -48,7 +48,7 @@ import XMLTree
         let cluster = try TestCluster()
         let outcome = try run("configure primitive vip IPaddr2 params pi=10.0.0.1", on: cluster)
         #expect(outcome.status == ExitCode.configuration.rawValue)
-        #expect(outcome.errors.contains("parameter \"pi\" is unknown to ocf:heartbeat:IPaddr2. Did you mean \"ip\"?"))
+        #expect(outcome.errors.contains("ocf:heartbeat:IPaddr2 has no parameter \"pi\". Did you mean \"ip\"?"))
         #expect(outcome.errors.contains("parameter \"ip\" is required"))
         #expect(cluster.changes.isEmpty)
         #expect(try run("configure primitive vip IPaddr2 params pi=10.0.0.1 --force", on: cluster).status == 0)
@@ -57,9 +57,13 @@ import XMLTree
 
     @Test func operationsThatDoNotDoWhatTheyLookLikeAreNamed() throws {
         let expected = [
-            ("op monitor", "its monitor has no interval"), ("op monitor interval=0 op monitor interval=5s", ""),
-            ("op start interval=20s", "start happens when it is needed; its interval=20s has no effect"),
-            ("op montor interval=10s", "has no operation \"montor\", so it fails each time. Did you mean \"monitor\"?"),
+            ("op monitor", "the monitor operation has no interval"),
+            ("op monitor interval=0 op monitor interval=5s", ""),
+            ("op start interval=20s", "start is not a recurring operation, so interval=20s has no effect"),
+            (
+                "op montor interval=10s",
+                "support the operation \"montor\", so it will always fail. Did you mean \"monitor\"?"
+            ),
             ("op stop timeout=5", ""), ("op monitor interval=10s OCF_CHECK_LEVEL=10", ""),
         ]
         for (words, warning) in expected {
@@ -137,7 +141,7 @@ import XMLTree
             """
         let outcome = try run(line, on: cluster)
         #expect(outcome.status == 0, "\(outcome.errors)")
-        #expect(outcome.errors.contains("expected-quorum-votes is left out"))
+        #expect(outcome.errors.contains("expected-quorum-votes was dropped"))
         let configuration = cluster.stored.configuration
         #expect(
             configuration.firstDescendant(id: "cib-bootstrap-options")?.children.map { $0["name"] } == [
@@ -184,7 +188,7 @@ import XMLTree
                 == "2001-09-09 02:46:40Z")
         #expect(try run("resource unmigrate g", on: cluster).status == 0)
         #expect(cluster.stored.configuration.child("constraints")?.children == [])
-        #expect(try run("resource move g", on: cluster).errors.contains("runs nowhere"))
+        #expect(try run("resource move g", on: cluster).errors.contains("g is not running; specify the node"))
         #expect(try run("resource move g n1 tomorrow", on: cluster).status == ExitCode.usage.rawValue)
     }
 

@@ -28,7 +28,7 @@ import XMLTree
         ("resource meta web set target-role Stopped", "this stops web on n1\n"),
         ("resource stop vip", "INFO: this stops g on n1\n"),
         ("resource secret web set user tuna", "INFO: this restarts web on n1\n"),
-        ("node maintenance n1", "what runs there (vip, web"),
+        ("node maintenance n1", "not monitored or moved (vip, web"),
     ])
     func aChangeSaysWhatItDoes(_ line: String, _ words: String) throws {
         let outcome = try run(line, on: cluster())
@@ -46,7 +46,7 @@ import XMLTree
         // This agent does not write any.
         let (cluster, line) = (try cluster(), "resource trace s")
         let refused = try run(line, on: cluster)
-        #expect(refused.status != 0 && refused.errors.contains("ocf:pacemaker:Stateful writes no traces"))
+        #expect(refused.status != 0 && refused.errors.contains("ocf:pacemaker:Stateful does not support tracing"))
         #expect(cluster.changes.isEmpty)
         #expect(try run(line + " --force", on: cluster).status == 0 && cluster.changes.count == 1)
     }
@@ -80,7 +80,7 @@ import XMLTree
         // The order to move is there, and nothing has begun yet.
         let cluster = try cluster("resource move g n2")
         let outcome = try run("resource clear g", on: cluster)
-        #expect(outcome.errors.contains("this calls g back from the way to n2"), "\(outcome.errors)")
+        #expect(outcome.errors.contains("this cancels the pending placement of g on n2"), "\(outcome.errors)")
     }
 
     @Test func whoLoadsAConfigurationMaySayNo() throws {
@@ -109,14 +109,17 @@ import XMLTree
             let (cluster, line) = (try cluster(), "configure load replace \(path)")
             let refused = try run(line, on: cluster, input: ["n"], isTerminal: true)
             #expect(refused.status != 0 && cluster.changes.isEmpty)
-            #expect(refused.errors.contains("d and s on n1 as soon as there is a fence device"), "\(refused.errors)")
+            #expect(
+                refused.errors.contains("d and s on n1 as soon as a fence device is configured"), "\(refused.errors)")
             #expect(try run(line, on: self.cluster()).errors.contains("WARNING: this "))
             // Nor is it one that nobody would stop them.
             let kept = try self.cluster("configure property maintenance-mode=true")
             try (text + "property maintenance-mode=true stonith-enabled=false").write(
                 toFile: path, atomically: true, encoding: .utf8)
             let abandoned = try run(line, on: kept, input: ["n"], isTerminal: true)
-            #expect(abandoned.status != 0 && abandoned.errors.contains("out of the configuration"), "\(abandoned)")
+            #expect(
+                abandoned.status != 0 && abandoned.errors.contains("from the configuration while still running"),
+                "\(abandoned)")
         }
     }
 
@@ -177,9 +180,9 @@ import XMLTree
             let count = cluster.changes.count
             let restart = try run("resource restart web", on: cluster)
             #expect(restart.status == ExitCode.failure.rawValue && cluster.changes.count == count)
-            #expect(restart.errors.contains("web is not restarted") && restart.errors.contains(remedy), "\(restart)")
+            #expect(restart.errors.contains("web cannot be restarted") && restart.errors.contains(remedy), "\(restart)")
             let stop = try run("resource stop web", on: cluster)
-            #expect(stop.status == 0 && stop.errors.contains("WARNING: web is not stopped"), "\(stop.errors)")
+            #expect(stop.status == 0 && stop.errors.contains("WARNING: web cannot be stopped"), "\(stop.errors)")
             #expect(try run("resource stop web --wait", on: cluster).status == ExitCode.failure.rawValue)
         }
     }
@@ -200,7 +203,7 @@ import XMLTree
             hold: { held += 1 }, isWaiting: { held == 1 && cluster.changes.count == 1 }, release: { held -= 1 })
         let outcome = try run("resource restart a", on: cluster, interruptions: interruptions)
         #expect(outcome.status != 0 && held == 0 && cluster.changes.count == 2)
-        #expect(outcome.errors.contains("a is wanted started again"), "\(outcome.errors)")
+        #expect(outcome.errors.contains("a was set to start again"), "\(outcome.errors)")
         #expect(
             cluster.stored.configuration.firstDescendant(id: "a-meta_attributes-target-role")?["value"] == "Started")
     }

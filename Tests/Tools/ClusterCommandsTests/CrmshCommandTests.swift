@@ -79,7 +79,8 @@ import XMLTree
         ("a.monitor.timeout 33s", "a-monitor-10s", #"timeout="33s""#),
         ("a.monitor.10s.on-fail ignore", "a-monitor-10s", #"on-fail="ignore""#),
         ("cib-bootstrap-options.stonith-enabled true", "cib-bootstrap-options-stonith-enabled", #"value="true""#),
-        ("a.nothing 5", "", "a has no nothing"), ("nope.x 1", "", "\"nope\" does not exist"), ("a 1", "", "is no path"),
+        ("a.nothing 5", "", "a has no attribute or operation named nothing"),
+        ("nope.x 1", "", "\"nope\" does not exist"), ("a 1", "", "invalid path"),
     ])
     func set(_ words: String, _ id: String, _ expected: String) throws {
         let cluster = try TestCluster(pair)
@@ -183,8 +184,8 @@ import XMLTree
         #expect(try run("maintenance on", on: cluster).status == 0)
         #expect(try run("maintenance action a monitor", on: cluster).status == 0)
         let outcome = try run("maintenance action bad start", on: cluster)
-        #expect(outcome.output == "state is bad\n" && outcome.errors.contains("ended with 6 (not configured)"))
-        #expect(try run("maintenance action a stop", on: cluster).errors.contains("a runs on no node"))
+        #expect(outcome.output == "state is bad\n" && outcome.errors.contains("exited with status 6 (not configured)"))
+        #expect(try run("maintenance action a stop", on: cluster).errors.contains("it is active on no node"))
         #expect(try run("maintenance action a fly", on: cluster).status != 0)
     }
 

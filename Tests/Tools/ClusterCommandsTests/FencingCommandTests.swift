@@ -27,7 +27,8 @@ import ToolReports
         #expect(try !device("fence-n2", in: cluster).contains("delay"))
         #expect(cluster.calls == ["secret password of fence-n1: swordfish", "secret password of fence-n2: swordfish"])
         let again = try run("fencing setup", on: cluster).errors
-        #expect(again.contains("every node has a fence device") && again.contains("crm fencing setup --for-real"))
+        #expect(
+            again.contains("every node already has a fence device") && again.contains("crm fencing setup --for-real"))
     }
 
     @Test func aPersonIsAsked() throws {
@@ -37,15 +38,15 @@ import ToolReports
             isTerminal: true)
         #expect(outcome.status == 0, "\(outcome.errors)")
         #expect(outcome.output.contains("Fence agent: ") && outcome.output.contains("IP address for n1: "))
-        #expect(outcome.output.contains("Which of these can do"))
+        #expect(outcome.output.contains("Choose a fence agent"))
         #expect(try device("fence-n2", in: cluster).contains("ip=10.0.9.2 username=admin pcmk_host_list=n2"))
     }
 
     @Test func nobodyIsSentToTryWhatIsBeingTried() throws {
         let cluster = try TestCluster(pair)
-        #expect(try run("fencing status", on: cluster).errors.contains("was never tried"))
+        #expect(try run("fencing status", on: cluster).errors.contains("has not been tested"))
         cluster.activities = [ClusterActivity(node: "n1", members: ["n1"], fencing: ["n2 is being fenced"])]
-        #expect(try !run("fencing status", on: cluster).errors.contains("was never tried"))
+        #expect(try !run("fencing status", on: cluster).errors.contains("has not been tested"))
     }
 
     @Test func nothingIsWrittenThatDoesNotWork() throws {
@@ -53,8 +54,8 @@ import ToolReports
         let missing = try run("fencing setup fence_test username=admin n1:ip=10.0.9.1", on: cluster)
         #expect(missing.errors.contains("fence_test needs n2:ip"))
         let broken = try run("fencing setup fence_test n1:ip=10.0.9.1 n2:ip=nowhere", on: cluster)
-        #expect(broken.errors.contains("the device of n2 does not answer: Connection refused"))
-        #expect(broken.errors.contains("To try again: crm fencing setup fence_test n1:ip=10.0.9.1 n2:ip=nowhere"))
+        #expect(broken.errors.contains("could not query the fence device of n2: Connection refused"))
+        #expect(broken.errors.contains("To try again, run: crm fencing setup fence_test n1:ip=10.0.9.1 n2:ip=nowhere"))
         #expect(
             try run("fencing setup fence_test address=10.0.9.1", on: cluster).errors.contains(
                 "no parameter \"address\""))
@@ -64,7 +65,7 @@ import ToolReports
     @Test(arguments: [0, 1]) func twoNodesDoNotGetOneBoard(present: Int) throws {
         let cluster = try TestCluster(Array(pair.prefix(present)))
         let outcome = try run("fencing setup fence_test ip=10.0.9.1", on: cluster)
-        #expect(outcome.errors.contains("ip=10.0.9.1 for n2 is the machine that"))
+        #expect(outcome.errors.contains("ip=10.0.9.1 for n2 refers to the host that"))
         #expect(cluster.changes.isEmpty)
     }
 
@@ -74,18 +75,18 @@ import ToolReports
     ])
     func whatCannotBeTakenBackIsNotMadeOnTrial(line: String) throws {
         let cluster = try TestCluster(pair)
-        #expect(try run("--confirm-within 5m " + line, on: cluster).errors.contains("cannot take back"))
+        #expect(try run("--confirm-within 5m " + line, on: cluster).errors.contains("cannot roll back"))
         #expect(cluster.changes.isEmpty && cluster.calls.isEmpty)
     }
 
     @Test func everyNodeAsksTheDevicesOfTheOthers() throws {
         let cluster = try TestCluster(pair)
         let outcome = try run("fencing test", on: cluster)
-        #expect(outcome.output == "n1: f1 answers n2\nn2: f2 answers n1\n")
+        #expect(outcome.output == "n1: f1 is reachable from n2\nn2: f2 is reachable from n1\n")
         #expect(outcome.errors.contains("crm fencing test --for-real n2"))
         cluster.deafDevices = ["f2"]
         let failed = try run("fencing test n2", on: cluster)
-        #expect(failed.output == "n2: f2, asked by n1: no answer\n" && failed.status == ExitCode.failure.rawValue)
+        #expect(failed.output == "n2: f2, queried from n1: no answer\n" && failed.status == ExitCode.failure.rawValue)
     }
 
     @Test("a node that is switched off and on is proven, until its devices change")
@@ -95,17 +96,17 @@ import ToolReports
             ClusterActivity(node: "n1", members: ["n1", "n2"]), ClusterActivity(node: "n1", members: ["n1"])
         )
         cluster.wasGone = false
-        #expect(try run("fencing test --for-real n2", on: cluster).errors.contains("With --yes it goes on."))
+        #expect(try run("fencing test --for-real n2", on: cluster).errors.contains("without confirmation, use --yes."))
         cluster.activities = [both, both, both, one, one, both]
         let outcome = try run("fencing test --for-real n2 --yes", on: cluster)
         #expect(outcome.status == 0, "\(outcome.errors)")
-        #expect(outcome.errors.contains("n2 is back: proven"))
+        #expect(outcome.errors.contains("n2 has rejoined the cluster: the fencing test passed"))
         #expect(cluster.calls.first == "fence n2 reboot on trial")
         let value = try #require(cluster.calls.last?.firstMatch(of: #/fencing-proven=(\S+) forever/#)?.output.1)
         #expect(try run("node attribute n2 set fencing-proven \(value)", on: cluster).status == 0)
-        #expect(try run("fencing status", on: cluster).output.contains("  proven on "))
+        #expect(try run("fencing status", on: cluster).output.contains("  tested successfully on "))
         #expect(try run("configure set f2.ip 10.0.9.3", on: cluster).status == 0)
-        #expect(try run("fencing status", on: cluster).output.contains(", but with other devices"))
+        #expect(try run("fencing status", on: cluster).output.contains(", but the devices have changed since"))
     }
 
     @Test func aDeviceThatSwitchesAnotherMachineIsFoundOut() throws {
@@ -115,35 +116,35 @@ import ToolReports
             ClusterActivity(node: "n1", members: ["n1", "n2"]), ClusterActivity(node: "n1", members: ["n1"]),
         ]
         let outcome = try run("fencing test --for-real n2 --yes --return 1", on: cluster)
-        #expect(outcome.status == ExitCode.failure.rawValue && outcome.errors.contains("but n2 still ran then"))
+        #expect(outcome.status == ExitCode.failure.rawValue && outcome.errors.contains("but n2 kept running"))
         #expect(cluster.calls.count == 2 && cluster.calls.first == "fence n2 reboot on trial")
         // Nobody is sent to try the same again, until the device is another.
         let value = try #require(cluster.calls.last?.firstMatch(of: #/fencing-disproven=(\S+) forever/#)?.output.1)
         #expect(try run("node attribute n2 set fencing-disproven \(value)", on: cluster).status == 0)
-        #expect(try run("fencing status", on: cluster).output.contains("it ran on, though it was said to be off"))
+        #expect(try run("fencing status", on: cluster).output.contains("reported success, but the node kept running"))
         #expect(
-            try run("cluster health", on: cluster).errors.contains("Compare address and plug: crm configure edit f2"))
+            try run("cluster health", on: cluster).errors.contains("address and plug, run: crm configure edit f2"))
         #expect(try run("configure set f2.ip 10.0.9.3", on: cluster).status == 0)
-        #expect(try run("fencing status", on: cluster).errors.contains("never tried"))
+        #expect(try run("fencing status", on: cluster).errors.contains("has not been tested"))
     }
 
     @Test func whatMustNotBeTriedIsRefused() throws {
         let cluster = try TestCluster(pair)
         cluster.activities = [ClusterActivity(node: "n1", members: ["n1"])]
-        #expect(try run("fencing test --for-real n1 --yes", on: cluster).errors.contains("no other node is there"))
-        #expect(try run("fencing test --for-real --yes", on: cluster).errors.contains("which node?"))
+        #expect(try run("fencing test --for-real n1 --yes", on: cluster).errors.contains("no other node is online"))
+        #expect(try run("fencing test --for-real --yes", on: cluster).errors.contains("specify exactly one node"))
         #expect(cluster.calls.isEmpty)
     }
 
     @Test("who sets up fencing has every machine proven by one command, the one at which that is typed last")
     func allAreProven() throws {
         let cluster = try TestCluster(pair)
-        #expect(try run("fencing setup --for-real", on: cluster).errors.contains("With --yes it goes on."))
+        #expect(try run("fencing setup --for-real", on: cluster).errors.contains("without confirmation, use --yes."))
         let outcome = try run("fencing setup --for-real --yes", on: cluster)
         #expect(cluster.calls.dropLast() == ["fence n2 reboot on trial", "fence n1 reboot on trial"])
         #expect(cluster.calls.last?.hasPrefix("n1 fencing-disproven=") == true)
         // Who reads the end of it was not switched off.
-        #expect(outcome.errors.contains("but n1 still ran then, and runs on"))
+        #expect(outcome.errors.contains("but n1 kept running and is still running now"))
     }
 
     @Test func whatMachinesTell() {

@@ -48,7 +48,7 @@ import XMLTree
     @Test func aServiceWithoutASecondPlaceIsNamed() throws {
         #expect(try attention().isEmpty)
         try type("configure location never g -inf: n2")
-        #expect(try attention() == ["If n1 fails, g will run nowhere. Why: crm check survive"])
+        #expect(try attention() == ["If n1 fails, g cannot run anywhere. For details, run: crm check survive"])
     }
 
     @Test func eachInstanceOfAUniqueCloneIsAService() throws {
@@ -58,7 +58,7 @@ import XMLTree
             secondHistory: StatusWorld.history("d:1", "Dummy", "start 0 0 0 5 0"),
             options: #"<nvpair id="o3" name="stonith-enabled" value="false"/>"#)
         try type("resource meta c set globally-unique true")
-        #expect(try attention().first == "If n1 fails, d:0 will run nowhere. Why: crm check survive")
+        #expect(try attention().first == "If n1 fails, d:0 cannot run anywhere. For details, run: crm check survive")
     }
 
     @Test func aPairWithoutFencingSaysThatItIsNotSafe() throws {
@@ -68,7 +68,7 @@ import XMLTree
             .write(toFile: NodeDirectory(root: root).configuration, atomically: false, encoding: .utf8)
         #expect(
             try attention() == [
-                "If the network fails, g will run twice: fencing is switched off. To set it up: crm fencing setup"
+                "Fencing is disabled, so if the network fails, g will run twice (split brain). To set up fencing, run: crm fencing setup"
             ])
     }
 
@@ -82,7 +82,7 @@ import XMLTree
         try type("configure property cluster-delay=70s", hoursAgo: 3)
         #expect(
             try reminders() == [
-                "\(subject) has been in maintenance for 3 days: failures go unnoticed. To end that: crm \(end)"
+                "\(subject) has been in maintenance mode for 3 days, so failures are not detected. To end it, run: crm \(end)"
             ])
         try type(end, hoursAgo: 2)
         #expect(try reminders().isEmpty)

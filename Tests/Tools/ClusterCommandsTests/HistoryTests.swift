@@ -43,8 +43,8 @@ import XMLTree
         #expect(outage.spans.map(\.milestone) == [.noticed, .fenced("n1"), .startBegan, .runs(on: "n2")])
         #expect(outage.spans.map(\.seconds) == [1, 0.5, 0.25, 0.25])
         let text = outage.text(now: 2000)
-        #expect(text.contains("web did not run for 2.00 s, because n1 was lost\n"))
-        #expect(text.contains("      0.50 s  until n1 was surely off\n"))
+        #expect(text.contains("web was down for 2.00 s, because n1 was lost\n"))
+        #expect(text.contains("      0.50 s  until n1 was fenced\n"))
     }
 
     @Test func theWaitForQuorumIsASpanOfItsOwn() throws {
@@ -174,9 +174,9 @@ import XMLTree
             let heads = text.split(separator: "\n").filter { $0.first?.isNumber == true }
             #expect(heads.count == 2, "\(text)")
             #expect(
-                heads.first?.hasSuffix("taken over from other nodes, where the last change was by ben with crm on n2")
+                heads.first?.hasSuffix("synchronized from another node; last changed by ben using crm on n2")
                     == true)
-            #expect(heads.last?.hasSuffix("1970  cat with crm on n2") == true)
+            #expect(heads.last?.hasSuffix("1970  cat using crm on n2") == true)
         }
     }
 

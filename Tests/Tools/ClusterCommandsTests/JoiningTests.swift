@@ -105,7 +105,7 @@ import ToolReports
     func aNodeOfAClusterIsLeftAsItIs(_ line: String) throws {
         let outcome = try run(line, on: TestCluster())
         #expect(outcome.status == ExitCode.exists.rawValue)
-        #expect(outcome.errors.contains("is a node already"), "\(outcome.errors)")
+        #expect(outcome.errors.contains("is already the cluster node"), "\(outcome.errors)")
     }
 
     @Test(arguments: ["init -M", "init -A 10.0.0.9", "join -w /dev/watchdog", "remove --qdevice n2"])

@@ -46,7 +46,7 @@ import XMLTree
         let text = MessagingText(snapshot: snapshot) { text, _ in text }.render()
         #expect(
             text == """
-                Messaging of cluster pair as node n1 (id 1) sees it
+                Messaging layer of cluster pair as seen from node n1 (id 1)
                   * Transport: knet, encrypted
                   * Ring: 1.c, members [ n1 2 ]
                   * Quorum: quorate, 2 of 2 votes, 1 needed, 2Node
@@ -59,13 +59,13 @@ import XMLTree
                 Groups:
                   * locks: 2 (process 77)
 
-                Counters since the start:
+                Counters since startup:
                   * Tokens: 9 received, ? lost
-                  * Messages: ? sent, ? received, ? repeated, ? packets rejected
-                  * Rings: ? formed, ? gatherings, ? without consensus in time
-                  * Programs: ? connected
+                  * Messages: ? sent, ? received, ? retransmitted, ? packets rejected
+                  * Rings: ? formed, ? gather rounds, ? consensus timeouts
+                  * Clients: ? connected
 
-                The map has 2 keys, the statistics 1: --map and --statistics show them.
+                Use --map to show the 2 configuration map keys, or --statistics to show the 1 statistics.
 
                 """)
     }

@@ -32,6 +32,6 @@ import Testing
         let shown = try run("configure show xml a2 ag fencing_topology", on: cluster).output
         #expect(try load(shown.replacing(#"interval="10s""#, with: #"interval="20s""#)).status == 0)
         #expect(try run("configure show a2", on: cluster).output.contains("interval=20s"))
-        #expect(try load(#"<primitive id="b" class="lsb" type="x"/>"#).errors.contains("stands outside a section"))
+        #expect(try load(#"<primitive id="b" class="lsb" type="x"/>"#).errors.contains("is outside a CIB section"))
     }
 }

@@ -21,7 +21,7 @@ import XMLTree
     @Test func nothingStartsWithoutAFenceDevice() throws {
         #expect(
             try attention(["primitive a Dummy"], pair).hasPrefix(
-                "  * Nothing is started or stopped: there is no fence device."))
+                "  * Resources cannot be started or stopped because no fence device is configured."))
         #expect(try attention(["property stonith-enabled=false"], pair).isEmpty)
     }
 
@@ -29,7 +29,7 @@ import XMLTree
         let alone = ClusterActivity(node: "n1", members: ["n1"], isQuorate: false, isWaitingForAll: true)
         #expect(
             try attention(["property stonith-enabled=false"], alone)
-                == "  * n1 waits to see n2 once, and starts nothing before. Only if n2 is surely off: crm node clearstate n2"
+                == "  * n1 will not start resources until n2 has joined (wait_for_all). If you have confirmed that n2 is powered off, run: crm node clearstate n2"
         )
     }
 
@@ -37,7 +37,7 @@ import XMLTree
         let other = ClusterActivity(
             node: "n1", members: ["n1"], isQuorate: false, isWaitingForAll: true, unreadableNodes: ["n2"])
         let text = try attention(["property stonith-enabled=false"], other)
-        #expect(text.hasPrefix("  * n2 sends, but with another key: /etc/corosync/authkey must be the same"))
+        #expect(text.hasPrefix("  * n2 is using a different cluster key. /etc/corosync/authkey must be identical"))
         #expect(!text.contains("clearstate"))
     }
 
@@ -47,9 +47,10 @@ import XMLTree
         let text = try attention(["property stonith-enabled=false"], activity)
         #expect(
             text.hasPrefix(
-                "  * The quorum device does not vote for n1 and n2: its votes will be missing when a node fails."))
+                "  * The quorum device is not voting for n1 and n2, so quorum may be lost if a node fails."))
         activity.isQuorate = false
-        #expect(try attention(["property stonith-enabled=false"], activity).contains("n1 and n2: there is no quorum."))
+        #expect(
+            try attention(["property stonith-enabled=false"], activity).contains("n1 and n2, so there is no quorum."))
     }
 
     @Test func clocksThatDifferAreNamed() throws {
@@ -79,14 +80,15 @@ import XMLTree
         cluster.activities[0].clockDifferences = ["n2": 90]
         let (status, health) = (try run("status", on: cluster).output, try run("cluster health", on: cluster).errors)
         for text in [status, health] {
-            #expect(text.contains("Nothing can switch n2 off") && text.contains("Clocks differ"))
+            #expect(text.contains("No fence device can fence n2") && text.contains("Clocks differ"))
         }
     }
 
     @Test func lostQuorumIsNamed() throws {
         let alone = ClusterActivity(node: "n1", members: ["n1"], isQuorate: false)
         #expect(
-            try attention(["property stonith-enabled=false"], alone).hasPrefix("  * There is no quorum without n2,"))
+            try attention(["property stonith-enabled=false"], alone).hasPrefix(
+                "  * The cluster has no quorum without n2,"))
         #expect(try attention(["property stonith-enabled=false no-quorum-policy=ignore"], alone).isEmpty)
     }
 
@@ -107,7 +109,7 @@ import XMLTree
             parsing: #"<node_state id="2" uname="n2" in_ccm="false" crmd="offline" join="down" expected="member"/>"#)
         _ = try cluster.change([.create(lost, in: .section(.status))], expecting: nil)
         let text = try run("status", on: cluster).output
-        #expect(text.hasPrefix("Attention:\n  * n2 is lost and cannot be fenced (no device), so what ran"), "\(text)")
+        #expect(text.hasPrefix("Attention:\n  * n2 is unclean and could not be fenced (no device), so its"), "\(text)")
         #expect(text.contains("crm fencing test n2") && text.contains("crm node clearstate n2"))
     }
 
@@ -124,7 +126,7 @@ import XMLTree
     @Test func whoIsInTheClusterIsNotDeclaredOff() throws {
         let cluster = try TestCluster()
         let outcome = try run("node clearstate n2", on: cluster, input: ["y"], isTerminal: true)
-        #expect(outcome.errors.contains("node \"n2\" is a member of the cluster: it is not down"))
+        #expect(outcome.errors.contains("node \"n2\" is an active cluster member, so it is not down"))
         #expect(outcome.output.isEmpty && cluster.calls.isEmpty)
     }
 
@@ -132,9 +134,9 @@ import XMLTree
         func advice(_ name: String, root: String? = nil, isConfigured: Bool) -> String {
             SilentDaemon(programName: name, root: root, isConfigured: isConfigured).advice
         }
-        #expect(advice("crm", isConfigured: false).contains("To begin a new one: crm cluster init."))
-        #expect(advice("crm_mon", isConfigured: true).hasPrefix("To start it: lockstep cluster start."))
-        #expect(advice("crm", root: "/n1", isConfigured: true) == "To start it: lockstepd --root /n1")
+        #expect(advice("crm", isConfigured: false).contains("To create a cluster, run: crm cluster init."))
+        #expect(advice("crm_mon", isConfigured: true).hasPrefix("To start it, run: lockstep cluster start."))
+        #expect(advice("crm", root: "/n1", isConfigured: true) == "To start it, run: lockstepd --root /n1")
     }
 
     @Test func whoDeletesTheLastFenceDeviceHearsWhatThatMeans() throws {

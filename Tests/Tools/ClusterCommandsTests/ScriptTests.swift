@@ -24,7 +24,7 @@ import ToolReports
     @Test func aServerThatIsNotInstalledIsRefused() throws {
         let cluster = try TestCluster()
         let line = "script run apache id=web state=absent virtual-ip:ip=10.0.0.10"
-        #expect(try run(line, on: cluster).errors.contains("web cannot run here: no such program"))
+        #expect(try run(line, on: cluster).errors.contains("web cannot run on this node: no such program"))
         #expect(cluster.changes.isEmpty)
         #expect(try run("--force " + line, on: cluster).status == 0)
     }
@@ -44,11 +44,11 @@ import ToolReports
     @Test func whatIsMissingOrUnknownIsNamed() throws {
         let cluster = try TestCluster()
         for (line, words) in [
-            ("script run", "which script?"), ("script run apahce id=w", "Did you mean \"apache\"?"),
-            ("script run apache", "As in: id=web virtual-ip:ip=10.0.0.10"),
+            ("script run", "no script specified"), ("script run apahce id=w", "Did you mean \"apache\"?"),
+            ("script run apache", "For example: id=web virtual-ip:ip=10.0.0.10"),
             ("script run apache id=web", "\"ip\" is required"),
-            ("script run apache id=web vip:ip=1", "is for no part of it"),
-            ("script run apache id=web install=true", "installs nothing"),
+            ("script run apache id=web vip:ip=1", "does not refer to a component"),
+            ("script run apache id=web install=true", "does not install packages"),
         ] {
             let outcome = try run(line, on: cluster)
             #expect(outcome.status != 0 && outcome.errors.contains(words), "\(line): \(outcome.errors)")

@@ -147,9 +147,9 @@ import XMLTree
             ]
             let outcome = try run(
                 "", on: cluster, input: lines, isTerminal: true, environment: ["CIB_shadow_dir": folder])
-            #expect(outcome.errors.contains("draft is an empty configuration"), "\(outcome.errors)")
-            #expect(outcome.errors.contains("fencing needs a running cluster"), "\(outcome.errors)")
-            #expect(!outcome.output.contains("Go on?") && cluster.calls.isEmpty)
+            #expect(outcome.errors.contains("draft with an empty configuration"), "\(outcome.errors)")
+            #expect(outcome.errors.contains("fencing requires a running cluster"), "\(outcome.errors)")
+            #expect(!outcome.output.contains("Continue?") && cluster.calls.isEmpty)
         }
     }
 
@@ -167,7 +167,7 @@ import XMLTree
             let difference = try crm("cib diff draft")
             #expect(difference.output.contains("state") && !difference.output.contains("Stopped"), "\(difference)")
             let committed = try crm("cib commit draft")
-            #expect(committed.status == 0 && committed.errors.contains("these changes are kept"), "\(committed.errors)")
+            #expect(committed.status == 0 && committed.errors.contains("those changes are kept"), "\(committed.errors)")
             #expect(try crm("resource param a show state").output == "/x\n")
             #expect(try crm("resource meta b show target-role").output == "Stopped\n")
             #expect(try crm("cib diff draft").output.isEmpty)

@@ -49,7 +49,7 @@ import XMLTree
 
     @Test func nobodyCountsOnADeviceThatHasFailed() throws {
         let survival = try survival(isFenced: true, hasFailedDevice: true)
-        #expect(!survival.isSafe && survival.obstacle == "nothing can switch n1 off (f1 failed)")
+        #expect(!survival.isSafe && survival.obstacle == "no fence device can fence n1 (f1 failed)")
     }
 
     @Test func aServiceThatMayGoElsewhereSurvives() throws {
@@ -66,9 +66,9 @@ import XMLTree
 
     @Test func withoutFencingOrQuorumNothingIsStartedElsewhere() throws {
         let bare = try survival(isFenced: true)
-        #expect(bare.obstacle == "nothing can switch n1 off" && lost(bare).map(\.name) == ["web"])
+        #expect(bare.obstacle == "no fence device can fence n1" && lost(bare).map(\.name) == ["web"])
         let alone = try survival(keepsQuorum: false)
-        #expect(alone.obstacle == "the others have no quorum" && lost(alone).map(\.name) == ["web"])
+        #expect(alone.obstacle == "the remaining nodes have no quorum" && lost(alone).map(\.name) == ["web"])
     }
 
     @Test func quorumFollowsTheRulesOfTheMessaging() throws {

@@ -30,9 +30,10 @@ extension Session {
                 ?? (options.forces ? AgentReference(.ocf, provider: "heartbeat", type) : nil)
         else {
             throw .noSuchObject(
-                "agent \"\(typed)\" is not installed here (class ocf, any provider)",
+                "agent \"\(typed)\" is not installed on this node (searched all ocf providers)",
                 advice: suggestion(for: type, among: catalogue.types(of: .ocf))
-                    ?? "\(programName) ra list ocf shows the agents; write CLASS:PROVIDER:TYPE to name one that is not here."
+                    ?? "To list the agents, run: \(programName) ra list ocf. To use an agent that is not installed here, "
+                    + "specify it as CLASS:PROVIDER:TYPE."
             )
         }
         statement.element["class"] = "ocf"
@@ -51,11 +52,11 @@ extension Session {
         else { return }
         let known = agents.catalogue.agents.filter { $0.standard == agent.standard && $0.provider == agent.provider }
         throw CommandFailure(
-            .notInstalled, "\(element.id ?? ""): agent \(agent) is not installed here",
+            .notInstalled, "\(element.id ?? ""): agent \(agent) is not installed on this node",
             advice: [
                 suggestion(for: agent.type, among: known.map(\.type))
-                    ?? agent.package.map { "On Debian: apt install \($0)." },
-                "If only other nodes have it: --force.",
+                    ?? agent.package.map { "To install it on Debian, run: apt install \($0)." },
+                "If it is installed only on other nodes, use --force.",
             ].compactMap { $0 }.joined(separator: " "))
     }
 
@@ -69,7 +70,7 @@ extension Session {
             guard let id = alert.id, let path = alert["path"], !fileExists(path), before?["path"] != path else {
                 continue
             }
-            once("\(id): there is no \(path) on this machine; each node needs it", console.warning)
+            once("\(id): alert agent \(path) does not exist on this node; install it on every node", console.warning)
         }
         draft.configuration.child("resources")?.forEachDescendant { element in
             guard ["primitive", "template"].contains(element.name), let id = element.id else { return }
@@ -81,7 +82,9 @@ extension Session {
                 agent.standard == .ocf || agent.standard == .stonith
             else { return }
             guard let metadata = agents.metadata(of: agent) else {
-                once("\(id): agent \(agent) is not installed here, its parameters are not checked", console.warning)
+                once(
+                    "\(id): cannot check the parameters because agent \(agent) is not installed on this node",
+                    console.warning)
                 return
             }
             // What was wrong before is not the fault of this change.
@@ -136,8 +139,8 @@ extension ConfigurationDraft {
             let values = resource.values(in: "instance_attributes")
             for value in own where values.contains(where: { $0.name == value.name && $0.value == value.value }) {
                 clashes.append(
-                    "\(element.id ?? "") has \(value.name)=\(value.value) as \(other) has, and \(agent) wants each only once: "
-                        + "when one stops, the other loses it")
+                    "\(element.id ?? "") and \(other) both have \(value.name)=\(value.value), "
+                        + "but \(agent) requires a unique value: stopping one resource would break the other")
             }
         }
         return clashes
@@ -159,7 +162,7 @@ extension AgentMetadata {
         var problems: [String] = []
         for name in given where !known.contains(name) && !isCommonParameter(name, isFence) {
             let near = suggestion(for: name, among: known).map { ". " + $0 } ?? ""
-            problems.append("\(id): parameter \"\(name)\" is unknown to \(agent)\(near)")
+            problems.append("\(id): \(agent) has no parameter \"\(name)\"\(near)")
         }
         // What a template lacks its resources may have.
         guard element.name == "primitive" else { return problems }
@@ -169,7 +172,7 @@ extension AgentMetadata {
             // Fence agents require the old name of a parameter as well, and take either.
             let isGiven = all.contains(parameter.name) || parameter.obsoletes.map(all.contains) == true
             if !isGiven, !parameter.isDeprecated, !supplied.contains(parameter.name) {
-                problems.append("\(id): parameter \"\(parameter.name)\" is required by \(agent) and not given")
+                problems.append("\(id): parameter \"\(parameter.name)\" is required by \(agent) but is not set")
             }
         }
         return problems

@@ -6,9 +6,9 @@ internal import XMLTree
 
 /// `ra …`: which agents there are, and what they say about themselves.
 let agentLevel = CommandLevel(
-    "ra", ["resource-agents"], "Resource agents of this machine",
+    "ra", ["resource-agents"], "List and describe resource agents",
     [
-        Command("classes", "List classes of agents, and providers of ocf agents") { session, _ in
+        Command("classes", "List agent classes and OCF providers") { session, _ in
             let catalogue = session.agents.catalogue
             session.console.print("lsb")
             session.console.print("ocf / " + catalogue.providers.joined(separator: " "))
@@ -20,34 +20,36 @@ let agentLevel = CommandLevel(
         ) { session, arguments in
             let names = AgentStandard.allCases.map(\.rawValue)
             guard let word = arguments.word(0) else {
-                throw CommandFailure.usage("ra list: which class? \(list(names, last: "or"))")
+                throw CommandFailure.usage("ra list: no class specified, expected \(list(names, last: "or"))")
             }
             guard let standard = AgentStandard(rawValue: word) else {
                 throw CommandFailure.usage(
-                    "ra list: \"\(word)\" is no class, expected \(list(names, last: "or"))",
+                    "ra list: unknown agent class \"\(word)\", expected \(list(names, last: "or"))",
                     advice: suggestion(for: word, among: names))
             }
             let types = session.agents.catalogue.types(of: standard, provider: arguments.word(1))
             printColumns(Array(Set(types)).sorted(), session.console)
         },
-        Command("providers", "List the providers of an ocf agent", usage: ["TYPE [CLASS]"], words: [.agent]) {
+        Command("providers", "List the providers of an OCF agent", usage: ["TYPE [CLASS]"], words: [.agent]) {
             session, arguments in
-            guard let type = arguments.word(0) else { throw CommandFailure.usage("ra providers: of which agent type?") }
+            guard let type = arguments.word(0) else { throw CommandFailure.usage("ra providers: no agent specified") }
             let found = session.agents.catalogue.alternatives(ofType: type).compactMap(\.provider)
-            guard !found.isEmpty else { throw CommandFailure.noSuchObject("no provider has an agent \"\(type)\"") }
+            guard !found.isEmpty else {
+                throw CommandFailure.noSuchObject("no OCF provider has an agent named \"\(type)\"")
+            }
             session.console.print(found.joined(separator: " "))
         },
         Command(
-            "info", ["meta"], "Show parameters and operations of an agent",
+            "info", ["meta"], "Show the parameters and operations of an agent",
             usage: ["[CLASS:[PROVIDER:]]TYPE", "TYPE CLASS [PROVIDER]"], words: [.agent], run: showAgent),
         Command(
-            "validate", "Let an agent check parameters", usage: ["[CLASS:[PROVIDER:]]TYPE [NAME=VALUE …]"],
+            "validate", "Validate parameters with an agent", usage: ["[CLASS:[PROVIDER:]]TYPE [NAME=VALUE …]"],
             words: [.agent, .anything]
         ) { session, arguments in
             let agent = try findAgent(Array(arguments.words.prefix(1)), session)
             let values = try arguments.words.dropFirst().map { (word) throws(CommandFailure) in
                 guard let pair = splitPair(word) else {
-                    throw .usage("ra validate: unexpected word \"\(word)\", expected NAME=VALUE")
+                    throw .usage("ra validate: unexpected argument \"\(word)\", expected NAME=VALUE")
                 }
                 return NameValue(name: pair.name, value: pair.value)
             }
@@ -57,7 +59,7 @@ let agentLevel = CommandLevel(
 
 /// Reads `ocf:heartbeat:IPaddr2`, `systemd:nginx` or `IPaddr2`.
 func findAgent(_ words: [String], _ session: Session) throws(CommandFailure) -> AgentReference {
-    guard let first = words.first else { throw .usage("ra info: of which agent?") }
+    guard let first = words.first else { throw .usage("ra info: no agent specified") }
     var parts = first.split(separator: ":", maxSplits: 2).map(String.init)
     if parts.count == 1, words.count > 1 { parts = words.dropFirst() + [first] }
     if parts.count >= 2, let standard = AgentStandard(rawValue: parts[0]), standard != .ocf || parts.count == 3 {
@@ -78,7 +80,7 @@ private func showAgent(_ session: Session, _ arguments: Arguments) throws {
     let agent = try findAgent(arguments.words, session)
     guard var metadata = session.agents.metadata(of: agent) else {
         throw CommandFailure(
-            .notInstalled, "agent \(agent) is not installed here, or gave no meta-data",
+            .notInstalled, "agent \(agent) is not installed on this node, or returned no metadata",
             advice: suggestion(for: agent.type, among: session.agents.catalogue.types(of: agent.standard)))
     }
     if agent.standard == .stonith {

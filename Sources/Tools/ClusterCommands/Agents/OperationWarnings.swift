@@ -17,10 +17,11 @@ extension AgentMetadata {
             let isOfEveryAgent = ["start", "stop", "monitor"].contains(name)
             if !isOfEveryAgent, !actions.isEmpty, !supports(name) {
                 let near = suggestion(for: name, among: actions.map(\.name)).map { " " + $0 } ?? ""
-                warnings.append("\(id): \(agent) has no operation \"\(name)\", so it fails each time.\(near)")
+                warnings.append(
+                    "\(id): \(agent) does not support the operation \"\(name)\", so it will always fail.\(near)")
             } else if ["start", "stop", "promote", "demote"].contains(name), interval(operation) > .zero {
                 warnings.append(
-                    "\(id): \(name) happens when it is needed; its interval=\(operation["interval"] ?? "") has no effect"
+                    "\(id): \(name) is not a recurring operation, so interval=\(operation["interval"] ?? "") has no effect"
                 )
             }
         }
@@ -28,7 +29,7 @@ extension AgentMetadata {
         if !monitors.isEmpty, monitors.allSatisfy({ interval($0) == .zero }) {
             let advised = actions.first { $0.name == "monitor" && $0.interval > .zero }?.interval ?? .seconds(10)
             warnings.append(
-                "\(id): its monitor has no interval, so nobody notices when it fails; expected for example "
+                "\(id): the monitor operation has no interval, so failures will not be detected; use, for example: "
                     + "op monitor interval=\(advised.milliseconds / 1000)s")
         }
         return warnings

@@ -20,14 +20,14 @@ extension AgentReference {
 /// - Source: Pacemaker Remote, "Remote Nodes"; the names, defaults and times of Pacemaker 2.1.5.
 let remoteConnectionMetadata = """
     <resource-agent name="remote"><version>1.0</version>
-    <shortdesc lang="en">A node that runs services without being a member</shortdesc>
+    <shortdesc lang="en">Connection to a Pacemaker Remote node</shortdesc>
     <parameters>
-    <parameter name="server"><shortdesc lang="en">Its address</shortdesc>
-    <longdesc lang="en">The name of the resource unless given</longdesc><content type="string"/></parameter>
-    <parameter name="port"><shortdesc lang="en">Where pacemaker-remoted listens there (TCP)</shortdesc>
+    <parameter name="server"><shortdesc lang="en">Host name or address of the remote node</shortdesc>
+    <longdesc lang="en">Defaults to the ID of the resource</longdesc><content type="string"/></parameter>
+    <parameter name="port"><shortdesc lang="en">TCP port on which pacemaker-remoted listens</shortdesc>
     <content type="integer" default="3121"/></parameter>
     <parameter name="reconnect_interval" reloadable="1">
-    <shortdesc lang="en">How often a node that was lost is tried again; 0: until the connection is cleaned up, not at all</shortdesc>
+    <shortdesc lang="en">Interval between attempts to reconnect to a lost node; 0 disables them until the resource is cleaned up</shortdesc>
     <content type="string" default="0"/></parameter>
     </parameters>
     <actions>

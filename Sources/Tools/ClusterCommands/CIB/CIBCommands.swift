@@ -4,16 +4,17 @@ internal import XMLTree
 
 /// `cib …`: the document itself, as XML.
 let cibLevel = CommandLevel(
-    "cib", [], "The cluster's document: query, change, or try changes on a copy",
+    "cib", [], "Query or change the CIB as XML, and manage shadow CIBs",
     shadowCommands + [
         Command(
-            "query", ["show"], "Print the CIB, a section, or what an XPath expression selects",
+            "query", ["show"], "Print the CIB, a section, or the matches of an XPath",
             options: [
-                scopeOption, CommandOption("xpath", "A", value: "XPATH", "Elements that the expression selects"),
+                scopeOption, CommandOption("xpath", "A", value: "XPATH", "Select elements with an XPath expression"),
             ],
             run: queryCIB),
         Command(
-            "replace", "Replace the CIB, or an element of the same name and id", options: changeOptions, words: [.file]
+            "replace", "Replace the CIB, or the element with the same name and ID", options: changeOptions,
+            words: [.file]
         ) {
             try replace($0, $1)
         },
@@ -21,53 +22,56 @@ let cibLevel = CommandLevel(
             try change($0, $1) { element, scope, _ in .create(element, in: scope) }
         },
         Command(
-            "modify", "Merge an element into the one of the same name and id",
-            options: changeOptions + [CommandOption("allow-create", "c", "Add it when it is not there")], words: [.file]
+            "modify", "Merge XML into the element with the same name and ID",
+            options: changeOptions + [CommandOption("allow-create", "c", "Create the element if it does not exist")],
+            words: [.file]
         ) {
             try change($0, $1) { element, scope, creates in .modify(element, in: scope, allowsCreation: creates) }
         },
         Command(
-            "delete", "Delete an element, or a copy", usage: ["[FILE]", "COPY"],
+            "delete", "Delete an element or a shadow CIB", usage: ["[FILE]", "SHADOW"],
             options: changeOptions + [
-                CommandOption("xpath", "A", value: "XPATH", "The first element that the expression selects"),
-                CommandOption("all", "All of them"),
+                CommandOption("xpath", "A", value: "XPATH", "Delete the first element that matches"),
+                CommandOption("all", "With --xpath, delete all matching elements"),
             ], words: [.file], run: deleteFromCIB),
-        Command("erase", "Empty configuration and status") { session, _ in
-            try confirm(session, "This removes the whole configuration.")
+        Command("erase", "Erase the configuration and the status section") { session, _ in
+            try confirm(session, "This will erase the entire configuration.")
             try session.store(.erase, consequences: .told)
         },
-        Command("bump", "Raise the epoch, change nothing else") { session, _ in
+        Command("bump", "Increment the epoch without changing anything else") { session, _ in
             _ = try session.connection().change([.bump], expecting: nil)
         },
         Command(
-            "upgrade", "Bring the CIB to a newer schema", usage: ["[SCHEMA]"],
+            "upgrade", "Upgrade the CIB to a newer schema", usage: ["[SCHEMA]"],
             details:
-                "Without SCHEMA: to the one that a new CIB is written in. What the new schema lacks is rewritten or dropped."
+                "SCHEMA defaults to the schema used for new CIBs. Settings that it does not support are converted or dropped."
         ) { session, arguments in
             _ = try session.connection().change([.upgrade(to: arguments.word(0))], expecting: nil)
         },
-        Command("verify", "Check the CIB, or a file", usage: ["[FILE]"], words: [.file], run: verifyCIB),
         Command(
-            "diff", "Print what a copy changes, or the difference of two CIB files as a patch",
-            usage: ["[COPY]", "OLD NEW"], words: [.copy, .file], run: diffCIB),
+            "verify", "Check the live CIB or a CIB file for errors", usage: ["[FILE]"], words: [.file], run: verifyCIB),
+        Command(
+            "diff", "Show the changes in a shadow CIB, or compare two CIB files",
+            usage: ["[SHADOW]", "OLD NEW"], words: [.copy, .file], run: diffCIB),
         Command(
             "patch", "Apply a patch", usage: ["[FILE]"],
             options: [
-                CommandOption("xml-text", "X", value: "XML", "The patch"),
-                CommandOption("xml-file", "x", value: "FILE", "A file with the patch; - is standard input"),
+                CommandOption("xml-text", "X", value: "XML", "Use this XML as the patch"),
+                CommandOption("xml-file", "x", value: "FILE", "Read the patch from FILE (- for standard input)"),
             ], words: [.file],
             run: patchCIB),
-        Command("md5", ["digest"], "Print the digest of the configuration as stored") { session, _ in
+        Command("md5", ["digest"], "Print the on-disk digest of the CIB") { session, _ in
             session.console.print(storageDigest(of: try session.connection().document().root))
         },
     ])
 
 private let scopeOption = CommandOption(
-    "scope", "o", value: "SECTION", choices: CIBSection.allCases.map(\.rawValue), "Only this section")
+    "scope", "o", value: "SECTION", choices: CIBSection.allCases.map(\.rawValue),
+    "Limit the command to this CIB section")
 
 private let changeOptions = [
-    scopeOption, CommandOption("xml-text", "X", value: "XML", "The element"),
-    CommandOption("xml-file", "x", value: "FILE", "A file with the element; - is standard input"),
+    scopeOption, CommandOption("xml-text", "X", value: "XML", "Use this XML as the element"),
+    CommandOption("xml-file", "x", value: "FILE", "Read the element from FILE (- for standard input)"),
 ]
 
 private func scope(_ arguments: Arguments) -> CIBScope {
@@ -77,7 +81,7 @@ private func scope(_ arguments: Arguments) -> CIBScope {
 private func queryCIB(_ session: Session, _ arguments: Arguments) throws {
     if let xpath = arguments.value("xpath") {
         let elements = try session.connection().query(xpath: xpath)
-        guard !elements.isEmpty else { throw CommandFailure.noSuchObject("nothing matches \(xpath)") }
+        guard !elements.isEmpty else { throw CommandFailure.noSuchObject("no CIB element matches \(xpath)") }
         for element in elements { session.console.write(element.formatted()) }
         return
     }
@@ -126,7 +130,7 @@ private func replace(_ session: Session, _ arguments: Arguments) throws {
         throw CommandFailure(
             error.code, error.message,
             advice:
-                "To bring back its configuration all the same: cibadmin --replace --scope configuration --xml-file FILE"
+                "To restore only its configuration section, run: cibadmin --replace --scope configuration --xml-file FILE"
         )
     }
 }

@@ -69,15 +69,16 @@ extension Session {
             guard copy.isTraceable || !copy.hasMovedOn else {
                 throw CommandFailure(
                     .outdated,
-                    "\(name) was not made from the cluster's configuration as it is now, so it may undo changes",
+                    "shadow CIB \(name) is not based on the current live configuration, so committing it may revert other changes",
                     advice:
-                        "See what it would change: \(program) diff \(name). To do it: \(program) commit \(name) --force"
+                        "To review the differences, run: \(program) diff \(name). To commit it anyway, run: \(program) commit \(name) --force"
                 )
             }
             guard copy.conflicts.isEmpty else { throw conflict(copy, program) }
             do throws(CIBFailure) { draft.configuration = try copy.merged() } catch { throw conflict(copy, program) }
             if copy.hasMovedOn {
-                console.note("the cluster's configuration has changed since \(name) was copied; these changes are kept")
+                console.note(
+                    "the live configuration has changed since shadow CIB \(name) was created; those changes are kept")
             }
         }
         try commit(draft, consequences: .asked)
@@ -89,9 +90,9 @@ extension Session {
         let places = copy.conflicts.isEmpty ? "" : ": " + list(copy.conflicts, last: "and")
         return CommandFailure(
             .outdated,
-            "nothing was changed: since \(copy.name) was copied, the cluster's configuration was changed in the same place\(places)",
+            "nothing was changed: shadow CIB \(copy.name) conflicts with later changes to the live configuration\(places)",
             advice:
-                "\(program) reset \(copy.name) copies the present one anew; \(program) commit \(copy.name) --force "
-                + "puts the copy in its place, and what was changed there is lost.")
+                "To start over from the live configuration, run: \(program) reset \(copy.name). "
+                + "To overwrite all live changes, run: \(program) commit \(copy.name) --force")
     }
 }

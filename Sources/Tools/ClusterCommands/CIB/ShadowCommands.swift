@@ -8,52 +8,52 @@ internal import XMLTree
 /// `cib new`, `use`, `commit`, …: changes are tried on a copy, and committed or dropped.
 let shadowCommands: [Command] = [
     Command(
-        "new", "Copy the configuration, and work on the copy", usage: ["COPY [force] [empty]"],
+        "new", "Create a shadow CIB and switch to it", usage: ["SHADOW [force] [empty]"],
         details: """
-            What follows changes the copy only, until: cib commit.
+            A shadow CIB is a private copy of the CIB. Changes affect only the copy until you run "cib commit".
               cib new draft
               configure primitive web apache
               simulate -L
               cib commit
             """, words: [.anything, .choice(["force", "empty"])]
     ) { session, arguments in
-        guard let name = arguments.word(0) else { throw CommandFailure.usage("cib new: how is the copy called?") }
+        guard let name = arguments.word(0) else { throw CommandFailure.usage("cib new: no shadow CIB name specified") }
         let replaces = arguments.words.contains("force") || session.options.forces
         let isEmpty = arguments.words.contains("empty")
         try session.makeShadow(name, of: isEmpty ? CIBDocument() : nil, replacing: replaces)
-        session.console.note("\(name) is \(isEmpty ? "an empty configuration" : "a copy of the configuration")")
+        session.console.note("created shadow CIB \(name) \(isEmpty ? "with an empty" : "from the live") configuration")
         try use(name, session)
     },
-    Command("use", "Work on a copy, or again on the cluster (live)", usage: ["[COPY|live]"], words: [.copy]) {
+    Command("use", "Switch to a shadow CIB or back to the live CIB", usage: ["[SHADOW|live]"], words: [.copy]) {
         session, arguments in try use(arguments.word(0) ?? "live", session)
     },
     Command(
-        "commit", "Bring the changes made on a copy to the cluster", usage: ["[COPY] [force]"],
+        "commit", "Apply the changes in a shadow CIB to the cluster", usage: ["[SHADOW] [force]"],
         details: """
-            What others have changed in the cluster meanwhile stays. When they changed the same, nothing is done; with force
-            the cluster then gets the configuration of the copy as it is.
+            Changes made to the live CIB in the meantime are kept. If both changed the same element, the commit fails.
+            With "force", the shadow CIB replaces the live configuration entirely.
             """, words: [.copy, .choice(["force"])]
     ) { session, arguments in
         if arguments.words.contains("force") { session.options.forces = true }
         let name = try shadowInUse(arguments.words.first { $0 != "force" }, session)
         try session.commitCopy(name)
-        session.console.note("the cluster has the changes of \(name)")
+        session.console.note("committed shadow CIB \(name) to the cluster")
     },
-    Command("reset", "Copy the cluster's configuration again", usage: ["COPY"], words: [.copy]) {
+    Command("reset", "Reset a shadow CIB to the live configuration", usage: ["SHADOW"], words: [.copy]) {
         session, arguments in
         let name = try shadowInUse(arguments.word(0), session)
         _ = try session.shadows.file(of: name)
         try session.makeShadow(name, replacing: true)
-        session.console.note("\(name) is a copy of the configuration as it is now")
+        session.console.note("reset shadow CIB \(name) to the live configuration")
     },
-    Command("list", "List the copies") { session, _ in
+    Command("list", "List shadow CIBs") { session, _ in
         for name in session.shadows.names { session.console.print(name) }
     },
     Command(
-        "import", "Make a copy from a file, such as an input of the scheduler", usage: ["FILE|NUMBER [COPY]"],
+        "import", "Create a shadow CIB from a file or a saved scheduler input", usage: ["FILE|NUMBER [SHADOW]"],
         words: [.file, .anything]
     ) { session, arguments in
-        guard let word = arguments.word(0) else { throw CommandFailure.usage("cib import: which file?") }
+        guard let word = arguments.word(0) else { throw CommandFailure.usage("cib import: no file specified") }
         // The scheduler's inputs are known by number and name.
         let inputs = fileExists(word) ? [] : savedInputs(in: NodeDirectory(root: session.root).schedulerInputs)
         let path = inputs.last { String($0.number) == word || $0.path.contains("/\(word).") }?.path ?? word
@@ -70,7 +70,9 @@ let shadowCommands: [Command] = [
 /// Makes a copy, or the cluster, what the commands that follow work on.
 private func use(_ name: String, _ session: Session) throws(CommandFailure) {
     guard session.draft?.isChanged != true else {
-        throw CommandFailure(.failure, "there are uncommitted changes", advice: "First: configure commit, or refresh.")
+        throw CommandFailure(
+            .failure, "there are uncommitted changes",
+            advice: "Run \"configure commit\" or \"configure refresh\" first.")
     }
     session.draft = nil
     guard name != "live" else {
@@ -79,7 +81,9 @@ private func use(_ name: String, _ session: Session) throws(CommandFailure) {
     }
     _ = try session.shadows.file(of: name)
     session.chosenPlace = .shadow(name)
-    if !session.isShell { session.console.note("for the commands that follow: CIB_shadow=\(name); export CIB_shadow") }
+    if !session.isShell {
+        session.console.note("to use it in later commands, run: CIB_shadow=\(name); export CIB_shadow")
+    }
 }
 
 /// The copy that is named, else the one in use.
@@ -88,17 +92,18 @@ private func shadowInUse(_ name: String?, _ session: Session) throws(CommandFail
     guard case .shadow(let name) = session.place else {
         let names = session.shadows.names
         throw .usage(
-            "which copy? None is in use",
+            "no shadow CIB was specified, and none is in use",
             advice: names.isEmpty
-                ? "\(session.programName) cib new NAME makes one."
-                : "Name it: " + list(names, last: "or"))
+                ? "To create one, run: \(session.programName) cib new NAME"
+                : "Specify one of: " + list(names, last: "or"))
     }
     return name
 }
 
 func deleteShadow(_ name: String, _ session: Session) throws(CommandFailure) {
     if session.place == .shadow(name), session.isShell {
-        throw CommandFailure(.failure, "\(name) is in use", advice: "First: cib use live")
+        throw CommandFailure(
+            .failure, "cannot delete shadow CIB \(name) while it is in use", advice: "Run \"cib use live\" first.")
     }
     try session.shadows.delete(name)
 }
@@ -109,7 +114,7 @@ func showShadowChanges(_ name: String?, _ session: Session) throws(CommandFailur
     session.console.write(copy.patch.text)
     if !copy.conflicts.isEmpty {
         session.console.warning(
-            "since \(copy.name) was copied, the cluster's configuration was changed in the same place: "
+            "shadow CIB \(copy.name) conflicts with later changes to the live configuration: "
                 + list(copy.conflicts, last: "and"))
     }
 }

@@ -24,8 +24,8 @@ struct ShadowCopies {
     func file(of name: String) throws(CommandFailure) -> String {
         guard has(name) else {
             throw .noSuchObject(
-                "there is no shadow configuration \"\(name)\" in \(folder.path)",
-                advice: "crm cib new \(name) makes one; unset CIB_shadow to talk to the cluster.")
+                "shadow CIB \"\(name)\" does not exist in \(folder.path)",
+                advice: "To create it, run: crm cib new \(name). To use the live CIB, run: unset CIB_shadow")
         }
         return folder.file(of: name)
     }
@@ -51,7 +51,7 @@ struct ShadowCopies {
     /// - Parameter origin: the cluster's document that it comes from; `nil` when it comes from elsewhere.
     func write(_ document: CIBDocument, to name: String, from origin: CIBDocument?) throws(CommandFailure) {
         guard !name.isEmpty, !name.contains("/") else {
-            throw .usage("\"\(name)\" cannot be the name of a shadow configuration")
+            throw .usage("\"\(name)\" is not a valid shadow CIB name")
         }
         try makeFolder(folder.path)
         try writeFile(folder.file(of: name), Array(document.root.formatted().utf8), mode: 0o640)
@@ -70,7 +70,7 @@ struct ShadowCopies {
 
     func delete(_ name: String) throws(CommandFailure) {
         guard unlink(folder.file(of: name)) == 0 || errno == ENOENT else {
-            throw CommandFailure(.cannotCreate, "\(folder.file(of: name)): cannot be removed: \(systemError())")
+            throw CommandFailure(.cannotCreate, "cannot remove \(folder.file(of: name)): \(systemError())")
         }
         unlink(originFile(of: name))
     }
@@ -96,8 +96,8 @@ extension Session {
     func makeShadow(_ name: String, of document: CIBDocument? = nil, replacing: Bool) throws(CommandFailure) {
         guard replacing || !shadows.has(name) else {
             throw CommandFailure(
-                .cannotCreate, "a shadow configuration \"\(name)\" exists already",
-                advice: "Say force to replace it.")
+                .cannotCreate, "shadow CIB \"\(name)\" already exists",
+                advice: "To replace it, use --force.")
         }
         if let document { return try shadows.write(document, to: name, from: nil) }
         let source = try clusterDocument()

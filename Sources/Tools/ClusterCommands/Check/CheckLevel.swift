@@ -7,17 +7,20 @@ internal import ToolReports
 
 /// `check …`: whether all is well, and would be.
 let checkLevel = CommandLevel(
-    "check", [], "Whether the services would survive the loss of a machine, a link or a fence device",
+    "check", [], "Check whether resources would survive a failure",
     [
         Command(
-            "survive", "Try the loss of each node, link and fence device on paper, and say which services would stop",
+            "survive", "Simulate the loss of each node, link and fence device",
             usage: ["[NODE …]"],
             details: """
-                Nothing happens to the cluster. Each node, and each link of corosync.conf, is taken away from the cluster as it is now, and
-                what the others would do is worked out to the end, as if every agent did its work. A fence device that is the only
-                one for a node is tried together with that node. The exit status is 0 when every service would survive the loss of any one
-                node or link.
-                """, options: [CommandOption("output-as", value: "FORMAT", choices: ["text", "json"], "text or json")],
+                This is a dry run: the cluster is not changed. Starting from the current state, it simulates the loss of
+                each node and of each link in corosync.conf, and reports which resources would stop, assuming that all
+                agents succeed. If a node has only one fence device, the loss of both together is also simulated. The
+                exit status is 0 if every resource would survive the loss of any single node or link.
+                """,
+            options: [
+                CommandOption("output-as", value: "FORMAT", choices: ["text", "json"], "Output format: text or json")
+            ],
             words: [.node], run: showSurvival)
     ])
 
@@ -28,7 +31,7 @@ private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
     let named = arguments.words.map { NodeName($0).spelling(among: trial.members) }
     for name in named where !trial.members.contains(name) {
         throw CommandFailure.noSuchObject(
-            "there is no node \"\(name)\" online", advice: suggestion(for: name, among: trial.members))
+            "\"\(name)\" is not an online cluster node", advice: suggestion(for: name, among: trial.members))
     }
     var losses = (named.isEmpty ? trial.members : named).map(Survival.Loss.node)
     if arguments.words.isEmpty {
@@ -54,8 +57,9 @@ private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
         session.console.print(JSON.array(documents).text)
     } else if present.status.summary.options.countsOnWatchdogs, let times = settings?.watchdogTimes {
         session.console.print(
-            "A node that only its watchdog can fence counts as fenced after \(times.shortestWait.timeText), or after "
-                + "stonith-watchdog-timeout if that is longer. Its resources are down for that time.")
+            "A node that relies on watchdog self-fencing is considered fenced after "
+                + "\(times.shortestWait.timeText), or after stonith-watchdog-timeout if that is longer. "
+                + "Its resources are down until then.")
     }
     guard isSafe else { throw ProgramEnd(status: ExitCode.failure.rawValue) }
 }

@@ -155,13 +155,13 @@ struct SurvivalTrial {
         let strongest = parts.first(where: \.isQuorate) ?? parts.max { $0.nodes.count < $1.nodes.count }
         guard let strongest, !survival.isSafe else { return survival }
         if !strongest.isQuorate, resetsWithoutQuorum || present.status.summary.options.quorumPolicy != "ignore" {
-            survival.obstacle = parts.count > 1 ? "no part has quorum" : "the others have no quorum"
+            survival.obstacle = parts.count > 1 ? "no partition has quorum" : "the remaining nodes have no quorum"
         } else if present.status.summary.options.isInMaintenance {
-            survival.obstacle = "the cluster is in maintenance"
+            survival.obstacle = "the cluster is in maintenance mode"
         } else if let node = strongest.dreaded.sorted().first {
             let failed = failedDevices.intersection(fencing.ways(toFence: node).joined()).sorted()
             survival.obstacle =
-                "nothing can switch \(node) off" + (failed.isEmpty ? "" : " (\(list(failed, last: "and")) failed)")
+                "no fence device can fence \(node)" + (failed.isEmpty ? "" : " (\(list(failed, last: "and")) failed)")
         }
         if survival.obstacle == nil { explain(&survival, strongest.input) }
         return survival

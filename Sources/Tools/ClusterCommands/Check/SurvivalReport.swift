@@ -9,20 +9,22 @@ struct SurvivalReport {
     func text(_ survival: Survival) -> String {
         let title: String
         switch survival.loss {
-        case .node(let node): title = console.styled("Without \(node)", .bold)
+        case .node(let node): title = console.styled("If \(node) fails,", .bold)
         case .link(let number, let parts):
-            let title = console.styled("Without link \(number)", .bold)
-            guard parts.count > 1 else { return "\(title) nothing changes: the nodes hear each other on another link." }
+            let title = console.styled("If link \(number) fails,", .bold)
+            guard parts.count > 1 else {
+                return "\(title) nothing changes: the nodes can still communicate over another link."
+            }
             return ([separation(title, parts, survival)] + details(survival)).joined(separator: "\n")
         case .device(let device, let node):
             title =
-                console.styled("Without fence device \(device)", .bold)
-                + " nothing can switch \(node) off: if it failed then,"
+                console.styled("If fence device \(device) fails,", .bold)
+                + " \(node) cannot be fenced. If \(node) then fails,"
         }
         guard !survival.isSafe else {
             let isIdle = survival.ends.allSatisfy(\.services.isEmpty)
             return
-                ([isIdle ? "\(title) nothing changes: no service runs." : "\(title) all services go on."]
+                ([isIdle ? "\(title) nothing changes: no resources are running." : "\(title) all resources survive."]
                 + details(survival))
                 .joined(separator: "\n")
         }
@@ -38,7 +40,7 @@ struct SurvivalReport {
 
     /// `these would stop`, or `all services would`.
     private func subject(_ survival: Survival) -> String {
-        losesAll(survival) ? "all services would stop" : "these would stop"
+        losesAll(survival) ? "all resources would stop" : "these resources would stop"
     }
 
     private func losesAll(_ survival: Survival) -> Bool {
@@ -49,16 +51,17 @@ struct SurvivalReport {
         let lonely = parts.allSatisfy { $0.count == 1 }
         let sides =
             lonely
-            ? "no node hears another" : "\(list(parts.map { list($0, last: "and") }, last: "and")) lose each other"
+            ? "every node is isolated"
+            : "the cluster splits into \(list(parts.map { $0.joined(separator: "+") }, last: "and"))"
         if survival.ends.contains(where: { !$0.doubled.isEmpty }) {
-            return "\(title) \(sides), and these would run twice, which destroys data:"
+            return "\(title) \(sides), and these resources would run twice (split brain), which can corrupt data:"
         }
         guard survival.isSafe else {
             return "\(title) \(sides), and \(subject(survival))\(because(survival))\(losesAll(survival) ? "." : ":")"
         }
-        guard survival.ends.count > 1 else { return "\(title) \(sides), and all services go on." }
+        guard survival.ends.count > 1 else { return "\(title) \(sides), and all resources survive." }
         let winners = survival.ends.map { list($0.nodes, last: "and") }
-        return "\(title) \(sides): each switches the other off, and all services go on with the faster one, "
+        return "\(title) \(sides), and the partitions race to fence each other. All resources survive on the winner, "
             + "\(list(winners, last: "or"))."
     }
 

@@ -20,15 +20,15 @@ extension Session {
         var warnings = losses.map(\.services).uniqued.map { services in
             let nodes = losses.filter { $0.services == services }.map(\.node)
             return
-                "If \(list(nodes, last: "or")) fails, \(services) will run nowhere. Why: \(programName) check survive"
+                "If \(list(nodes, last: "or")) fails, \(services) cannot run anywhere. For details, run: \(programName) check survive"
         }
         guard !present.status.summary.options.isFencingEnabled else { return warnings }
         let doubled = lostLinks(among: trial.members, settings).flatMap { trial.survival(of: $0).ends }.flatMap(
             \.doubled)
         if !doubled.isEmpty {
             warnings.append(
-                "If the network fails, \(groups.sentence(doubled.map(\.title).uniqued)) will run twice: fencing is switched off. To set it "
-                    + "up: \(programName) fencing setup")
+                "Fencing is disabled, so if the network fails, \(groups.sentence(doubled.map(\.title).uniqued)) will "
+                    + "run twice (split brain). To set up fencing, run: \(programName) fencing setup")
         }
         return warnings
     }
@@ -36,5 +36,5 @@ extension Session {
 
 extension Survival.Service {
     /// Its other instances may well go on.
-    fileprivate var title: String { isPromoted ? "the promoted \(name)" : name }
+    fileprivate var title: String { isPromoted ? "the promoted instance of \(name)" : name }
 }

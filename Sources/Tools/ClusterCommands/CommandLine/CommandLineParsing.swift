@@ -51,7 +51,7 @@ private func takeLongOption(
         return
     }
     guard let value = attached ?? nextValue(of: option, from: &rest) else {
-        throw .usage("\(command.name): option --\(name) needs a value: \(option.value ?? "")")
+        throw .usage("\(command.name): option --\(name) requires a value: \(option.value ?? "")")
     }
     try set(option, to: value, command, in: &arguments)
 }
@@ -69,7 +69,7 @@ private func takeShortOptions(
             continue
         }
         guard let value = letters.isEmpty ? nextValue(of: option, from: &rest) : String(letters) else {
-            throw .usage("\(command.name): option -\(letter) needs a value: \(option.value ?? "")")
+            throw .usage("\(command.name): option -\(letter) requires a value: \(option.value ?? "")")
         }
         try set(option, to: value, command, in: &arguments)
         return
@@ -86,7 +86,7 @@ private func set(
 ) throws(CommandFailure) {
     guard option.choices.isEmpty || option.choices.contains(value) else {
         throw .usage(
-            "\(command.name): --\(option.long) is \"\(value)\", expected \(list(option.choices, last: "or"))",
+            "\(command.name): invalid value \"\(value)\" for --\(option.long), expected \(list(option.choices, last: "or"))",
             advice: suggestion(for: value, among: option.choices))
     }
     arguments.set(option.long, value)

@@ -22,9 +22,9 @@ extension Session {
 
 /// `stop`: ends this node's part in the cluster.
 private let stopCommand = Command(
-    "stop-node", [], "Stop this node cleanly: resources move away first, then the daemon ends"
+    "stop-node", [], "Move resources off this node, then stop its daemon"
 ) { session, _ in
-    try session.requireCluster(for: "a shutdown")
-    try confirm(session, "The resources of this node move away, then its daemon ends.")
+    try session.requireCluster(for: "stopping a node")
+    try confirm(session, "Resources will be moved off this node, and its daemon will stop.")
     try session.connection().shutDown()
 }

@@ -6,13 +6,13 @@ internal import XMLTree
 let completionCommand = Command(
     "completion", "Print a completion script for bash, zsh or fish", usage: ["{bash|zsh|fish}"],
     details: """
-        An installation has these scripts in place already. Elsewhere:
+        The packages already install these scripts. To load one manually:
 
         bash:  source <(lockstep completion bash)
         zsh:   source <(lockstep completion zsh)
         fish:  lockstep completion fish | source
 
-        The script is for the name that printed it: crm completion bash for crm.
+        The script applies to the command name that printed it. For crm, use "crm completion bash".
         """,
     words: [.choice(["bash", "zsh", "fish"])]
 ) { session, arguments in
@@ -22,19 +22,20 @@ let completionCommand = Command(
     case "fish": session.console.write(fishScript(session.programName))
     case let shell:
         throw CommandFailure.usage(
-            "completion: \(shell.map { "\"\($0)\"" } ?? "which shell?"), expected bash, zsh or fish")
+            "completion: \(shell.map { "unsupported shell \"\($0)\"" } ?? "no shell specified"), expected bash, zsh or fish"
+        )
     }
 }
 
 /// `__complete WORD …`: what may stand where the last word is; a line each.
 let completeCommand = Command(
-    "__complete", "Print what may come next", takesRawWords: true
+    "__complete", "Print completions for a partial command line", takesRawWords: true
 ) { session, arguments in
     for candidate in completions(arguments.words, session) { session.console.print(candidate) }
 }
 
 /// `__names`: the incumbents' programs that this one answers for, each with its folder, for the installation.
-let namesCommand = Command("__names", "Print the names that this program answers to") { session, _ in
+let namesCommand = Command("__names", "Print the command names that this program provides") { session, _ in
     for tool in IncumbentTool.allCases { session.console.print(tool.folder.rawValue + "/" + tool.rawValue) }
 }
 
@@ -110,7 +111,7 @@ private func bashScript(_ name: String) -> String {
     _lockstep_complete() {
         local IFS=$'\\n' word="${COMP_WORDS[COMP_CWORD]}"
         local line="${COMP_LINE:0:COMP_POINT}"
-        # Colons and = end words in bash, yet ours have them: complete the whole word, return what follows.
+        # Bash splits words at : and =, so complete the whole word and return only the part after them.
         local -a words=()
         IFS=$' \\t' read -r -a words <<<"$line"
         [[ "$line" == *[[:space:]] ]] && words+=("")
@@ -140,7 +141,7 @@ private func zshScript(_ name: String) -> String {
         if (( $#open )); then compadd -S '' -a open; fi
         if (( $#found )); then compadd -a found; fi
     }
-    # In a folder of completions this file is the function itself; else it is read when the shell starts.
+    # In a completion directory this file is the function body; otherwise it is sourced at shell startup.
     if [[ "${funcstack[1]}" == _\(name) ]]; then
         _\(name) "$@"
     else

@@ -3,16 +3,17 @@ internal import ClusterTypes
 
 /// The options that every command understands, after the program's name or after the command.
 let globalOptions: [CommandOption] = [
-    CommandOption("root", value: "DIR", "The node's directory, as lockstepd --root (else LOCKSTEP_ROOT, else /)"),
+    CommandOption("root", value: "DIR", "Node root directory, as for lockstepd --root (default: LOCKSTEP_ROOT, or /)"),
     CommandOption(
-        "file", value: "FILE", "Work on a CIB in a file (else CIB_shadow, CIB_file, the cluster)"),
-    CommandOption("wait", "w", "Return when the cluster has settled"),
-    CommandOption("timeout", value: "SECONDS", "How long --wait waits (60)"),
-    CommandOption("confirm-within", value: "TIME", "Take the change back after that, unless it is confirmed"),
-    CommandOption("force", "F", "Do it in spite of warnings"),
+        "file", value: "FILE", "Use a CIB file (default: CIB_shadow, CIB_file, or the live cluster)"),
+    CommandOption("wait", "w", "Wait until the cluster has settled"),
+    CommandOption("timeout", value: "SECONDS", "Time limit for --wait (default: 60)"),
+    CommandOption("confirm-within", value: "TIME", "Roll the change back unless it is confirmed in time"),
+    CommandOption("force", "F", "Proceed despite warnings"),
     CommandOption(
-        "colour", value: "WHEN", choices: ["auto", "always", "never"], "Colours: auto is on a terminal only"),
-    CommandOption("help", "h", "Explain the command"),
+        "colour", value: "WHEN", choices: ["auto", "always", "never"],
+        "Use colour: always, never or auto (on a terminal)"),
+    CommandOption("help", "h", "Show help for the command"),
 ]
 
 /// What the global options say.
@@ -45,7 +46,7 @@ package struct GlobalOptions: Sendable, Equatable {
     private static func seconds(_ option: String, _ arguments: Arguments) throws(CommandFailure) -> Int? {
         guard let text = arguments.value(option) else { return nil }
         guard let time = Duration(timeText: text), (.seconds(1) ... .seconds(86_400)).contains(time) else {
-            throw .usage("--\(option) is \"\(text)\", expected a time from 1s to 24h")
+            throw .usage("invalid value \"\(text)\" for --\(option), expected a time from 1s to 24h")
         }
         return Int(time.components.seconds)
     }

@@ -2,11 +2,11 @@
 package let lockstepVersion = "0.1.0"
 
 /// What the program is for.
-let programSummary = "high availability for services"
+let programSummary = "high availability for Linux services"
 
 /// `help [TOPIC …]`.
 let helpCommand = Command(
-    "help", ["?"], "Explain the commands", usage: ["[COMMAND]"], words: [.choice([])]
+    "help", ["?"], "Show help for a command", usage: ["[COMMAND]"], words: [.choice([])]
 ) { session, arguments in
     session.console.write(try helpText(arguments.words, session))
 }
@@ -34,7 +34,7 @@ func helpText(_ words: [String], _ session: Session) throws(CommandFailure) -> S
             return help(for: command, subject: level.name + " " + command.name, session)
         }
     }
-    throw .usage("there is no help on \"\(first)\"", advice: suggestion(for: first, among: session.topLevelWords))
+    throw .usage("no help is available for \"\(first)\"", advice: suggestion(for: first, among: session.topLevelWords))
 }
 
 func overview(_ session: Session) -> String {
@@ -47,10 +47,11 @@ func overview(_ session: Session) -> String {
         + session.hosted.map { ($0.name, $0.summary) }
     for (name, summary) in entries { text += session.console.entry(name, 14, summary) }
     text += "\n\(style("Options:"))\n" + optionLines(globalOptions, session.console)
-    text += session.console.entry("-f FILE", 26, "Run the commands in FILE (or work on FILE, when it is a CIB)")
+    text += session.console.entry(
+        "-f FILE", 26, "Run the commands in FILE (or use FILE as the CIB, if it contains XML)")
     text += session.console.entry("--version", 26, "Show the version")
-    text += "\nWithout a command it reads commands, a line each, until \"quit\".\n"
-    text += "\(session.programName) help COMMAND explains a command; every command takes --help.\n"
+    text += "\nWith no command, starts an interactive shell; type \"quit\" to leave it.\n"
+    text += "For details, run \"\(session.programName) help COMMAND\" or add --help to any command.\n"
     return text
 }
 
@@ -64,10 +65,10 @@ func help(for words: [String], in level: CommandLevel, _ session: Session) -> St
     var text = console.styled(summary, .bold) + "\n\n"
     for command in level.commands { text += session.console.entry(command.name, 18, command.summary) }
     if !level.elsewhere.isEmpty {
-        text += "\nNot here; typed all the same, these say what to do instead:\n"
+        text += "\nUnsupported crmsh commands (run one to see the alternative):\n"
         text += session.console.entry("", 0, level.elsewhere.keys.sorted().joined(separator: " "))
     }
-    return text + "\n\(session.programName) help \(level.name) COMMAND explains a command.\n"
+    return text + "\nFor details, run: \(session.programName) help \(level.name) COMMAND\n"
 }
 
 func help(for command: Command, subject: String, _ session: Session) -> String {
@@ -79,7 +80,7 @@ func help(for command: Command, subject: String, _ session: Session) -> String {
         let line = trimmedEnd("  \(session.programName) \(subject) \(usage)")
         text += (console.isTerminal ? wrapped(line, to: console.width, hanging: 6) : line) + "\n"
     }
-    if !command.aliases.isEmpty { text += "\nAlso: \(command.aliases.joined(separator: ", "))\n" }
+    if !command.aliases.isEmpty { text += "\nAliases: \(command.aliases.joined(separator: ", "))\n" }
     let details = command.details(as: session)
     if !details.isEmpty { text += "\n" + (console.isTerminal ? reflowed(details, to: console.width) : details) + "\n" }
     if !command.options.isEmpty { text += "\n\(style("Options:"))\n" + optionLines(command.options, session.console) }

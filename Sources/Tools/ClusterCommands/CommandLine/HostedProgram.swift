@@ -65,7 +65,7 @@ extension Session {
     /// Runs `crm_simulate` on the session's CIB.
     func simulate(_ options: [String]) throws {
         guard let program = hosted.first(where: { $0.tool == .crmSimulate }) else {
-            throw CommandFailure(.notInstalled, "there is no simulation here")
+            throw CommandFailure(.notInstalled, "crm_simulate is not available in this program")
         }
         try program.run(options[...], self)
     }

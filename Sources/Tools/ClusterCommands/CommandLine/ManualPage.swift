@@ -86,7 +86,7 @@ struct ManualPage {
 }
 
 /// `__man [NAME]`: a page for the installation. With a name it is that of the program whose help comes on standard input.
-let manualCommand = Command("__man", "Print a page of the manual", words: [.anything]) { session, arguments in
+let manualCommand = Command("__man", "Print a manual page", words: [.anything]) { session, arguments in
     guard let name = arguments.word(0) else { return session.console.write(manual(session)) }
     var lines: [String] = []
     while let line = session.console.readLine() { lines.append(line) }
@@ -96,7 +96,7 @@ let manualCommand = Command("__man", "Print a page of the manual", words: [.anyt
         session.hosted.first { $0.answers(to: name) }?.summary ?? incumbentPrograms.first { $0.name == name }?.summary
         ?? sentence
     guard let summary, !lines.isEmpty else {
-        throw CommandFailure.usage("__man \(name): expected the help of that program on standard input")
+        throw CommandFailure.usage("__man \(name): expected the program's help text on standard input")
     }
     var page = ManualPage(name, summary)
     page.section("Description")
@@ -135,7 +135,7 @@ extension ManualPage {
         part(subject)
         paragraph(command.summary + ".")
         example(command.usage.map { "\(session.programName) \(subject) \($0)" })
-        if !command.aliases.isEmpty { paragraph("Also: " + command.aliases.joined(separator: ", ")) }
+        if !command.aliases.isEmpty { paragraph("Aliases: " + command.aliases.joined(separator: ", ")) }
         help(command.details(as: session).split(separator: "\n", omittingEmptySubsequences: false).map(String.init))
         for option in command.options { entry(option.form, option.summary) }
     }

@@ -103,7 +103,7 @@ func runWords(_ words: [String], _ session: Session) throws {
     } else if let program = incumbentPrograms.first(where: { $0.name == first }) {
         throw ProgramEnd(status: runIncumbentProgram(program, Array(words.dropFirst()), session))
     } else if let advice = elsewhere[first] {
-        throw CommandFailure(.unavailable, "there is no command \"\(first)\" here", advice: advice)
+        throw CommandFailure(.unavailable, "the crmsh command \"\(first)\" is not supported", advice: advice)
     } else {
         let homes = commandLevels.filter { $0.command(first) != nil }.map {
             "\(session.programName) \($0.name) \(first)"
@@ -112,7 +112,7 @@ func runWords(_ words: [String], _ session: Session) throws {
             "unknown command \"\(first)\"",
             advice: homes.isEmpty
                 ? suggestion(for: first, among: session.topLevelWords)
-                    ?? "\(session.programName) help lists the commands."
+                    ?? "To list the commands, run: \(session.programName) help"
                 : "Did you mean \(list(homes.map { "\"\($0)\"" }, last: "or"))?")
     }
 }
@@ -124,7 +124,8 @@ func run(_ words: ArraySlice<String>, in level: CommandLevel, _ session: Session
     }
     guard let command = level.command(first) else {
         if let advice = level.elsewhere[first] {
-            throw CommandFailure(.unavailable, "there is no command \"\(level.name) \(first)\" here", advice: advice)
+            throw CommandFailure(
+                .unavailable, "the crmsh command \"\(level.name) \(first)\" is not supported", advice: advice)
         }
         // `configure cib new`, `configure ra info`: a level may be named in another one.
         if let other = commandLevels.first(where: { $0.answers(to: first) }), words.count > 1 {
@@ -134,7 +135,7 @@ func run(_ words: ArraySlice<String>, in level: CommandLevel, _ session: Session
         throw CommandFailure.usage(
             "\(level.name): unknown command \"\(first)\"",
             advice: suggestion(for: first, among: known)
-                ?? "\(session.programName) help \(level.name) lists the commands.")
+                ?? "To list the commands, run: \(session.programName) help \(level.name)")
     }
     try run(command, words.dropFirst(), session, subject: level.name + " " + command.name)
 }
@@ -144,7 +145,7 @@ private func run(_ command: Command, _ words: ArraySlice<String>, _ session: Ses
     do { arguments = try parseArguments(words, for: command) } catch {
         throw CommandFailure(
             error.code, error.message,
-            advice: error.advice ?? "\(session.programName) help \(subject) explains the command.")
+            advice: error.advice ?? "For usage, run: \(session.programName) help \(subject)")
     }
     if arguments.has("help") { return session.console.write(help(for: command, subject: subject, session)) }
     let before = session.options
@@ -154,6 +155,8 @@ private func run(_ command: Command, _ words: ArraySlice<String>, _ session: Ses
     try session.options.take(arguments)
     try command.run(session, arguments)
     if session.options.trialLimit != nil, !session.hasTrial, !session.isShell {
-        session.once("nothing was changed that --confirm-within could take back", session.console.warning)
+        session.once(
+            "--confirm-within had no effect: the command made no change that can be rolled back",
+            session.console.warning)
     }
 }

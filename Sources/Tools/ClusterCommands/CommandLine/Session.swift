@@ -100,7 +100,7 @@ package struct Facilities {
         pause: @escaping (Duration) -> Void, hostName: String,
         observeMessaging: @escaping (String?) throws(CommandFailure) -> MessagingSnapshot = {
             _ throws(CommandFailure) in
-            throw CommandFailure(.disconnected, "there is no messaging here")
+            throw CommandFailure(.disconnected, "the messaging layer is not available")
         },
         endWaiting: @escaping (String?) throws(CommandFailure) -> Void = { _ in },
         supervise: @escaping (SupervisionOrder) -> Int32 = { _ in ExitCode.unavailable.rawValue },
@@ -238,11 +238,11 @@ extension Session {
         }
         if console.isTerminal {
             for error in errors { console.error(error) }
-            if console.confirms("Do you want to commit it all the same?") { return }
+            if console.confirms("Do you still want to commit?") { return }
             throw CommandFailure(.configuration, "nothing was changed")
         }
         throw CommandFailure(
             .configuration, errors.joined(separator: "\n"),
-            advice: "Nothing was changed. To do it in spite of this, repeat with --force.")
+            advice: "Nothing was changed. To apply the change anyway, use --force.")
     }
 }

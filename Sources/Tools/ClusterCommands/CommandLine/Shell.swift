@@ -59,7 +59,7 @@ extension CommandFailure {
     /// The same with its place in a script, and with what the script's end costs.
     fileprivate func inScript(_ place: String, _ session: Session) -> CommandFailure {
         let isLost = session.draft?.isChanged == true
-        let loss = isLost ? "What was changed before and not committed is not stored." : nil
+        let loss = isLost ? "Earlier uncommitted changes were discarded." : nil
         let words = [advice, loss].compactMap { $0 }
         return CommandFailure(
             code, "\(place): \(message)", advice: words.isEmpty ? nil : words.joined(separator: "\n"))
@@ -165,13 +165,14 @@ struct Shell {
             if session.console.confirms("There are uncommitted changes. Commit them?") {
                 try session.commit(draft, consequences: .asked)
             } else {
-                session.console.note("the changes are dropped")
+                session.console.note("the changes were discarded")
             }
             session.draft = nil
         } else {
             session.draft = nil
             throw CommandFailure(
-                .failure, "the changes were not committed", advice: "End the batch with the line: commit")
+                .failure, "the changes were not committed",
+                advice: "To apply them, end the batch with a \"commit\" line.")
         }
     }
 

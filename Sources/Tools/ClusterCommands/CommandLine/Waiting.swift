@@ -40,6 +40,6 @@ extension Session {
         throw CommandFailure(
             .timeout,
             "the cluster did not settle within \(options.waitLimit) s: " + (activity?.progressText ?? ""),
-            advice: "The change itself was made. Look with: \(programName) status")
+            advice: "The change itself was applied. To check progress, run: \(programName) status")
     }
 }

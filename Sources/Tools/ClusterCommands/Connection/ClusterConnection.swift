@@ -89,29 +89,29 @@ extension ClusterConnection {
     }
 
     package func registerFencing(_ element: XMLElement) throws(CommandFailure) {
-        throw CommandFailure(.unavailable, "this is a file, and no cluster")
+        throw CommandFailure(.unavailable, "this command requires a running cluster, not a CIB file")
     }
 
     package func checkDevice(_ device: String, of node: String, from member: String) throws(CommandFailure) {
-        throw CommandFailure(.unavailable, "this is a file, and no cluster")
+        throw CommandFailure(.unavailable, "this command requires a running cluster, not a CIB file")
     }
 
     package func reportFailure(resource: String, node: String) throws(CommandFailure) {
-        throw CommandFailure(.unavailable, "this is a file, and no cluster")
+        throw CommandFailure(.unavailable, "this command requires a running cluster, not a CIB file")
     }
 
     package func root() throws(CommandFailure) -> XMLElement { try document().root }
 
     package func setSecret(resource: String, parameter: String, value: String?) throws(CommandFailure) {
-        throw CommandFailure(.unavailable, "secrets are kept by the nodes of a running cluster")
+        throw CommandFailure(.unavailable, "managing secrets requires a running cluster, not a CIB file")
     }
 
     package func shareSecrets() throws(CommandFailure) {
-        throw CommandFailure(.unavailable, "secrets are kept by the nodes of a running cluster")
+        throw CommandFailure(.unavailable, "managing secrets requires a running cluster, not a CIB file")
     }
 
     package func changeFiles(_ change: ClusterFileChange) throws(CommandFailure) {
-        throw CommandFailure(.unavailable, "this is a file, and no cluster")
+        throw CommandFailure(.unavailable, "this command requires a running cluster, not a CIB file")
     }
 
     /// Fences a node at once, within `stonith-timeout`.

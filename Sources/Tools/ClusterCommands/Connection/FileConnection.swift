@@ -68,7 +68,7 @@ package final class FileConnection: ClusterConnection {
     package func activity() -> ClusterActivity? { nil }
 
     package func forget(_ history: HistoryKind, resource: String?, node: String?) throws(CommandFailure) {
-        throw notRunning("\(history.rawValue) of a resource")
+        throw notRunning("resource \(history.rawValue)")
     }
 
     package func fence(node: String, action: String, isTrial: Bool, timeout: Duration?, delay: Duration?)
@@ -77,15 +77,19 @@ package final class FileConnection: ClusterConnection {
         throw notRunning("fencing")
     }
 
-    package func forgetFencing(node: String?) throws(CommandFailure) { throw notRunning("the history of fencing") }
+    package func forgetFencing(node: String?) throws(CommandFailure) {
+        throw notRunning("clearing the fencing history")
+    }
 
-    package func confirmFenced(node: String) throws(CommandFailure) { throw notRunning("confirming a fencing") }
+    package func confirmFenced(node: String) throws(CommandFailure) {
+        throw notRunning("confirming that a node is down")
+    }
 
     package func setAttribute(
         node: String, name: String, value: String?, lifetime: AttributeLifetime, manner: AttributeManner
     ) throws(CommandFailure) {
         if manner.isPrivate || [.delay, .refresh].contains(manner.part) { return }  // Nothing that a CIB has.
-        if manner.isUtilization { throw notRunning("utilization that ends with the node") }
+        if manner.isUtilization { throw notRunning("setting transient utilization") }
         let state = try query(xpath: "/cib/status/node_state").first {
             NodeName(node).matches($0["uname"]) || $0.id == node
         }
@@ -103,9 +107,11 @@ package final class FileConnection: ClusterConnection {
             ], expecting: nil)
     }
 
-    package func shutDown() throws(CommandFailure) { throw notRunning("a shutdown") }
+    package func shutDown() throws(CommandFailure) { throw notRunning("stopping a node") }
 
-    package func followEvents(_ receive: (String) -> Bool) throws(CommandFailure) { throw notRunning("a timeline") }
+    package func followEvents(_ receive: (String) -> Bool) throws(CommandFailure) {
+        throw notRunning("following events")
+    }
 
     private func notRunning(_ what: String) -> CommandFailure { .notRunning(what, path) }
 }
@@ -114,8 +120,8 @@ extension CommandFailure {
     /// What only a cluster that runs can do was asked of a file.
     fileprivate static func notRunning(_ what: String, _ path: String) -> CommandFailure {
         CommandFailure(
-            .unavailable, "\(what) needs a running cluster, and this is the file \(path)",
-            advice: "Leave out --file, or unset CIB_file and CIB_shadow, to talk to the cluster.")
+            .unavailable, "\(what) requires a running cluster, but the CIB file \(path) is in use",
+            advice: "To use the live cluster, omit --file and unset CIB_file and CIB_shadow.")
     }
 }
 

@@ -38,7 +38,7 @@ package final class LiveConnection: ClusterConnection {
 
     private func elements(in text: [UInt8]) throws(CommandFailure) -> [XMLElement] {
         do { return try XMLElement(parsing: text).children } catch {
-            throw CommandFailure(.protocolError, "the answer to a query cannot be read: \(error)")
+            throw CommandFailure(.protocolError, "cannot parse the daemon's reply to a query: \(error)")
         }
     }
 
@@ -50,12 +50,14 @@ package final class LiveConnection: ClusterConnection {
             try client.change(edits, expectedVersion: version?.description)
         }
         guard let version = CIBVersion(answer.version) else {
-            throw CommandFailure(.protocolError, "the answer to a change has the version \"\(answer.version)\"")
+            throw CommandFailure(
+                .protocolError, "the daemon's reply contains an invalid CIB version \"\(answer.version)\"")
         }
         for disk in answer.failingDisks { warn(disk.warning) }
         if !answer.isLasting, answer.failingDisks.isEmpty {
             warn(
-                "the change is in effect, but not for certain: nodes that are missing are not known to be off, and it is lost if the cluster goes on from their CIB"
+                "the change is in effect but may be lost: some nodes are unreachable and not confirmed down, "
+                    + "and the cluster could later continue from their CIB"
             )
         }
         return version

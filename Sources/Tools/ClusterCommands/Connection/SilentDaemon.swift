@@ -22,10 +22,11 @@ struct SilentDaemon {
     var advice: String {
         guard isConfigured else {
             return
-                "This machine is no node of a cluster yet. To begin a new one: \(programName) cluster init. To join one, type here "
-                + "what this prints there: \(programName) cluster invite"
+                "This host is not part of a cluster yet. To create a cluster, run: \(programName) cluster init. "
+                + "To join one, run \"\(programName) cluster invite\" on a cluster node, then run the command it prints here."
         }
-        guard root == nil else { return "To start it: lockstepd --root \(root ?? "/")" }
-        return "To start it: \(programName) cluster start. Why it ended: journalctl -n 20 -u lockstepd"
+        guard root == nil else { return "To start it, run: lockstepd --root \(root ?? "/")" }
+        return
+            "To start it, run: \(programName) cluster start. To see why it stopped, run: journalctl -n 20 -u lockstepd"
     }
 }

@@ -46,7 +46,7 @@ extension Session {
         guard announcement == .asked else { return console.note(text) }
         console.warning(text)
         guard console.isTerminal, !options.forces else { return }
-        guard console.confirms("Go on?") else { throw CommandFailure(.failure, "nothing was changed") }
+        guard console.confirms("Continue?") else { throw CommandFailure(.failure, "nothing was changed") }
     }
 
     /// - Parameter namesStarts: whether what merely comes up is worth a phrase, too.

@@ -38,7 +38,7 @@ struct Consequences: Equatable {
         }
         phrases += Self.phrases(disturbed, groups) { $0.phrase($1) }
         if isHeldUp, let last = phrases.popLast() {
-            phrases.append(last + " as soon as there is a fence device or stonith-enabled is false")
+            phrases.append(last + " as soon as a fence device is configured or stonith-enabled is set to false")
         }
         // What is on its way somewhere may be sent elsewhere, or back.
         let kept = Set(coming)
@@ -48,7 +48,7 @@ struct Consequences: Equatable {
         }
         concerned.formUnion((disturbed + ended).map(\.resource))
         phrases += Self.phrases(ended.map(\.withoutOrigin), groups) { effect, names in
-            "calls \(names) back from the way to \(effect.to ?? ""), which may restart what is under way"
+            "cancels the pending placement of \(names) on \(effect.to ?? ""), which may cause a restart"
         }
     }
 
@@ -57,7 +57,7 @@ struct Consequences: Equatable {
         let others = resources.filter { !concerned.contains($0) }
         guard !others.isEmpty else { return }
         concerned.formUnion(others)
-        phrases.append("takes \(ResourceGroups().sentence(others)) out of the configuration while running")
+        phrases.append("removes \(ResourceGroups().sentence(others)) from the configuration while still running")
     }
 
     /// Letting a node in to its disks disturbs nobody.
@@ -111,7 +111,7 @@ private struct Effect: Hashable {
         case "move": "moves"
         case "migrate": "migrates"
         case "restart", "recover": to == nil || to == from ? "restarts" : "moves"
-        case "re-promote": "demotes and promotes again"
+        case "re-promote": "demotes and re-promotes"
         case "demote": "demotes"
         default: nil
         }

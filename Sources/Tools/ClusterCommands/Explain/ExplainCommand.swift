@@ -6,25 +6,26 @@ internal import ToolReports
 
 /// `explain`: why a resource is where it is, why not elsewhere, what would change that.
 let explainCommand = Command(
-    "explain", ["why"], "Say why a resource runs where it does, and what would change that",
+    "explain", ["why"], "Explain why a resource is placed where it is",
     usage: ["", "RESOURCE [--on NODE] [--why-not NODE]"],
     details: """
-        Without a resource: what the cluster is about to do, and the first reason for each.
-        With one: where it runs and why, why not on the other nodes (every part of every score), why it starts, moves or
-        stops now, and the smallest changes that would alter the decision. They are found by trying them on a copy.
+        Without RESOURCE, lists the actions that the cluster is about to take, with the main reason for each. With
+        RESOURCE, shows where it runs and why, its score on every node in detail, why it is starting, moving or
+        stopping, and the smallest changes that would alter the decision. These are found by simulation; the cluster is
+        not changed.
 
           explain web
-          explain web --why-not n2        what keeps it from n2, and what would bring it there
+          explain web --why-not n2        why it is not on n2, and how to change that
           explain web -x cib.xml          in a saved CIB
-          explain web --transition 12     as it was decided then (on the node that was controller)
-          explain web --at 03:15          the same for a moment
+          explain web --transition 12     in a past transition (run on the DC of that time)
+          explain web --at 03:15          at a given time
         """,
     options: [
-        CommandOption("on", value: "NODE", "Only what is, or will be, on this node"),
-        CommandOption("why-not", value: "NODE", "Why it is not on this node, and what would bring it there"),
+        CommandOption("on", value: "NODE", "Only instances that run or will run on NODE"),
+        CommandOption("why-not", value: "NODE", "Explain why it is not on NODE, and how to change that"),
     ] + documentOptions + [
-        CommandOption("output-as", value: "FORMAT", choices: ["text", "json"], "text or json"),
-        CommandOption("no-search", "Leave out the search for what would change it"),
+        CommandOption("output-as", value: "FORMAT", choices: ["text", "json"], "Output format: text or json"),
+        CommandOption("no-search", "Skip the search for changes that alter the decision"),
     ],
     words: [.resource], run: showExplanation)
 
@@ -40,13 +41,13 @@ private func showExplanation(_ session: Session, _ arguments: Arguments) throws 
     }
     guard let name = arguments.word(0) else {
         for option in ["on", "why-not"] where arguments.has(option) {
-            throw CommandFailure.usage("explain: --\(option) needs a resource")
+            throw CommandFailure.usage("explain: --\(option) requires a resource")
         }
         if !isJSON { for obstacle in obstacles { session.console.note(obstacle) } }
         return showChanges(session, input, isJSON: isJSON)
     }
     if let extra = arguments.word(1) {
-        throw CommandFailure.usage("explain: one resource at a time, also got \"\(extra)\"")
+        throw CommandFailure.usage("explain: unexpected argument \"\(extra)\"; specify only one resource")
     }
     var request = ExplanationRequest(
         name, on: arguments.value("on"), absentFrom: arguments.value("why-not"),
@@ -68,7 +69,7 @@ private func showChanges(_ session: Session, _ input: SchedulerInput, isJSON: Bo
     let (nodes, changes) = (explainNodes(input), explainChanges(input))
     if isJSON { return session.console.print(JSON.array(nodes.map(\.json) + changes.map(\.json)).text) }
     if nodes.isEmpty, changes.isEmpty {
-        return session.console.print("Nothing is to be done: every resource is where it should be.")
+        return session.console.print("No actions are pending: every resource is where it should be.")
     }
     for node in nodes { session.console.print(session.console.styled(node.node, .bold) + " " + node.sentence) }
     for change in changes {
@@ -92,7 +93,8 @@ func styled(_ console: Console, _ text: String, _ style: ExplanationStyle) -> St
 func outputFormat(_ arguments: Arguments, _ known: [String]) throws -> String {
     let format = arguments.value("output-as") ?? known[0]
     guard known.contains(format) else {
-        throw CommandFailure.usage("--output-as is \"\(format)\", expected \(known.joined(separator: " or "))")
+        throw CommandFailure.usage(
+            "invalid value \"\(format)\" for --output-as, expected \(known.joined(separator: " or "))")
     }
     return format
 }

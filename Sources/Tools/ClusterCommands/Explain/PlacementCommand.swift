@@ -5,24 +5,27 @@ internal import ToolReports
 
 /// `placement`: resources × nodes with scores.
 let placementCommand = Command(
-    "placement", ["scores"], "Show what each node is worth to each resource, and which one it gets",
+    "placement", ["scores"], "Show each resource's node scores and assigned node",
     usage: ["[RESOURCE] [--output-as FORMAT]"],
     details: """
-        One line a resource, one column a node. lockstep explain RESOURCE says what a score is made of.
+        Prints one row per resource and one column per node. To break a score down, use "lockstep explain RESOURCE".
 
           lockstep placement
           lockstep placement -x cib.xml --output-as=html >placement.html
         """,
     options: documentOptions + [
         CommandOption(
-            "output-as", value: "FORMAT", choices: ["text", "json", "svg", "html"], "text, json, svg or html")
+            "output-as", value: "FORMAT", choices: ["text", "json", "svg", "html"],
+            "Output format: text, json, svg or html")
     ],
     words: [.resource], run: showPlacement)
 
 private func showPlacement(_ session: Session, _ arguments: Arguments) throws {
     let format = try outputFormat(arguments, ["text", "json", "svg", "html"])
     let input = try schedulerInput(session, arguments)
-    if let extra = arguments.word(1) { throw CommandFailure.usage("placement: one resource, also got \"\(extra)\"") }
+    if let extra = arguments.word(1) {
+        throw CommandFailure.usage("placement: unexpected argument \"\(extra)\"; specify only one resource")
+    }
     let table: PlacementTable
     do { table = try PlacementTable(input, resource: arguments.word(0)) } catch {
         throw CommandFailure(
@@ -39,25 +42,27 @@ private func showPlacement(_ session: Session, _ arguments: Arguments) throws {
 
 /// `picture`: the transition graph as SVG.
 let pictureCommand = Command(
-    "picture", "Draw what the cluster is about to do: the transition graph as SVG, or for Graphviz",
+    "picture", "Draw the next transition graph as SVG or Graphviz DOT",
     usage: ["FILE.svg|FILE.dot [-x FILE|--transition N]"],
     details: """
-        A lane for each node, actions from left to right: each waits for those with an arrow to it. A browser shows the file;
-        pointing at a box tells the action's full name. In a large graph alike actions of a node are one box. A name that ends in
-        .dot or .gv gets the graph for Graphviz, as crm_simulate -D writes it.
+        Draws one lane per node, with actions from left to right; an action waits for all actions that point to it. Open
+        the file in a browser and hover over a box to see the action's full name. In large graphs, similar actions on a
+        node are merged into one box. If the file name ends in .dot or .gv, the output is in DOT format, as with
+        crm_simulate -D.
 
           picture next.svg
           picture - -x cib.xml >plan.svg
         """,
     options: documentOptions + [
-        CommandOption("all", "a", "Draw every action by itself, and those that execute nothing and only order others")
+        CommandOption("all", "a", "Draw every action separately, including pseudo-actions")
     ],
     words: [.file], run: drawTransition)
 
 private func drawTransition(_ session: Session, _ arguments: Arguments) throws {
     guard let path = arguments.word(0) else {
         throw CommandFailure.usage(
-            "picture: which file?", advice: "lockstep picture next.svg, or - for standard output")
+            "picture: no output file specified",
+            advice: "For example: lockstep picture next.svg. Use - for standard output.")
     }
     var input = try schedulerInput(session, arguments)
     if path.hasSuffix(".dot") || path.hasSuffix(".gv") {

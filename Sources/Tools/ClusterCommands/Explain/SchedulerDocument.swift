@@ -12,10 +12,10 @@ internal import XMLTree
 
 /// The options that say which document a schedule is made from.
 let documentOptions: [CommandOption] = [
-    CommandOption("xml-file", "x", value: "FILE", "A CIB in a file"),
-    CommandOption("live", "L", "The running cluster (the default), whatever CIB_file says"),
-    CommandOption("transition", value: "N", "A past transition, as this node decided it when it was controller"),
-    CommandOption("at", value: "TIME", "The last transition before then: 2h (ago), 20:14, 2026-12-23 20:14"),
+    CommandOption("xml-file", "x", value: "FILE", "Read the CIB from FILE"),
+    CommandOption("live", "L", "Use the live cluster (default), ignoring CIB_file"),
+    CommandOption("transition", value: "N", "Use past transition N, saved when this node was DC"),
+    CommandOption("at", value: "TIME", "Use the last transition before TIME: 2h (ago), 20:14, 2026-12-23 20:14"),
 ]
 
 /// The document and time that the options name: the running cluster's, a file's, or those of a past transition.
@@ -24,7 +24,7 @@ let documentOptions: [CommandOption] = [
 func schedulerInput(_ session: Session, _ arguments: Arguments) throws -> SchedulerInput {
     let sources = ["xml-file", "live", "transition", "at"].filter { arguments.has($0) }
     guard sources.count <= 1 else {
-        throw CommandFailure.usage("--\(sources.joined(separator: " and --")) exclude each other")
+        throw CommandFailure.usage("--\(sources.joined(separator: " and --")) are mutually exclusive")
     }
     var document: XMLElement
     if let path = arguments.value("xml-file") {
@@ -38,7 +38,7 @@ func schedulerInput(_ session: Session, _ arguments: Arguments) throws -> Schedu
         document = try session.currentDraft().edited
     }
     guard document.name == "cib" else {
-        throw CommandFailure(.dataError, "the document is a \"\(document.name)\" element, expected \"cib\"")
+        throw CommandFailure(.dataError, "the root element is \"\(document.name)\", expected \"cib\"")
     }
     if document.child("status") == nil { document.children.append(XMLElement("status")) }
     if isOfRunningCluster(session, arguments) {
@@ -73,16 +73,17 @@ func readXMLFile(_ path: String) throws -> XMLElement {
 
 private func pathOfTransition(_ text: String, _ session: Session) throws -> String {
     guard let number = UInt64(text) else {
-        throw CommandFailure.usage("--transition is \"\(text)\", expected the number of a transition")
+        throw CommandFailure.usage("invalid value \"\(text)\" for --transition, expected a transition number")
     }
     let folder = NodeDirectory(root: session.root).schedulerInputs
     let saved = savedInputs(in: folder)
     guard let input = saved.first(where: { $0.number == number }) else {
         let known =
-            saved.isEmpty ? "none is saved there" : "saved are \(saved[0].number) to \(saved[saved.count - 1].number)"
+            saved.isEmpty
+            ? "no transitions are saved" : "saved transitions: \(saved[0].number) to \(saved[saved.count - 1].number)"
         throw CommandFailure(
-            .noInput, "\(folder): no transition \(number) on this node; \(known)",
-            advice: "The node that was controller at that time keeps it.")
+            .noInput, "\(folder): transition \(number) was not found on this node; \(known)",
+            advice: "Transitions are saved on the node that was DC at the time.")
     }
     return input.path
 }
@@ -97,22 +98,24 @@ private func pathOfTransition(before moment: Double, _ session: Session) throws(
         controller != own
     {
         throw CommandFailure(
-            .noInput, "at \(when) the controller was \(controller), and it keeps what it decided",
+            .noInput, "the DC at \(when) was \(controller), so the transition is saved on that node",
             advice:
-                "Type the same on \(controller). What was done, this node knows too: \(session.programName) history events"
+                "Run the same command on \(controller). To see the resulting actions on this node, run: "
+                + "\(session.programName) history events"
         )
     }
     let folder = NodeDirectory(root: session.root).schedulerInputs
     let earlier = savedInputs(in: folder).filter { Double($0.time) <= moment }
     guard let input = earlier.max(by: { ($0.time, $0.number) < ($1.time, $1.number) }) else {
         throw CommandFailure(
-            .noInput, "\(folder): no transition of before \(when) is kept on this node",
-            advice: "Those that are: \(session.programName) history transitions")
+            .noInput, "\(folder): this node has no saved transition from before \(when)",
+            advice: "To list the saved transitions, run: \(session.programName) history transitions")
     }
     if next?.name == "daemon-started" {
-        session.console.warning("this node may have been off at \(when): what was decided without it, the others know")
+        session.console.warning(
+            "this node may have been down at \(when); other nodes may have a more recent transition")
     }
-    session.console.note("as decided in transition \(input.number), on \(TimeText.local.local(input.time))")
+    session.console.note("using transition \(input.number) from \(TimeText.local.local(input.time))")
     return input.path
 }
 

@@ -49,8 +49,8 @@ struct FenceForm: Sendable {
 
     /// What switches most machines off, and its agent.
     static let usualAgents = [
-        ("fence_ipmilan", "a management board: IPMI, iDRAC, iLO, XClarity"), ("fence_virsh", "a host with KVM, by ssh"),
-        ("fence_vmware_rest", "VMware vCenter"), ("fence_pve", "Proxmox"), ("fence_apc_snmp", "a power switch by APC"),
+        ("fence_ipmilan", "BMC: IPMI, iDRAC, iLO, XClarity"), ("fence_virsh", "KVM host, over SSH"),
+        ("fence_vmware_rest", "VMware vCenter"), ("fence_pve", "Proxmox"), ("fence_apc_snmp", "APC PDU"),
         ("fence_aws", "Amazon EC2"), ("fence_gce", "Google Compute Engine"), ("fence_azure_arm", "Microsoft Azure"),
     ]
 

@@ -7,44 +7,46 @@ internal import XMLTree
 
 /// `fencing …`: whether each node can be switched off by the others.
 let fencingLevel = CommandLevel(
-    "fencing", ["stonith"], "Fencing: set it up, try it, see what was proven",
+    "fencing", ["stonith"], "Set up, test and inspect fencing",
     [
-        Command("status", ["list"], "Show what fences each node, and since when that is proven", run: showFencing),
+        Command("status", ["list"], "Show each node's fence devices and last test result", run: showFencing),
         Command(
-            "setup", "Give each node a fence device",
+            "setup", "Configure a fence device for each node",
             usage: ["[AGENT] [NAME=VALUE …] [NODE:NAME=VALUE …]"],
             details: """
-                Finds out how this machine can be switched off, asks for what it cannot know, has each device answer once, and then
-                writes a device for each node that has none. NAME=VALUE is an answer for all nodes, NODE:NAME=VALUE for one;
-                with a dash for a value it is read from standard input, as is good for passwords. The nodes keep
-                passwords beside the configuration. In the end each machine can be switched off and on, to see that it works.
+                Detects how this node can be fenced, prompts for missing parameters, checks that each device responds,
+                and then configures a fence device for every node that has none. NAME=VALUE sets a parameter for all
+                nodes, and NODE:NAME=VALUE for one node. A value of - is read from standard input, which is recommended
+                for passwords. Passwords are stored on the nodes, outside the CIB. Finally, the command offers to test
+                fencing by power-cycling each node.
                   fencing setup
                   fencing setup fence_ipmilan username=admin password=- n1:ip=10.0.9.1 n2:ip=10.0.9.2
                 """,
             options: [
-                CommandOption("for-real", "Switch each machine off and on in the end, this one last"), yesOption,
+                CommandOption("for-real", "Then power-cycle each node as a test, this node last"), yesOption,
                 returnOption,
             ], words: [.agent, .anything],
             run: setUpFencing),
         Command(
-            "test", "Ask the fence devices how the nodes stand, or switch a node off and on", usage: ["[NODE …]"],
+            "test", "Query the fence devices, or test them by fencing a node", usage: ["[NODE …]"],
             details: """
-                Has every member ask the devices of the others: that harms nobody. With --for-real the node is switched off and on,
-                as when it fails. The cluster remembers when that went well.
+                Each node queries the fence devices of the other nodes, which is harmless. With --for-real, NODE is
+                fenced (power-cycled) as if it had failed, and the cluster records a successful test.
                   fencing test
                   fencing test --for-real n2
                 """,
-            options: [CommandOption("for-real", "Switch the node off and on"), yesOption, returnOption], words: [.node],
+            options: [CommandOption("for-real", "Really fence (power-cycle) the node"), yesOption, returnOption],
+            words: [.node],
             run: testFencing),
     ],
     elsewhere: [
-        "confirm": "crm node clearstate NODE says that a node is off for certain.",
-        "history": "stonith_admin --history '*' tells all that was fenced.",
+        "confirm": "To confirm that a node is powered off, run: crm node clearstate NODE",
+        "history": "To show the fencing history, run: stonith_admin --history '*'",
     ])
 
-private let yesOption = CommandOption("yes", "y", "Do not ask whether to go on")
+private let yesOption = CommandOption("yes", "y", "Do not ask for confirmation")
 private let returnOption = CommandOption(
-    "return", value: "SECONDS", "How long a machine may take to come back (600)")
+    "return", value: "SECONDS", "Time to wait for the node to rejoin (default: 600)")
 
 extension PresentState {
     /// What the configuration says of fencing, as the cluster reads it.
@@ -66,7 +68,7 @@ extension Session {
         let known = status.nodes.filter { $0.kind == .member }.map(\.name)
         let words = words.map { NodeName($0).spelling(among: known) }
         for word in words where !known.contains(word) {
-            throw .noSuchObject("there is no node \"\(word)\"", advice: suggestion(for: word, among: known))
+            throw .noSuchObject("node \"\(word)\" does not exist", advice: suggestion(for: word, among: known))
         }
         return words.isEmpty ? known : words
     }

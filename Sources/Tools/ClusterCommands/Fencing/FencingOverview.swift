@@ -10,7 +10,9 @@ func showFencing(_ session: Session, _ arguments: Arguments) throws {
     let events = try session.connection().fencing()
     let console = session.console
     if !status.summary.options.isFencingEnabled {
-        console.warning("fencing is switched off: no node is made sure to be off before its services start elsewhere")
+        console.warning(
+            "fencing is disabled (stonith-enabled=false): resources are recovered without ensuring that the failed node is down"
+        )
     }
     var view = StatusView()
     view.sections = .fencing
@@ -20,13 +22,14 @@ func showFencing(_ session: Session, _ arguments: Arguments) throws {
         let ways = fencing.ways(toFence: name)
         for (index, way) in ways.enumerated() {
             let devices = way.map { device(fencing, $0, status) }.joined(separator: ", and ")
-            say("  \(index == 0 ? "switched off by" : "else by") \(devices)")
+            say("  \(index == 0 ? "fenced by" : "fallback:") \(devices)")
         }
         if let time = fencing.failedTrial(of: name) {
             say(
                 "  "
                     + console.styled(
-                        "tried on \(TimeText.local.local(time)): it ran on, though it was said to be off", .red))
+                        "test failed on \(TimeText.local.local(time)): the device reported success, but the node kept running",
+                        .red))
             continue
         }
         let standing = fencing.standing(of: name)
@@ -50,10 +53,10 @@ extension FencingConfiguration.Standing {
     /// For people, without subject.
     var words: String {
         switch self {
-        case .impossible: "nothing can switch it off"
-        case .neverProven: "never tried for real"
-        case .changedSince(let time): "worked on \(TimeText.local.local(time)), but with other devices"
-        case .proven(let time): "proven on \(TimeText.local.local(time))"
+        case .impossible: "cannot be fenced"
+        case .neverProven: "never tested"
+        case .changedSince(let time): "tested on \(TimeText.local.local(time)), but the devices have changed since"
+        case .proven(let time): "tested successfully on \(TimeText.local.local(time))"
         }
     }
 
@@ -74,13 +77,14 @@ extension Session {
         if let node = nodes.first(where: { fencing.failedTrial(of: $0) != nil }) {
             let devices = fencing.ways(toFence: node).joined().uniqued.joined(separator: " ")
             return
-                "\(node) ran on when its fence device was tried: another machine may have gone off, and services could run twice. "
-                + "Compare address and plug: \(programName) configure edit \(devices)"
+                "\(node) kept running during a fencing test: the device may have powered off a different host, and "
+                + "resources could run twice. To check the device's address and plug, run: \(programName) configure edit \(devices)"
         }
         let bare = nodes.filter { fencing.standing(of: $0) == .impossible }
         guard !bare.isEmpty else { return nil }
-        return "Nothing can switch \(list(bare, last: "or")) off: if \(bare.count == 1 ? "it fails" : "they fail"), "
-            + "services stay down. To set that up: \(programName) fencing setup"
+        return "No fence device can fence \(list(bare, last: "or")). If "
+            + "\(bare.count == 1 ? "that node" : "one of them") fails, its resources will stay down. "
+            + "To set up fencing, run: \(programName) fencing setup"
     }
 
     /// What is still to be done before one can rely on fencing; `nil` when it is proven, or switched off.
@@ -96,7 +100,7 @@ extension Session {
         guard let first = unproven.first, nodes.count > 1 else { return nil }
         // Who switches off the machine at which this is typed sees no end of it.
         let other = unproven.first { $0 != activity?.node }
-        return "Fencing of \(list(unproven, last: "and")) was never tried, or not with the present devices. To do so: "
-            + "\(programName) fencing test --for-real \(other ?? first)"
+        return "Fencing of \(list(unproven, last: "and")) has not been tested with the current devices. To test it, "
+            + "run: \(programName) fencing test --for-real \(other ?? first)"
     }
 }

@@ -30,18 +30,18 @@ package struct MachineTraits: Sendable, Equatable {
         if !messageDisks.isEmpty {
             ways.append(
                 Way(
-                    agent: "fence_sbd", finding: "sbd is configured with \(list(messageDisks, last: "and"))",
+                    agent: "fence_sbd", finding: "SBD is configured with \(list(messageDisks, last: "and"))",
                     answers: ["devices": messageDisks.joined(separator: ",")]))
         }
         let text = "\(vendor) \(product)".lowercased()
         if let host = Self.hosts.first(where: { host in
             host.signs.contains { text.contains($0) } && (host.assetTag == nil || host.assetTag == assetTag)
         }) {
-            ways.append(Way(agent: host.agent, finding: "this machine is a guest of \(host.name)"))
+            ways.append(Way(agent: host.agent, finding: "this node is a virtual machine on \(host.name)"))
         }
         if hasManagementBoard {
             ways.append(
-                Way(agent: "fence_ipmilan", finding: "this machine has a management board that speaks IPMI"))
+                Way(agent: "fence_ipmilan", finding: "this node has a BMC that supports IPMI"))
         }
         return ways
     }

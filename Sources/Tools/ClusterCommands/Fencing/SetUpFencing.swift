@@ -9,18 +9,18 @@ internal import ToolReports
 /// has it proven when that is wanted.
 func setUpFencing(_ session: Session, _ arguments: Arguments) throws {
     try session.requireCluster(for: "setting up fencing")
-    try session.refuseTrial(of: "fencing setup")
+    try session.refuseTrial(of: "\"fencing setup\"")
     guard !arguments.has("for-real") || arguments.has("yes") || session.console.isTerminal else {
         throw CommandFailure.usage(
-            "fencing setup --for-real switches machines off, and nobody is here to ask",
-            advice: "With --yes it goes on.")
+            "fencing setup --for-real power-cycles nodes and needs confirmation, but there is no terminal",
+            advice: "To proceed without confirmation, use --yes.")
     }
     let present = try session.presentState(of: session.connection().document())
     let (status, fencing) = (present.status, present.fencing())
     let nodes = try session.fencedNodes([], status)
     let bare = nodes.filter { fencing.ways(toFence: $0).isEmpty }
     if bare.isEmpty {
-        session.console.note("every node has a fence device")
+        session.console.note("every node already has a fence device")
     } else {
         try giveDevices(to: bare, beside: fencing.devices, isPair: nodes.count == 2, session, arguments)
     }
@@ -36,14 +36,14 @@ private func offerTrials(_ session: Session, _ arguments: Arguments) throws {
     guard nodes.count > 1, !unproven.isEmpty else { return }
     let order = unproven.filter { $0 != own } + unproven.filter { $0 == own }
     let warning =
-        "To prove that it works, \(order.joined(separator: ", and then ")) \(order.count == 1 ? "is" : "are") switched off now, as "
-        + "when the power fails, and on again" + (order.last == own ? ": your connection to this machine ends." : ".")
+        "To test fencing, \(order.joined(separator: ", and then ")) will now be power-cycled without a clean shutdown."
+        + (order.last == own ? " Your connection to this node will be lost." : "")
     let console = session.console
     if arguments.has("for-real") {
         try session.requireConsent(warning, isGiven: arguments.has("yes"))
-    } else if !console.isTerminal || arguments.has("yes") || !console.confirms(warning + " Go on?") {
+    } else if !console.isTerminal || arguments.has("yes") || !console.confirms(warning + " Continue?") {
         return console.note(
-            "what is still to be done is to prove that it works: \(session.programName) fencing setup --for-real")
+            "fencing has not been tested yet. To test it, run: \(session.programName) fencing setup --for-real")
     }
     let limit = try returnLimit(arguments)
     session.options.waits = true
@@ -63,7 +63,7 @@ private func giveDevices(
     try setup.requireOwnMachines(devices, beside: others)
     for device in devices { try setup.check(device) }
     try session.requireConsent(
-        "The cluster gets \(list(devices.map(\.id), last: "and")).",
+        "This will add \(list(devices.map(\.id), last: "and")) to the configuration.",
         isGiven: arguments.has("yes") || !session.console.isTerminal)
     try setup.write(devices, isPair: isPair)
 }
@@ -79,14 +79,14 @@ struct FencingAnswers: Sendable, Equatable {
             if let pair = splitPair(word) {
                 if let colon = pair.name.firstIndex(of: ":"), !nodes.contains(String(pair.name[..<colon])) {
                     throw .usage(
-                        "\"\(word)\": \(pair.name[..<colon]) is no node without a fence device",
-                        advice: "Those are \(list(nodes, last: "and")).")
+                        "\"\(word)\": \(pair.name[..<colon]) is not a node that needs a fence device",
+                        advice: "Nodes without a fence device: \(list(nodes, last: "and")).")
                 }
                 values[pair.name] = pair.value
             } else if agent == nil {
                 agent = word.split(separator: ":").last.map(String.init)
             } else {
-                throw .usage("fencing setup: \"\(word)\", expected NAME=VALUE or NODE:NAME=VALUE")
+                throw .usage("fencing setup: unexpected argument \"\(word)\", expected NAME=VALUE or NODE:NAME=VALUE")
             }
         }
     }
@@ -151,19 +151,20 @@ private struct FencingSetup {
         }
         guard let agent = answers.agent else {
             let watchdog = traits.watchdog.map {
-                " It has a watchdog (\($0)), by which three or more nodes can do without a device: watchdog_fencing in corosync.conf."
+                " This node has a watchdog (\($0)). With three or more nodes, you can set watchdog_fencing in corosync.conf instead."
             }
             throw CommandFailure(
-                .usage, "nothing on this machine tells how it can be switched off",
+                .usage, "could not detect a fence device (no BMC, known hypervisor or SBD disk found)",
                 advice:
-                    "Name the agent of your power switch, management board or hypervisor, as in: \(session.programName) fencing "
-                    + "setup fence_ipmilan. These are installed: \(session.programName) ra list stonith."
+                    "Specify the fence agent for your PDU, BMC or hypervisor, for example: \(session.programName) "
+                    + "fencing setup fence_ipmilan. To list the installed agents, run: \(session.programName) ra list stonith."
                     + (watchdog ?? ""))
         }
         guard let metadata = session.agents.metadata(of: AgentReference(.stonith, agent)) else {
             throw CommandFailure(
-                .notInstalled, "\(agent) is not installed here",
-                advice: suggestion(for: agent, among: installed) ?? "On Debian: apt install fence-agents")
+                .notInstalled, "fence agent \(agent) is not installed on this node",
+                advice: suggestion(for: agent, among: installed)
+                    ?? "To install it on Debian, run: apt install fence-agents")
         }
         for name in answers.names.sorted() where metadata.parameter(name) == nil && !name.hasPrefix("pcmk_") {
             throw .usage(
@@ -174,18 +175,18 @@ private struct FencingSetup {
             let own = try session.connection().activity()?.node, answers["ip", for: own] == nil
         {
             answers["\(own):ip"] = address
-            console.note("the board of \(own) has the address \(address)")
+            console.note("the BMC of \(own) has the address \(address)")
         }
         form = FenceForm(agent: agent, metadata)
     }
 
     /// What most machines are switched off by, for whoever has to choose.
     private func showAgents(_ installed: [String]) {
-        console.printLines("Nothing here tells how this machine can be switched off. Which of these can do it?")
+        console.printLines("Could not detect a fence device. Choose a fence agent, for example:")
         for (agent, device) in FenceForm.usualAgents where installed.contains(agent) {
             console.printLines("  \(agent.padded(to: 18)) \(device)", hanging: 21)
         }
-        console.print("All that are installed: \(session.programName) ra list stonith")
+        console.print("To list all installed agents, run: \(session.programName) ra list stonith")
     }
 
     /// Everything about each device, asked for where it was not said.
@@ -214,8 +215,8 @@ private struct FencingSetup {
         }
         guard missing.isEmpty else {
             throw .usage(
-                "\(form.agent) needs \(list(missing, last: "and"))",
-                advice: "As in: \(session.programName) fencing setup \(form.agent) "
+                "missing parameters for \(form.agent): \(list(missing, last: "and"))",
+                advice: "For example: \(session.programName) fencing setup \(form.agent) "
                     + missing.map { $0 + "=…" }.joined(separator: " "))
         }
         for (name, value) in form.usual where answers[name] == nil { answers[name] = value }
@@ -258,8 +259,9 @@ private struct FencingSetup {
                 )
             {
                 throw CommandFailure(
-                    .configuration, "\(own)=\(machine) for \(device.node) is the machine that \(twin.id) switches off",
-                    advice: "Each node needs its own: \(device.node):\(own)=…. Nothing was changed.")
+                    .configuration,
+                    "\(own)=\(machine) for \(device.node) refers to the host that \(twin.id) already fences",
+                    advice: "Nothing was changed. Specify a different value for each node: \(device.node):\(own)=…")
             }
             taken.append((device.id, device.agent, address, machine))
         }
@@ -267,7 +269,7 @@ private struct FencingSetup {
 
     /// Has the device answer from here once: what does not work now is not written.
     func check(_ device: PlannedDevice) throws(CommandFailure) {
-        console.progress("asking the device of \(device.node) …")
+        console.progress("querying the fence device of \(device.node) …")
         var parameters = device.parameters.map { (name: $0.name, value: $0.value) }
         parameters.append((name: "nodename", value: device.node))
         let agent = AgentReference(.stonith, device.agent)
@@ -277,18 +279,18 @@ private struct FencingSetup {
             AgentOutcome(.exited($0.status), errorOutput: String(decoding: $0.text, as: UTF8.self))
         }
         switch answer?.status {
-        case 0: console.note("the device of \(device.node) answers: \(device.node) is on")
+        case 0: console.note("the fence device of \(device.node) reports that \(device.node) is powered on")
         case 2:
             throw CommandFailure(
-                .failure, "the device of \(device.node) says that \(device.node) is off",
-                advice: "Is it the right device? Nothing was changed.")
+                .failure, "the fence device of \(device.node) reports that \(device.node) is powered off",
+                advice: "Nothing was changed. Check that the parameters refer to the right device.")
         default:
             throw CommandFailure(
                 .failure,
-                "the device of \(device.node) does not answer: "
-                    + (outcome?.lastComplaint ?? answer.map { "\(device.agent) ended with \($0.status)" }
-                        ?? "it took too long"),
-                advice: "Nothing was changed. To try again: \(session.programName) fencing setup "
+                "could not query the fence device of \(device.node): "
+                    + (outcome?.lastComplaint ?? answer.map { "\(device.agent) exited with status \($0.status)" }
+                        ?? "timed out"),
+                advice: "Nothing was changed. To try again, run: \(session.programName) fencing setup "
                     + answers.typed(secrets: device.secrets))
         }
     }
@@ -316,12 +318,14 @@ private struct FencingSetup {
             if draft.clusterOption("fencing-enabled").flatMap({ Bool(flagText: $0) }) == false,
                 let name = draft.resetFencingEnabled()
             {
-                session.once("fencing is switched on: \(name) was false", console.note)
+                session.once("enabled fencing (\(name) was false)", console.note)
             }
         }
-        for device in devices { console.note("\(device.id) switches \(device.node) off") }
+        for device in devices { console.note("added fence device \(device.id) for \(device.node)") }
         if isPair, devices.count == 2 {
-            console.note("when the two lose sight of each other, \(devices[0].node) survives: it is shot 2 s later")
+            console.note(
+                "in a network partition, \(devices[0].node) will survive because fencing it is delayed by 2 s (pcmk_delay_base)"
+            )
         }
     }
 }

@@ -7,14 +7,14 @@ internal import ToolReports
 
 /// `fencing test`: asks the devices from every member, which harms nobody, or has a node switched off and on.
 func testFencing(_ session: Session, _ arguments: Arguments) throws {
-    try session.requireCluster(for: "a test of fencing")
+    try session.requireCluster(for: "testing fencing")
     let document = try session.connection().document()
     let present = try session.presentState(of: document)
     let (status, fencing) = (present.status, present.fencing())
     let nodes = try session.fencedNodes(arguments.words, status)
     if arguments.has("for-real") {
         guard !arguments.words.isEmpty, let node = nodes.first, nodes.count == 1 else {
-            throw CommandFailure.usage("fencing test --for-real: which node? One at a time.")
+            throw CommandFailure.usage("fencing test --for-real: specify exactly one node")
         }
         let limit = try returnLimit(arguments)
         try FencingTrial(session, of: node)?.run(limit) { (warning) throws(CommandFailure) in
@@ -31,8 +31,8 @@ func testFencing(_ session: Session, _ arguments: Arguments) throws {
     }
     guard problems == 0 else {
         throw CommandFailure(
-            .failure, problems == 1 ? "a device does not answer as it should" : "devices do not answer as they should",
-            advice: "While that is so, services of a node that fails may stay down.")
+            .failure, problems == 1 ? "a fence device check failed" : "several fence device checks failed",
+            advice: "Until this is fixed, the resources of a failed node may stay down.")
     }
     if let advice = try session.advice(on: fencing, status) { session.console.note(advice) }
 }
@@ -41,7 +41,7 @@ func testFencing(_ session: Session, _ arguments: Arguments) throws {
 func returnLimit(_ arguments: Arguments) throws(CommandFailure) -> Int {
     let text = arguments.value("return") ?? "600"
     guard let limit = Int(text), limit > 0 else {
-        throw CommandFailure.usage("--return is \"\(text)\", expected seconds")
+        throw CommandFailure.usage("invalid value \"\(text)\" for --return, expected a number of seconds")
     }
     return limit
 }
@@ -53,18 +53,18 @@ private func ask(
     let console = session.console
     let others = members.filter { $0 != node }
     guard !devices.isEmpty else {
-        console.print("\(node): " + console.styled("nothing can switch it off", .red))
+        console.print("\(node): " + console.styled("no fence device is configured", .red))
         return 1
     }
     guard !others.isEmpty else {
-        console.print("\(node): no other node is there that could ask its devices")
+        console.print("\(node): no other node is online to query its fence devices")
         return 0
     }
     var problems = 0
     for device in devices where device != FencingConfiguration.watchdog {
         var content: [String] = []
         for member in others {
-            console.progress("\(member) asks \(device) for \(node) …")
+            console.progress("querying \(device) for \(node) from \(member) …")
             do throws(CommandFailure) {
                 try session.connection().checkDevice(device, of: node, from: member)
                 content.append(member)
@@ -72,11 +72,11 @@ private func ask(
                 guard error.code == .failure else { throw error }
                 problems += 1
                 console.progress("")
-                console.print("\(node): \(device), asked by \(member): " + console.styled(error.message, .red))
+                console.print("\(node): \(device), queried from \(member): " + console.styled(error.message, .red))
             }
         }
         console.progress("")
-        if !content.isEmpty { console.print("\(node): \(device) answers \(list(content, last: "and"))") }
+        if !content.isEmpty { console.print("\(node): \(device) is reachable from \(list(content, last: "and"))") }
     }
     return problems
 }
@@ -108,24 +108,26 @@ struct FencingTrial {
         try requireSense()
         try requireSafety()
         try agree(
-            "\(node)\(isHere ? ", this machine," : "") is switched off now, as when its power fails, and on again."
-                + (isHere ? " Your connection ends." : ""))
-        session.console.note("\(node) is switched off and on …")
+            "\(node)\(isHere ? " (this node)" : "") will now be power-cycled without a clean shutdown."
+                + (isHere ? " Your connection will be lost." : ""))
+        session.console.note("fencing \(node) …")
         if isHere { return try switchOffThisMachine() }
         // The cluster remembers that it was gone when its device had answered.
         try session.connection().fence(node: node, action: "reboot", isTrial: true)
         let event = try session.connection().fencing().last { $0.target == node && $0.state == .succeeded }
         let wasGone = event?.wasGone == true
-        if wasGone { session.console.note("\(node) was gone when its device had answered: fencing works") }
+        if wasGone { session.console.note("\(node) was down when its fence device reported success: fencing works") }
         let isBack = try waitForReturn(limit, wasGone: wasGone)
-        guard wasGone || isBack else { throw wrongMachine("ended its part in the cluster only when it heard of it") }
+        guard wasGone || isBack else { throw wrongMachine("stopped only when it learned that it had been fenced") }
         if !wasGone { try remember(as: FencingProof.attribute) }
         guard isBack else {
             throw CommandFailure(
-                .timeout, "\(node) is not back after \(limit) s",
-                advice: "Does it start, and lockstepd with it? There: systemctl enable --now lockstepd")
+                .timeout, "\(node) has not rejoined the cluster after \(limit) s",
+                advice:
+                    "Check that \(node) has booted and that lockstepd starts at boot. On \(node), run: systemctl enable --now lockstepd"
+            )
         }
-        session.console.note("\(node) is back: proven")
+        session.console.note("\(node) has rejoined the cluster: the fencing test passed")
     }
 
     private var isHere: Bool { node == activity.node }
@@ -138,7 +140,7 @@ struct FencingTrial {
             guard error.code == .disconnected else { throw error }
         }
         session.facilities.pause(.seconds(5))
-        throw wrongMachine("runs on")
+        throw wrongMachine("is still running now")
     }
 
     /// Has the cluster remember it too, so that nobody is sent to try the same again.
@@ -146,21 +148,22 @@ struct FencingTrial {
         // The failure matters more than that the node which was asked may be gone with it.
         try? remember(as: FencingProof.failureAttribute)
         return CommandFailure(
-            .failure, "the device answered that \(node) is off, but \(node) still ran then, and \(conduct)",
-            advice: "Has another machine been switched off? Compare the device's address and plug with the machine.")
+            .failure, "the fence device reported that \(node) was powered off, but \(node) kept running and \(conduct)",
+            advice: "The device may have powered off a different host. Check its address and plug parameters.")
     }
 
     private func requireSense() throws(CommandFailure) {
         let program = session.programName
         guard activity.members.contains(where: { $0 != node }) else {
-            throw CommandFailure(.unavailable, "no other node is there that could switch \(node) off and see it go")
+            throw CommandFailure(.unavailable, "cannot test fencing of \(node): no other node is online to fence it")
         }
         guard activity.members.contains(node) else {
-            throw CommandFailure(.unavailable, "\(node) is no member of the cluster now: nobody could see it go")
+            throw CommandFailure(.unavailable, "cannot test fencing of \(node): it is not currently a cluster member")
         }
         guard fencing.standing(of: node) != .impossible else {
             throw CommandFailure(
-                .notConfigured, "nothing can switch \(node) off", advice: "To set that up: \(program) fencing setup")
+                .notConfigured, "no fence device can fence \(node)",
+                advice: "To set up fencing, run: \(program) fencing setup")
         }
     }
 
@@ -179,13 +182,13 @@ struct FencingTrial {
         if !session.options.forces {
             if losesQuorum {
                 throw CommandFailure(
-                    .unsafe, "without \(node) the others have no quorum, and stop everything",
-                    advice: "Wait until more nodes are there, or repeat with --force.")
+                    .unsafe, "without \(node), the remaining nodes would lose quorum and stop all resources",
+                    advice: "Wait until more nodes are online, or use --force.")
             }
             if !homeless.isEmpty {
                 throw CommandFailure(
-                    .unsafe, "\(list(homeless, last: "and")) can run nowhere else while \(node) is off",
-                    advice: "To do it all the same: --force")
+                    .unsafe, "\(list(homeless, last: "and")) cannot run on any other node while \(node) is down",
+                    advice: "To test anyway, use --force.")
             }
         }
         if !consequences.concerned.allSatisfy({ fencing.device($0) != nil }) {
@@ -196,7 +199,7 @@ struct FencingTrial {
     /// What a cluster without the node does: the same as with one in standby.
     private func consequences() throws(CommandFailure) -> Consequences {
         guard let id = status.nodes.first(where: { $0.name == node })?.id else {
-            throw .noSuchObject("there is no node \"\(node)\"")
+            throw .noSuchObject("node \"\(node)\" does not exist")
         }
         var changed = document
         let origin = CIBOrigin(node: "", client: session.programName, user: "", seconds: 0)
@@ -217,7 +220,7 @@ struct FencingTrial {
                 session.console.progress("")
                 return true
             }
-            session.console.progress("waiting for \(node) to come back, \(step / 5) s (Ctrl-C ends only the waiting)")
+            session.console.progress("waiting for \(node) to rejoin, \(step / 5) s (Ctrl-C only stops waiting)")
             session.facilities.pause(.milliseconds(200))
         }
         session.console.progress("")
@@ -236,8 +239,10 @@ extension Session {
     func requireConsent(_ warning: String, isGiven: Bool) throws(CommandFailure) {
         if isGiven || options.forces { return }
         guard console.isTerminal else {
-            throw CommandFailure(.usage, warning + " Nobody is here to ask", advice: "With --yes it goes on.")
+            throw CommandFailure(
+                .usage, warning + " Cannot ask for confirmation without a terminal",
+                advice: "To proceed without confirmation, use --yes.")
         }
-        guard console.confirms(warning + " Go on?") else { throw CommandFailure(.failure, "nothing was done") }
+        guard console.confirms(warning + " Continue?") else { throw CommandFailure(.failure, "nothing was done") }
     }
 }

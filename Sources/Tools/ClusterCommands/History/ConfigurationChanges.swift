@@ -30,8 +30,8 @@ struct ConfigurationChange {
         }
         guard last != nil else {
             throw CommandFailure(
-                .noInput, "\(folder): no copy of the configuration can be read there",
-                advice: "Only root may read them.")
+                .noInput, "cannot read any saved CIB version in \(folder)",
+                advice: "Only root can read them.")
         }
         return changes
     }
@@ -41,20 +41,20 @@ func showChangesOfConfiguration(_ session: Session, _ arguments: Arguments) thro
     let changes = try ConfigurationChange.all(root: session.root)
     let wanted = Set(arguments.words.compactMap(Int.init))
     if let word = arguments.words.first(where: { Int($0) == nil }) {
-        throw CommandFailure.usage("history changes: \"\(word)\" is no number of a change")
+        throw CommandFailure.usage("history changes: \"\(word)\" is not a change number")
     }
     let events = (try? SavedTimeline(root: session.root).events) ?? []
     let adoptions = events.filter { $0.name == "configuration-adopted" }.map(\.seconds)
     for change in changes where wanted.isEmpty || wanted.contains(change.number) {
         let root = change.new.root
-        let program = root["update-client"].map { " with \($0)" } ?? ""
+        let program = root["update-client"].map { " using \($0)" } ?? ""
         let node = root["update-origin"].map { " on \($0)" } ?? ""
         let author = "\(root["update-user"] ?? "?")\(program)\(node)"
         // Who made the last change elsewhere has not made all of them, nor taken back what was changed here meanwhile.
         let isAdopted = adoptions.contains { change.times.old < $0 && $0 <= change.times.new }
         session.console.printLines(
             session.console.styled("\(change.number)", .bold) + "  \(root["cib-last-written"] ?? "?")  "
-                + (isAdopted ? "taken over from other nodes, where the last change was by \(author)" : author),
+                + (isAdopted ? "synchronized from another node; last changed by \(author)" : author),
             hanging: 4)
         let difference = ObjectDifference(from: change.old, to: change.new)
         for line in difference.removed {
@@ -77,10 +77,12 @@ func undoChange(_ session: Session, _ arguments: Arguments) throws {
     }
     guard let change else {
         throw CommandFailure(
-            .noSuchObject, "there is no such change of the configuration", advice: "crm history changes shows all.")
+            .noSuchObject, "no such configuration change was found",
+            advice: "To list the changes, run: crm history changes")
     }
     try takeBack(change, session)
-    session.console.note("change \(change.number) is taken back; \(session.programName) history changes shows it")
+    session.console.note(
+        "reverted change \(change.number). To review the result, run: \(session.programName) history changes")
 }
 
 func takeBack(_ change: ConfigurationChange, _ session: Session) throws(CommandFailure) {
@@ -97,8 +99,8 @@ func takeBack(_ change: ConfigurationChange, _ session: Session) throws(CommandF
             draft.configuration = document.configuration
         } catch {
             throw CommandFailure(
-                .failure, "change \(change.number) cannot be taken back, for later ones build on it: \(error)",
-                advice: "Take those back first: crm history changes")
+                .failure, "cannot revert change \(change.number) because later changes depend on it: \(error)",
+                advice: "Revert the later changes first. To list them, run: crm history changes")
         }
     }
 }

@@ -4,10 +4,11 @@ internal import ToolReports
 
 /// `events`: the timeline as it happens.
 let eventsCommand = Command(
-    "events", ["timeline"], "Follow the timeline: who failed, who was fenced, what was started",
-    details: "With --since it begins with what this node has kept; with --until that is all.",
+    "events", ["timeline"], "Follow cluster events as they happen",
+    details: "With --since, first shows the events recorded on this node. With --until, shows only recorded events.",
     options: periodOptions + [
-        CommandOption("output-as", value: "FORMAT", choices: ["text", "json"], "text or json (a line an event)")
+        CommandOption(
+            "output-as", value: "FORMAT", choices: ["text", "json"], "Output format: text or json (one event per line)")
     ]
 ) { session, arguments in
     let asJSON = arguments.value("output-as") == "json"

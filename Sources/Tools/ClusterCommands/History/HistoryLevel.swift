@@ -9,16 +9,16 @@ internal import XMLTree
 
 /// `history …`: what happened to the cluster, and what it decided.
 let historyLevel = CommandLevel(
-    "history", [], "What happened: events, outages, changes of the configuration, past transitions",
+    "history", [], "Show past events, outages, changes and transitions",
     [
         Command(
             "events", ["log", "resource", "node"],
-            "Show the timeline that this node keeps, or what concerns some names",
+            "Show the events recorded on this node",
             usage: ["[RESOURCE | NODE | EVENT …] [--since TIME] [--until TIME]"],
             details: """
                   history events web --since 2h
                   history events node-lost fencing-succeeded
-                lockstep events follows the timeline as it goes on.
+                To follow events as they happen, use "lockstep events".
                 """, options: periodOptions, words: [.resource]
         ) { session, arguments in
             let period = try Period(arguments)
@@ -28,38 +28,41 @@ let historyLevel = CommandLevel(
             }
             show(events, session.console)
         },
-        Command("latest", "Show the last twenty events") { session, _ in
+        Command("latest", "Show the last 20 events") { session, _ in
             show(Array(try SavedTimeline(root: session.root).events.suffix(20)), session.console)
         },
         Command(
-            "outages", ["downtime"], "Show when services did not run, for how long, and what the time was spent on",
+            "outages", ["downtime"], "Show resource outages and where the time went",
             usage: ["[RESOURCE …] [--since TIME] [--until TIME]"],
             details: """
-                From the moment when its node was last heard, or a monitor found it failed, to the end of its start elsewhere.
+                An outage begins when the resource's node was last reachable, or when a monitor detected the failure. It
+                ends when the resource has started again.
                 """, options: periodOptions, words: [.resource], run: showOutages),
-        Command("info", "Say from when on this node knows what happened") { session, _ in
+        Command("info", "Show the period covered by this node's history") { session, _ in
             let events = try SavedTimeline(root: session.root).events
-            guard let first = events.first, let last = events.last else { return session.console.print("Nothing yet") }
+            guard let first = events.first, let last = events.last else {
+                return session.console.print("No events recorded yet")
+            }
             let (begin, end) = (TimeText.local.local(Int64(first.seconds)), TimeText.local.local(Int64(last.seconds)))
             session.console.print("\(events.count) events from \(begin) to \(end)")
         },
         Command(
-            "changes", "Show who changed the configuration when, and what", usage: ["[NUMBER …]"],
+            "changes", "Show configuration changes and who made them", usage: ["[NUMBER …]"],
             words: [.anything], run: showChangesOfConfiguration),
         Command(
-            "undo", "Take back the last change of the configuration, or the one with this number", usage: ["[NUMBER]"],
-            details: "What was changed later stays. Says first what that does to services that run.",
+            "undo", "Revert a configuration change (by default, the last one)", usage: ["[NUMBER]"],
+            details: "Later changes are kept. The effect on running resources is shown first.",
             words: [.anything], run: undoChange),
         confirmCommand,
-        Command("transitions", ["peinputs"], "List the transitions that are kept") { session, _ in
+        Command("transitions", ["peinputs"], "List the saved transitions (scheduler inputs)") { session, _ in
             let folder = NodeDirectory(root: session.root).schedulerInputs
             for input in savedInputs(in: folder) {
                 session.console.print("\(input.number)\t\(TimeText.local.local(input.time))  \(input.path)")
             }
         },
-        Command("transition", "Say what a transition was for", usage: ["NUMBER"]) { session, arguments in
+        Command("transition", "Explain the actions of a past transition", usage: ["NUMBER"]) { session, arguments in
             guard let number = arguments.word(0) else {
-                throw CommandFailure.usage("history transition: which number?")
+                throw CommandFailure.usage("history transition: no transition number specified")
             }
             try runWords(["explain", "--transition", number], session)
         },
@@ -73,13 +76,13 @@ let historyLevel = CommandLevel(
     ],
     elsewhere: [
         "limit": periodAdvice, "timeframe": periodAdvice,
-        "detail": "less /var/log/lockstep/lockstep.log has every detail.",
-        "show": "lockstep simulate -x FILE, with a file of: crm history transitions",
-        "diff": "crm_diff -o OLD -n NEW, with files of: crm history transitions",
-        "source": "The commands of this level read what this node has kept.",
+        "detail": "For full details, see /var/log/lockstep/lockstep.log.",
+        "show": "Use \"lockstep simulate -x FILE\" with a file listed by: crm history transitions",
+        "diff": "Use \"crm_diff -o OLD -n NEW\" with files listed by: crm history transitions",
+        "source": "The history commands always read the records of the local node.",
     ])
 
-private let periodAdvice = "crm history events --since 2h"
+private let periodAdvice = "Use --since and --until, for example: crm history events --since 2h"
 
 private func showOutages(_ session: Session, _ arguments: Arguments) throws {
     let period = try Period(arguments)
@@ -97,7 +100,7 @@ private func showOutages(_ session: Session, _ arguments: Arguments) throws {
             && (arguments.words.isEmpty || arguments.words.contains(outage.resource))
             && (!outage.isOver || outage.begin + outage.seconds >= period.begin)
     }
-    if outages.isEmpty { return session.console.print("None is known") }
+    if outages.isEmpty { return session.console.print("No outages recorded") }
     let now = min(Double(time(nil)), period.end)
     for outage in outages { session.console.printLines(String(outage.text(now: now).dropLast())) }
 }
@@ -108,9 +111,9 @@ private func tellAbsences(_ events: [TimelineEvent], since begin: Double, _ cons
     guard let (last, start) = absences.last else { return }
     let times = [last, start].map { TimeText.local.local(Int64($0.seconds)) }
     console.note(
-        "this node was away from \(times[0]) to \(times[1])"
-            + (absences.count > 1 ? ", and \(absences.count - 1) times before" : "")
-            + ": what went on without it, the others know")
+        "this node was down from \(times[0]) to \(times[1])"
+            + (absences.count > 1 ? " (and \(absences.count - 1) more times before that)" : "")
+            + "; for outages in that period, check another node")
 }
 
 /// A line an event, under the day on which it was.
@@ -142,9 +145,9 @@ extension TimelineEvent {
 /// Commands without a noun that people of the crm shell may look for, and what to type instead.
 let elsewhere = [
     "options":
-        "Editor and pager are those of EDITOR and PAGER; colours: --colour WHEN; waiting: --wait with a command.",
+        "Set EDITOR and PAGER in the environment. Use --colour to control colour, and --wait to wait for a command.",
     "template":
-        "crm configure load update FILE takes over configuration lines that you keep in files; examples/ has some.",
-    "assist": "crm configure rsc_template defines templates for resources.",
-    "cibstatus": "lockstep simulate tries node failures and results on paper: lockstep simulate --help",
+        "To load configuration from a file, run: crm configure load update FILE. See examples/ for samples.",
+    "assist": "To define a resource template, use \"crm configure rsc_template\".",
+    "cibstatus": "To simulate node failures and operation results, see: lockstep simulate --help",
 ]

@@ -3,8 +3,8 @@ internal import ToolReports
 extension Outage {
     /// For people: how long and why, then what the time was spent on, a line each.
     func text(now: Double) -> String {
-        let length = isOver ? "for \(Self.seconds(seconds))" : "since then (\(Self.seconds(now - begin)))"
-        var text = "\(TimeText.local.local(Int64(begin))): \(resource) did not run \(length), because \(reason)\n"
+        let length = isOver ? "for \(Self.seconds(seconds))" : "from then until now (\(Self.seconds(now - begin)))"
+        var text = "\(TimeText.local.local(Int64(begin))): \(resource) was down \(length), because \(reason)\n"
         for span in spans where span.seconds >= 0.0005 {
             let length = Self.seconds(span.seconds)
             text +=
@@ -24,12 +24,12 @@ extension Outage {
 
     static func words(_ milestone: Milestone) -> String {
         switch milestone {
-        case .noticed: "that was noticed"
-        case .quorate: "there was quorum again"
-        case .fenced(let node): "\(node) was surely off"
+        case .noticed: "the failure was detected"
+        case .quorate: "quorum was regained"
+        case .fenced(let node): "\(node) was fenced"
         case .stopped(let node): "it had stopped on \(node)"
-        case .startBegan: "its start began"
-        case .runs(let node): "it ran on \(node)"
+        case .startBegan: "the start operation began"
+        case .runs(let node): "it was running on \(node)"
         }
     }
 

@@ -13,8 +13,9 @@ struct SavedTimeline {
         let path = NodeDirectory(root: root).timeline
         guard fileExists(path) else {
             throw CommandFailure(
-                .noInput, "\(path): this node has kept no timeline that you may read",
-                advice: "It begins with the first start of lockstepd, and is for root and the group lockstep-log.")
+                .noInput, "\(path): the event history does not exist, or you do not have permission to read it",
+                advice: "It is created when lockstepd first starts, and is readable by root and the lockstep-log group."
+            )
         }
         var bytes = fileExists(path + ".old") ? try readFile(path + ".old") : []
         bytes += try readFile(path)
@@ -25,8 +26,8 @@ struct SavedTimeline {
 
 /// The options that choose a part of the past.
 let periodOptions = [
-    CommandOption("since", value: "TIME", "From then on: 2h (ago), 20:14, 2026-12-23 20:14"),
-    CommandOption("until", value: "TIME", "Up to then"),
+    CommandOption("since", value: "TIME", "Start time: 2h (ago), 20:14, 2026-12-23 20:14"),
+    CommandOption("until", value: "TIME", "End time"),
 ]
 
 /// A part of the past, in seconds since 1970.
@@ -59,7 +60,7 @@ struct Period {
         let moment = try moment(text, clock)
         // Seconds since 1970 come from other nodes, whose clocks may be ahead.
         if moment <= Double(clock.now.seconds) || text.hasPrefix("@") { return moment }
-        guard !text.contains("-") else { throw .usage("\(text) is still to come, expected a time that has been") }
+        guard !text.contains("-") else { throw .usage("\(text) is in the future, expected a time in the past") }
         return moment - 86_400
     }
 
@@ -78,6 +79,7 @@ struct Period {
         } else if let ago = Duration(timeText: text) {
             return now - Double(ago.nanoseconds) / 1e9
         }
-        throw CommandFailure.usage("\"\(text)\" is no time: expected such as 2h, 3d, 20:14 or \"2026-12-23 20:14\"")
+        throw CommandFailure.usage(
+            "invalid time \"\(text)\", expected a value such as 2h, 3d, 20:14 or \"2026-12-23 20:14\"")
     }
 }

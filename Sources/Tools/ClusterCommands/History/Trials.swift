@@ -20,7 +20,7 @@ private struct Trials {
         try makeFolder(folder)
         guard access(folder, W_OK) == 0 else {
             throw CommandFailure(
-                .insufficientPrivileges, "--confirm-within is for root alone: nothing was changed")
+                .insufficientPrivileges, "--confirm-within requires root privileges; nothing was changed")
         }
         _ = try ConfigurationChange.all(root: root)
     }
@@ -65,41 +65,41 @@ extension Session {
             ["lockstep"] + place + [takeBackCommand.name, "\(version.adminEpoch)", "\(version.epoch)", "\(limit)"]
         _ = try BackgroundProcess.start(words)
         console.note(
-            "this change takes itself back at \(TimeText.local.local(end)), unless you type: \(programName) history confirm"
+            "this change will be rolled back at \(TimeText.local.local(end)) unless you run: \(programName) history confirm"
         )
     }
 
     /// Refuses `--confirm-within` before something is changed beside the configuration, where nothing takes it back.
     func refuseTrial(of what: String) throws(CommandFailure) {
         guard options.trialLimit != nil else { return }
-        throw .usage("--confirm-within cannot take back \(what): nothing was changed")
+        throw .usage("--confirm-within cannot roll back \(what); nothing was changed")
     }
 
     /// That a change is on trial on this node; `nil` when none is.
     var trialReminder: String? {
         Trials(root: root).nextEnd.map { end in
-            "A change of the configuration takes itself back at \(TimeText.local.local(end)), unless you type here: "
+            "A configuration change will be rolled back at \(TimeText.local.local(end)) unless you run on this node: "
                 + "\(programName) history confirm"
         }
     }
 }
 
 let confirmCommand = Command(
-    "confirm", "Keep what was changed with --confirm-within",
+    "confirm", "Confirm changes made with --confirm-within",
     details: """
           configure property no-quorum-policy=freeze --confirm-within 5m
           history confirm
-        Without the second line the first is taken back after five minutes, also when your connection is gone.
+        Without the second command, the change is rolled back after five minutes, even if you are disconnected.
         """
 ) { session, _ in
     let count = Trials(root: session.root).confirmAll()
-    guard count > 0 else { throw CommandFailure.noSuchObject("no change waits for a confirmation on this node") }
-    session.console.note(count == 1 ? "the change stays" : "\(count) changes stay")
+    guard count > 0 else { throw CommandFailure.noSuchObject("no change is waiting for confirmation on this node") }
+    session.console.note(count == 1 ? "confirmed the change" : "confirmed \(count) changes")
 }
 
 /// What the waiting process does.
 let takeBackCommand = Command(
-    "__take-back", "Take a change back after some seconds", usage: ["ADMIN-EPOCH EPOCH SECONDS"]
+    "__take-back", "Roll a change back after a delay", usage: ["ADMIN-EPOCH EPOCH SECONDS"]
 ) {
     session, arguments in
     let numbers = arguments.words.compactMap { UInt32($0) }
@@ -117,13 +117,13 @@ let takeBackCommand = Command(
         do throws(CommandFailure) {
             let changes = try ConfigurationChange.all(root: session.root)
             guard let change = changes.last(where: { $0.new.version.sameConfiguration(as: version) }) else {
-                throw CommandFailure(.noSuchObject, "this node does not know the change any more")
+                throw CommandFailure(.noSuchObject, "the change is no longer in this node's history")
             }
             try takeBack(change, session)
-            return logToSystem("the change of the configuration to \(version) was taken back: nobody confirmed it")
+            return logToSystem("rolled back configuration change \(version) because it was not confirmed in time")
         } catch {
             guard attempt < 60, trials.isOpen(version) else {
-                return logToSystem("the change to \(version) could not be taken back: \(error.message)")
+                return logToSystem("could not roll back configuration change \(version): \(error.message)")
             }
             session.facilities.pause(.seconds(2))
         }

@@ -6,12 +6,12 @@ internal import XMLTree
 ///
 /// - Source: crm_resource(8); output and exit codes as Pacemaker 2.1.5 gives them.
 let agentQueries = [
-    CommandOption("show-metadata", value: "CLASS:[PROVIDER:]TYPE", "What an agent says about itself"),
-    CommandOption("list-standards", "The classes of agents"),
-    CommandOption("list-ocf-providers", value: "TYPE", "The providers of ocf agents, whatever type is named")
+    CommandOption("show-metadata", value: "CLASS:[PROVIDER:]TYPE", "Show an agent's metadata"),
+    CommandOption("list-standards", "List the supported agent classes"),
+    CommandOption("list-ocf-providers", value: "TYPE", "List all OCF providers (TYPE is ignored)")
         .withOptionalValue,
-    CommandOption("list-ocf-alternatives", value: "TYPE", "The providers that have such an ocf agent"),
-    CommandOption("list-agents", value: "CLASS[:PROVIDER]", "The agents of a class"),
+    CommandOption("list-ocf-alternatives", value: "TYPE", "List the OCF providers that supply this agent"),
+    CommandOption("list-agents", value: "CLASS[:PROVIDER]", "List the agents of a class"),
 ]
 
 /// Answers such a query; `false` when it is none.
@@ -96,7 +96,7 @@ func metadata(ofAgent name: String, _ session: Session) throws(CommandFailure) -
         <?xml version="1.0"?>
         <resource-agent name="\(agent.type)" version="0.1">
           <version>1.1</version>
-          <longdesc lang="en">The service \(agent.type) of this machine</longdesc>
+          <longdesc lang="en">The system service \(agent.type)</longdesc>
           <shortdesc lang="en">\(agent.type)</shortdesc>
           <parameters/>
           <actions>

@@ -11,31 +11,32 @@ internal import XMLTree
 ///
 /// - Source: attrd_updater(8); output and exit codes as Pacemaker 2.1.5 gives them.
 let attrdUpdaterProgram = Command(
-    "attrd_updater", "Query or change node attributes that live until the node leaves",
+    "attrd_updater", "Query or change transient node attributes",
     usage: ["-n NAME -U VALUE [-N NODE]", "-n NAME -Q [-A|-N NODE]", "-n NAME -D [-N NODE]"],
     options: [
-        CommandOption("name", "n", value: "NAME", "The attribute"),
-        CommandOption("pattern", "P", value: "REGEX", "Every attribute of the node that matches"),
-        CommandOption("update", "U", value: "VALUE", "Set the value; NAME++ and NAME+=N count up"),
-        CommandOption("value", "v", value: "VALUE", "The same"),
-        CommandOption("update-both", "B", value: "VALUE", "Set the value, and the delay as -d says"),
-        CommandOption("update-delay", "Y", "Set the delay only, as -d says"),
+        CommandOption("name", "n", value: "NAME", "Attribute name"),
+        CommandOption("pattern", "P", value: "REGEX", "Operate on all attributes whose names match REGEX"),
+        CommandOption("update", "U", value: "VALUE", "Set the value; NAME++ and NAME+=N increment it"),
+        CommandOption("value", "v", value: "VALUE", "Same as --update"),
+        CommandOption("update-both", "B", value: "VALUE", "Set both the value and the dampening delay (-d)"),
+        CommandOption("update-delay", "Y", "Set only the dampening delay (-d)"),
         CommandOption("query", "Q", "Show the value"), CommandOption("delete", "D", "Remove the attribute"),
-        CommandOption("refresh", "R", "Have the CIB tell now of all values that wait for their delay"),
+        CommandOption("refresh", "R", "Write all dampened values to the CIB now"),
         CommandOption(
-            "delay", "d", value: "SECONDS", "With -B and -Y: so long nothing may change before the CIB tells of it"),
-        CommandOption("set", "s", value: "ID", "The set that holds a new attribute in the CIB"),
-        CommandOption("section", "S", value: "SECTION", choices: lifetimes, "The same as --lifetime"),
-        CommandOption("node", "N", value: "NODE", "Of this node; the local one when none is named"),
-        CommandOption("all", "A", "Of all nodes"),
-        CommandOption("lifetime", "l", value: "TIME", choices: lifetimes, "With each, it lives until the node leaves"),
-        CommandOption("utilization", "z", "It says how much the node can bear; the CIB tells of it at once"),
-        CommandOption("private", "p", "A new attribute never enters the CIB"),
+            "delay", "d", value: "SECONDS", "With -B or -Y: dampening delay before a value is written to the CIB"),
+        CommandOption("set", "s", value: "ID", "ID of the attribute set for a new attribute"),
+        CommandOption("section", "S", value: "SECTION", choices: lifetimes, "Same as --lifetime"),
+        CommandOption("node", "N", value: "NODE", "Target node (default: the local node)"),
+        CommandOption("all", "A", "Query all nodes"),
+        CommandOption(
+            "lifetime", "l", value: "TIME", choices: lifetimes, "Ignored: attributes last until the node leaves"),
+        CommandOption("utilization", "z", "Set a utilization attribute, without dampening"),
+        CommandOption("private", "p", "Never write a new attribute to the CIB"),
         CommandOption(
             "wait", "W", value: "UNTIL", choices: ["no", "local", "cluster"],
-            "With each, all nodes know the value when this ends"),
-        CommandOption("quiet", "q", "Accepted, has no effect"),
-        CommandOption("verbose", "V", "Accepted, has no effect"),
+            "Ignored: always waits until all nodes have the value"),
+        CommandOption("quiet", "q", "Ignored (accepted for compatibility)"),
+        CommandOption("verbose", "V", "Ignored (accepted for compatibility)"),
         CommandOption("version", "$", "Show the version"),
     ] + formOptions
 ) { session, arguments in
@@ -63,7 +64,7 @@ private func updateAttribute(_ session: Session, _ arguments: Arguments, _ outpu
     }
     if let text = arguments.value("pattern"), arguments.has("update-both") || arguments.has("update-delay") {
         guard let pattern = PatternExpression(text) else {
-            throw CommandFailure.usage("\"\(text)\" is no regular expression")
+            throw CommandFailure.usage("\"\(text)\" is not a valid regular expression")
         }
         for name in try session.knownAttributes().map(\.name).uniqued where pattern.captures(in: name) != nil {
             var one = Arguments(words: [])
@@ -130,7 +131,7 @@ private func manner(_ arguments: Arguments, _ part: AttributeManner.Part) throws
     guard part != .value else { return manner }
     guard let text = arguments.value("delay") else { return manner }
     guard let delay = Duration(intervalText: text) else {
-        throw .usage("the delay is \"\(text)\", expected seconds, or a number with a unit such as 5s")
+        throw .usage("invalid value \"\(text)\" for --delay, expected seconds or a time with a unit, such as 5s")
     }
     manner.part = part
     manner.delay = delay

@@ -10,32 +10,33 @@ let cibadminProgram = Command(
     "cibadmin", "Query and change the CIB as XML",
     usage: ["-Q [-o SECTION|-A XPATH]", "-C|-R|-M|-D|-P [-o SECTION] -X XML|-x FILE|-p"],
     options: [
-        CommandOption("query", "Q", "Print the CIB, a section, or what an XPath expression selects"),
+        CommandOption("query", "Q", "Print the CIB, a section, or the matches of an XPath"),
         CommandOption("create", "C", "Add an element"), CommandOption("replace", "R", "Replace an element"),
-        CommandOption("modify", "M", "Merge into an element"), CommandOption("delete", "D", "Delete an element"),
-        CommandOption("delete-all", "d", "Delete all that match"), CommandOption("patch", "P", "Apply a patch"),
-        CommandOption("upgrade", "u", "State the newest schema that the CIB conforms to"),
-        CommandOption("erase", "E", "Empty the CIB"), CommandOption("bump", "B", "Raise the epoch"),
-        CommandOption("md5-sum", "5", "Print the digest of a CIB as stored"),
-        CommandOption("md5-sum-versioned", "6", "Print the digest by which programs compare copies of a CIB"),
-        CommandOption("empty", "a", "Print an empty CIB; its schema may follow"),
-        CommandOption("scope", "o", value: "SECTION", "Only this section"),
-        CommandOption("xpath", "A", value: "XPATH", "What the expression selects"),
-        CommandOption("xml-text", "X", value: "XML", "The element"),
-        CommandOption("xml-file", "x", value: "FILE", "A file with the element"),
-        CommandOption("xml-pipe", "p", "The element on standard input"),
-        CommandOption("allow-create", "c", "With -M and -R: add it when it is not there"),
-        CommandOption("force", "f", "In spite of warnings"), CommandOption("local", "l", "Accepted, has no effect"),
-        CommandOption("sync-call", "s", "Accepted, has no effect"),
-        CommandOption("node", "N", value: "NODE", "Accepted, has no effect: all nodes know the same"),
-        CommandOption("no-children", "n", "Without what is inside"),
-        CommandOption("node-path", "e", "With -A: where the elements are, instead of them"),
-        CommandOption("user", "U", value: "USER", "With this user's rights: for root and hacluster"),
+        CommandOption("modify", "M", "Merge XML into an element"), CommandOption("delete", "D", "Delete an element"),
+        CommandOption("delete-all", "d", "Delete all matching elements"), CommandOption("patch", "P", "Apply a patch"),
+        CommandOption("upgrade", "u", "Upgrade the CIB to the newest schema"),
+        CommandOption("erase", "E", "Erase the CIB"), CommandOption("bump", "B", "Increment the epoch"),
+        CommandOption("md5-sum", "5", "Print the on-disk digest of a CIB"),
+        CommandOption("md5-sum-versioned", "6", "Print the digest used to compare CIB replicas"),
+        CommandOption("empty", "a", "Print an empty CIB, optionally for a given schema"),
+        CommandOption("scope", "o", value: "SECTION", "Limit the operation to this section"),
+        CommandOption("xpath", "A", value: "XPATH", "Select elements with an XPath expression"),
+        CommandOption("xml-text", "X", value: "XML", "Use this XML as input"),
+        CommandOption("xml-file", "x", value: "FILE", "Read XML from FILE"),
+        CommandOption("xml-pipe", "p", "Read XML from standard input"),
+        CommandOption("allow-create", "c", "With -M or -R: create the element if it does not exist"),
+        CommandOption("force", "f", "Proceed despite warnings"),
+        CommandOption("local", "l", "Ignored (accepted for compatibility)"),
+        CommandOption("sync-call", "s", "Ignored (accepted for compatibility)"),
+        CommandOption("node", "N", value: "NODE", "Ignored: all nodes have the same CIB"),
+        CommandOption("no-children", "n", "Omit child elements from the output"),
+        CommandOption("node-path", "e", "With -A: print the paths of the matching elements"),
+        CommandOption("user", "U", value: "USER", "Run with USER's permissions (root and hacluster only)"),
         CommandOption(
             "show-access", "S", value: "FORM",
-            "With -Q and -U: mark what the user may read and write; FORM is color, text, namespace or auto"
+            "With -Q and -U: show the user's ACL permissions; FORM is color, text, namespace or auto"
         ).withOptionalValue,
-        CommandOption("timeout", "t", value: "SECONDS", "With --wait"),
+        CommandOption("timeout", "t", value: "SECONDS", "Time limit for --wait"),
     ] + commonIncumbentOptions
 ) { session, arguments in
     let verbs = [
@@ -43,15 +44,15 @@ let cibadminProgram = Command(
         "md5-sum-versioned", "empty",
     ]
     guard let verb = verbs.first(where: arguments.has) else {
-        throw CommandFailure.usage("what is to be done? --help lists the options")
+        throw CommandFailure.usage("no operation specified; see --help")
     }
     if verb != "empty", let word = arguments.word(0) {
-        throw CommandFailure.usage("unexpected word \"\(word)\": --help lists the options")
+        throw CommandFailure.usage("unexpected argument \"\(word)\"; see --help")
     }
     if arguments.has("show-access") { return try showAccess(session, arguments, verb: verb) }
     if let user = arguments.value("user") { session.options.user = user }
     if ["erase", "upgrade", "delete-all"].contains(verb), !arguments.has("force") {
-        throw CommandFailure(.unsafe, "--\(verb) can change much of the configuration: it needs --force")
+        throw CommandFailure(.unsafe, "--\(verb) can change large parts of the configuration, so it requires --force")
     }
     if verb == "empty" {
         var root = CIBDocument().root
@@ -83,7 +84,7 @@ let cibadminProgram = Command(
 /// Prints the CIB with what a user may do in it, whether access is restricted now or not.
 private func showAccess(_ session: Session, _ arguments: Arguments, verb: String) throws {
     guard let user = arguments.value("user"), verb == "query" else {
-        throw CommandFailure.usage("--show-access needs --query, and --user with the name of a user")
+        throw CommandFailure.usage("--show-access requires --query and --user")
     }
     let word = arguments.value("show-access") ?? ""
     let isAutomatic = word.isEmpty || word == "auto"
@@ -92,7 +93,7 @@ private func showAccess(_ session: Session, _ arguments: Arguments, verb: String
         throw CommandFailure.usage("Unrecognized value for --show-access: \"\(word)\"")
     }
     guard let subject = AccessSubject(restricted: user, groups: Account(name: user)?.memberships ?? []) else {
-        throw CommandFailure(.configuration, "user \(user) may read and write everything: no access rule counts")
+        throw CommandFailure(.configuration, "ACLs do not apply to user \(user), who has full access")
     }
     let document = try session.connection().document()
     var (element, access) = (

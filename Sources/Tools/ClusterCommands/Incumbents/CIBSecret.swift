@@ -15,9 +15,9 @@ let cibsecretProgram = Command(
         "sync",
     ],
     details: """
-        The CIB says lrm:// for such a parameter. All members get a changed value at once, and nodes that come later get it then. With
-        -C the CIB is neither read nor changed. Without VALUE it is asked for, or read from standard input. Only a secret is deleted: a
-        parameter that the CIB has in plain text stays.
+        The value is stored in a file on each node, and the CIB contains lrm:// instead. Changes reach online nodes
+        immediately, and other nodes when they join. With -C, the CIB is neither read nor changed. If VALUE is omitted,
+        it is prompted for or read from standard input. "delete" removes only secrets, never plain-text parameters.
         """,
     options: [CommandOption("version", "$", "Show the version")],
     words: [
@@ -37,7 +37,7 @@ func workOnSecret(_ words: [String], usesCIB: Bool = true, _ session: Session) t
         throw CommandFailure.usage(
             "expected set, get, check, stash, unstash or delete with RESOURCE PARAMETER, or sync")
     }
-    if verb != "get", verb != "check" { try session.refuseTrial(of: "the change of a secret") }
+    if verb != "get", verb != "check" { try session.refuseTrial(of: "changes to secrets") }
     let parameter = SecretParameter(session: session, resource: words[1], name: words[2], usesCIB: usesCIB)
     switch verb {
     case "set": try parameter.set(words.count == 4 ? words[3] : session.console.readSecret(prompt: "Secret: ") ?? "")
@@ -46,7 +46,7 @@ func workOnSecret(_ words: [String], usesCIB: Bool = true, _ session: Session) t
     case "stash": try parameter.stash()
     case "unstash": try parameter.unstash()
     case "delete": try parameter.delete()
-    default: throw CommandFailure.usage("\"\(verb)\" is no command of cibsecret")
+    default: throw CommandFailure.usage("unknown secret command \"\(verb)\"")
     }
 }
 
@@ -91,7 +91,8 @@ private struct SecretParameter {
     private func localValue() throws(CommandFailure) -> String {
         if let kept { return kept }
         throw CommandFailure(
-            .osFile, "this node has no secret for \(name) of \(resource), or one that does not fit its MD5 digest")
+            .osFile,
+            "the secret for parameter \(name) of \(resource) is missing on this node or does not match its MD5 digest")
     }
 
     func set(_ value: String) throws(CommandFailure) {
@@ -99,8 +100,8 @@ private struct SecretParameter {
             let program = session.commandLine.isEmpty ? "\(session.programName) resource secret" : "cibsecret"
             let words = session.commandLine.isEmpty ? "\(resource) stash" : "stash \(resource)"
             throw CommandFailure(
-                .configuration, "the CIB has another value for \(name) of \(resource), in plain text",
-                advice: "This makes that one the secret, which can then be set anew: \(program) \(words) \(name)")
+                .configuration, "parameter \(name) of \(resource) already has a different plain-text value in the CIB",
+                advice: "Convert it to a secret before setting a new value. Run: \(program) \(words) \(name)")
         }
         guard !value.isEmpty else { throw .usage("a secret cannot be empty") }
         try session.connection().setSecret(resource: resource, parameter: name, value: value)
@@ -113,7 +114,7 @@ private struct SecretParameter {
             throw .noSuchObject("nothing to stash for parameter \(name) of \(resource)")
         }
         guard present != Secret.placeholder else {
-            throw CommandFailure(.exists, "parameter \(name) of \(resource) is a secret already")
+            throw CommandFailure(.exists, "parameter \(name) of \(resource) is already a secret")
         }
         try set(present)
         session.console.warning(
@@ -139,6 +140,6 @@ private struct SecretParameter {
     }
 
     private func requireCIB(_ verb: String) throws(CommandFailure) {
-        if !usesCIB { throw .usage("\(verb) moves a value in the CIB, which -C forbids") }
+        if !usesCIB { throw .usage("\(verb) changes the CIB, so it cannot be used with -C") }
     }
 }

@@ -9,16 +9,17 @@ internal import XMLTree
 ///
 /// - Source: crmadmin(8); output and exit codes as Pacemaker 2.1.5 gives them.
 let crmAdminProgram = Command(
-    "crmadmin", "Ask the controllers of the nodes", usage: ["-S NODE", "-D", "-N [all|cluster|guest|remote]", "-P"],
+    "crmadmin", "Query the controllers and list nodes",
+    usage: ["-S NODE", "-D", "-N [all|cluster|guest|remote]", "-P"],
     options: [
-        CommandOption("status", "S", value: "NODE", "What the controller of this node does"),
-        CommandOption("dc_lookup", "D", "The designated controller"),
-        CommandOption("nodes", "N", value: "TYPE", "All nodes, or those of one type").withOptionalValue,
-        CommandOption("pacemakerd", "P", "Whether the cluster's daemon runs here"),
-        CommandOption("bash-export", "B", "With -N: as commands of a shell"),
-        CommandOption("timeout", "t", value: "TIME", "Accepted, has no effect: the daemon answers at once"),
-        CommandOption("ipc-name", "i", value: "NAME", "Accepted, has no effect"),
-        CommandOption("quiet", "q", "Show what was asked for, and no more"),
+        CommandOption("status", "S", value: "NODE", "Show the state of the controller on NODE"),
+        CommandOption("dc_lookup", "D", "Show the name of the DC"),
+        CommandOption("nodes", "N", value: "TYPE", "List all nodes, or nodes of one type").withOptionalValue,
+        CommandOption("pacemakerd", "P", "Show whether the cluster daemon is running"),
+        CommandOption("bash-export", "B", "With -N: print shell export commands"),
+        CommandOption("timeout", "t", value: "TIME", "Ignored: the daemon replies immediately"),
+        CommandOption("ipc-name", "i", value: "NAME", "Ignored (accepted for compatibility)"),
+        CommandOption("quiet", "q", "Print only the requested value"),
     ] + formOptions + commonIncumbentOptions
 ) { session, arguments in
     var output = session.toolOutput(arguments)
@@ -30,7 +31,7 @@ let crmAdminProgram = Command(
             XMLElement("crmd", ["node_name": node, "state": state, "result": "ok"]))
     } else if arguments.has("dc_lookup") {
         guard let node = try session.connection().activity()?.controller else {
-            throw CommandFailure(.noHost, "there is no designated controller yet")
+            throw CommandFailure(.noHost, "no DC has been elected yet")
         }
         output.item(isQuiet ? node : "Designated Controller is: \(node)", XMLElement("dc", ["node_name": node]))
     } else if arguments.has("pacemakerd") {
@@ -60,7 +61,7 @@ private func controllerState(of node: String, _ session: Session) throws(Command
     guard let activity = try session.connection().activity(), activity.members.contains(where: NodeName(node).matches)
     else {
         throw CommandFailure(
-            .timeout, "the controller of \(node) does not answer: the node is no member of the cluster")
+            .timeout, "no reply from the controller on \(node): the node is not a cluster member")
     }
     guard NodeName(node).matches(activity.controller) else { return "S_NOT_DC" }
     return switch activity.work {
@@ -79,7 +80,7 @@ private func listNodes(
     let text = arguments.value("nodes") ?? ""
     let types = text.isEmpty || text == "all" ? known : text.split(separator: ",").map(String.init)
     guard types.allSatisfy(known.contains) else {
-        throw .usage("the type is \"\(text)\", expected all, or some of cluster, guest and remote")
+        throw .usage("invalid node type \"\(text)\", expected all, or any of cluster, guest and remote")
     }
     let draft = try session.currentDraft()
     let nodes = try session.status().nodes.compactMap { node -> (type: String, name: String, id: String)? in

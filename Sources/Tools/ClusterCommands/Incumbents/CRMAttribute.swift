@@ -11,34 +11,37 @@ let crmAttributeProgram = Command(
     "crm_attribute", "Query or change node attributes, cluster options and defaults",
     usage: ["--query -n NAME", "--update VALUE -n NAME [-N NODE] [-l forever|reboot]", "--delete -n NAME …"],
     options: [
-        CommandOption("name", "n", value: "NAME", "The attribute"),
-        CommandOption("attr-name", value: "NAME", "The same, an older name"),
-        CommandOption("pattern", "P", value: "REGEX", "Every attribute that matches, until the node leaves"),
+        CommandOption("name", "n", value: "NAME", "Attribute or option name"),
+        CommandOption("attr-name", value: "NAME", "Legacy alias for --name"),
+        CommandOption("pattern", "P", value: "REGEX", "Operate on all attributes whose names match REGEX"),
         CommandOption("query", "G", "Show the value"),
-        CommandOption("get-value", "The same, an older name"),
-        CommandOption("update", "v", value: "VALUE", "Set the value; NAME++ and NAME+=N count up"),
-        CommandOption("attr-value", value: "VALUE", "The same, an older name"),
+        CommandOption("get-value", "Legacy alias for --query"),
+        CommandOption("update", "v", value: "VALUE", "Set the value; NAME++ and NAME+=N increment it"),
+        CommandOption("attr-value", value: "VALUE", "Legacy alias for --update"),
         CommandOption("delete", "D", "Remove the attribute"),
-        CommandOption("delete-attr", "The same, an older name"),
-        CommandOption("node", "N", value: "NODE", "Of this node; the local one when none is named"),
-        CommandOption("node-uname", "U", value: "NODE", "The same, an older name"),
-        CommandOption("uname", value: "NODE", "The same, a still older name"),
-        CommandOption("inhibit-policy-engine", "!", "Accepted, has no effect"),
+        CommandOption("delete-attr", "Legacy alias for --delete"),
+        CommandOption("node", "N", value: "NODE", "Target node (default: the local node)"),
+        CommandOption("node-uname", "U", value: "NODE", "Legacy alias for --node"),
+        CommandOption("uname", value: "NODE", "Legacy alias for --node"),
+        CommandOption("inhibit-policy-engine", "!", "Ignored (accepted for compatibility)"),
         CommandOption("type", "t", value: "SECTION", "crm_config, nodes, status, tickets, rsc_defaults or op_defaults"),
-        CommandOption("lifetime", "l", value: "TIME", "forever, or until reboot"),
-        CommandOption("promotion", "p", value: "RESOURCE", "The promotion score of the resource, or of the agent's own")
-            .withOptionalValue,
-        CommandOption("utilization", "z", "A capacity of the node instead of an attribute"),
-        CommandOption("default", "d", value: "VALUE", "What a query shows when nothing is set"),
-        CommandOption("id", "i", value: "ID", "The attribute's own id, where several have the name"),
-        CommandOption("attr-id", value: "ID", "The same, an older name"),
-        CommandOption("set-name", "s", value: "ID", "The set of the attribute or option"),
+        CommandOption("lifetime", "l", value: "TIME", "Attribute lifetime: forever or reboot"),
+        CommandOption(
+            "promotion", "p", value: "RESOURCE",
+            "Use the promotion score of RESOURCE (default: the calling agent's resource)"
+        )
+        .withOptionalValue,
+        CommandOption("utilization", "z", "Use a utilization attribute"),
+        CommandOption("default", "d", value: "VALUE", "Value to show if the attribute is not set"),
+        CommandOption("id", "i", value: "ID", "ID of the attribute, if several have the same name"),
+        CommandOption("attr-id", value: "ID", "Legacy alias for --id"),
+        CommandOption("set-name", "s", value: "ID", "ID of the attribute set"),
         CommandOption(
             "wait", "W", value: "UNTIL", choices: ["no", "local", "cluster"],
-            "With each, all nodes know the value when this ends"),
-        CommandOption("quiet", "q", "Show the value only"),
-        CommandOption("list-options", value: "SET", "Which options there are: cluster"),
-        CommandOption("all", "a", "With --list-options: all of them, which is what it shows anyway"),
+            "Ignored: always waits until all nodes have the value"),
+        CommandOption("quiet", "q", "Print only the value"),
+        CommandOption("list-options", value: "SET", "List the available options; SET is cluster"),
+        CommandOption("all", "a", "Ignored: --list-options always shows all options"),
     ] + formOptions + commonIncumbentOptions
 ) { session, arguments in
     var output = session.toolOutput(arguments)
@@ -51,11 +54,13 @@ let crmAttributeProgram = Command(
 /// `crm_master`: the older name of `crm_attribute --promotion`.
 let crmMasterProgram = Command(
     "crm_master", "Query or change a promotion score", usage: crmAttributeProgram.usage,
-    options: crmAttributeProgram.options + [CommandOption("resource", "r", value: "RESOURCE", "The resource")]
+    options: crmAttributeProgram.options + [CommandOption("resource", "r", value: "RESOURCE", "Resource ID")]
 ) { session, arguments in
     var arguments = arguments
     guard let resource = arguments.value("resource") ?? session.environment["OCF_RESOURCE_INSTANCE"], !resource.isEmpty
-    else { throw CommandFailure(.failure, "No resource specified: expected -r RESOURCE, or a call by an agent") }
+    else {
+        throw CommandFailure(.failure, "No resource specified: use -r RESOURCE, or call this from a resource agent")
+    }
     arguments.set("promotion", resource)
     // Without a lifetime these scores were configuration, which is what the old name still means.
     if !arguments.has("lifetime") { arguments.set("lifetime", "forever") }
@@ -98,7 +103,7 @@ struct AttributeRequest {
         isQuiet = arguments.has("quiet")
         set = arguments.value("set-name")
         id = arguments.value("id") ?? arguments.value("attr-id")
-        if let set, !isIdentifier(set) { throw .usage("\"\(set)\" cannot be the id of a set") }
+        if let set, !isIdentifier(set) { throw .usage("\"\(set)\" is not a valid attribute set ID") }
         // Of several commands the last one counts.
         let commands = ["query", "get-value", "update", "attr-value", "delete", "delete-attr"]
         let command = arguments.values.last { commands.contains($0.option) }
@@ -124,7 +129,7 @@ struct AttributeRequest {
             }
         } else if name == nil, id == nil {
             if case .delete = action { throw .usage("Error: must specify attribute name or pattern to delete") }
-            guard case .query = action else { throw .usage("an attribute name is needed: -n NAME") }
+            guard case .query = action else { throw .usage("no attribute name specified: use -n NAME") }
         }
     }
 
@@ -145,11 +150,12 @@ struct AttributeRequest {
         case (let other?, _):
             throw CommandFailure(
                 .protocolError,
-                "the type is \"\(other)\", expected crm_config, nodes, status, tickets, rsc_defaults or op_defaults")
+                "invalid value \"\(other)\" for --type, expected crm_config, nodes, status, tickets, rsc_defaults or op_defaults"
+            )
         }
         guard lifetime.map({ ["forever", "reboot"].contains($0) }) ?? true else {
             throw CommandFailure(
-                .protocolError, "the lifetime is \"\(lifetime ?? "")\", expected forever or reboot")
+                .protocolError, "invalid value \"\(lifetime ?? "")\" for --lifetime, expected forever or reboot")
         }
         let hasPromotion = arguments.has("promotion")
         let isNodes = type == "nodes"
@@ -225,7 +231,9 @@ private func matches(_ present: [NameValue]) -> [String] {
 private func only(_ present: [NameValue]) throws(CommandFailure) -> NameValue? {
     if present.count < 2 { return present.first }
     throw CommandFailure(
-        .notUnique, (["Please choose one of these by its id: --id ID"] + matches(present)).joined(separator: "\n"))
+        .notUnique,
+        (["Please choose one of the matches below and specify it with --id ID"] + matches(present)).joined(
+            separator: "\n"))
 }
 
 /// What is set now, of the names asked for.
@@ -243,7 +251,7 @@ private func values(_ session: Session, _ request: AttributeRequest) throws(Comm
     }
     if let text = request.pattern {
         guard let pattern = PatternExpression(text) else {
-            throw .usage("\"\(text)\" is no regular expression")
+            throw .usage("\"\(text)\" is not a valid regular expression")
         }
         return all.filter { pattern.captures(in: $0.name) != nil }
     }

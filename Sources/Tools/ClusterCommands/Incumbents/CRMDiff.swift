@@ -11,18 +11,18 @@ let crmDiffProgram = Command(
     "crm_diff", "Compare two configurations, or apply a patch to one",
     usage: ["-o FILE -n FILE [-u]", "-o FILE -p FILE"],
     options: [
-        CommandOption("original", "o", value: "FILE", "The old one; - is standard input"),
-        CommandOption("original-string", "O", value: "XML", "The old one itself"),
-        CommandOption("new", "n", value: "FILE", "The new one"),
-        CommandOption("new-string", "N", value: "XML", "The new one itself"),
-        CommandOption("patch", "p", value: "FILE", "Print the old one with this patch applied"),
-        CommandOption("no-version", "u", "Make a patch that fits every version"),
-        CommandOption("stdin", "s", "The one that is not given is on standard input"),
-        CommandOption("cib", "c", "Accepted, has no effect"),
+        CommandOption("original", "o", value: "FILE", "Read the original XML from FILE (- for standard input)"),
+        CommandOption("original-string", "O", value: "XML", "Use this string as the original XML"),
+        CommandOption("new", "n", value: "FILE", "Read the new XML from FILE"),
+        CommandOption("new-string", "N", value: "XML", "Use this string as the new XML"),
+        CommandOption("patch", "p", value: "FILE", "Apply this patch to the original and print the result"),
+        CommandOption("no-version", "u", "Omit version information from the patch"),
+        CommandOption("stdin", "s", "Read the unspecified input from standard input"),
+        CommandOption("cib", "c", "Ignored (accepted for compatibility)"),
     ] + commonIncumbentOptions
 ) { session, arguments in
     guard var old = try configuration("original", arguments) else {
-        throw CommandFailure.usage("which configuration? --original FILE")
+        throw CommandFailure.usage("no original configuration specified: use --original FILE")
     }
     if let path = arguments.value("patch") {
         let patch: CIBPatch
@@ -33,7 +33,7 @@ let crmDiffProgram = Command(
         return
     }
     guard let new = try configuration("new", arguments) else {
-        throw CommandFailure.usage("compared with what? --new FILE")
+        throw CommandFailure.usage("no new configuration specified: use --new FILE")
     }
     if arguments.has("no-version") { old.version = new.version }
     // Parts, and what test suites expect, say nothing of features: the incumbent compares them as it once did, in any order.

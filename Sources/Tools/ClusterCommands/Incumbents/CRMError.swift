@@ -5,12 +5,12 @@ internal import XMLTree
 ///
 /// - Source: crm_error(8) of Pacemaker 2.1.5.
 let crmErrorProgram = Command(
-    "crm_error", "Say what the numbers of errors mean", usage: ["[-X|-r] [-n] NUMBER …", "[-X|-r] [-n] -l"],
+    "crm_error", "Describe error codes and exit statuses", usage: ["[-X|-r] [-n] NUMBER …", "[-X|-r] [-n] -l"],
     options: [
-        CommandOption("name", "n", "Also what the sources call it"),
-        CommandOption("list", "l", "All that are known, as without a number"),
-        CommandOption("exit", "X", "They are exit statuses of tools"),
-        CommandOption("rc", "r", "They are what functions return"),
+        CommandOption("name", "n", "Also show the symbolic name"),
+        CommandOption("list", "l", "List all known codes (default without NUMBER)"),
+        CommandOption("exit", "X", "Interpret the numbers as exit statuses"),
+        CommandOption("rc", "r", "Interpret the numbers as function return codes"),
     ] + formOptions + commonIncumbentOptions
 ) { session, arguments in
     let kind: ErrorMeaning.Kind = arguments.has("exit") ? .exitStatus : arguments.has("rc") ? .returnCode : .legacy

@@ -7,16 +7,16 @@ internal import XMLTree
 ///
 /// - Source: crm_node(8); output and exit codes as Pacemaker 2.1.5 gives them.
 let crmNodeProgram = Command(
-    "crm_node", "Show names, ids and the members of the cluster", usage: ["-n|-i|-l|-p|-q|-N ID|-R NAME"],
+    "crm_node", "Show node names, IDs and cluster membership", usage: ["-n|-i|-l|-p|-q|-N ID|-R NAME"],
     options: [
-        CommandOption("name", "n", "This node's name"), CommandOption("cluster-id", "i", "This node's id"),
-        CommandOption("list", "l", "All nodes: id, name, member or lost"),
-        CommandOption("partition", "p", "The names of the members"),
-        CommandOption("quorum", "q", "1 with quorum, else 0"),
-        CommandOption("name-for-id", "N", value: "ID", "The name of the node with this id"),
-        CommandOption("remove", "R", value: "NAME", "Forget a node that is gone for good"),
-        CommandOption("force", "f", "Even when it is online"),
-        CommandOption("corosync", "C", "Accepted, has no effect"),
+        CommandOption("name", "n", "Show this node's name"), CommandOption("cluster-id", "i", "Show this node's ID"),
+        CommandOption("list", "l", "List all nodes with ID, name and state"),
+        CommandOption("partition", "p", "List the members of this partition"),
+        CommandOption("quorum", "q", "Print 1 if this partition has quorum, otherwise 0"),
+        CommandOption("name-for-id", "N", value: "ID", "Show the name of the node with this ID"),
+        CommandOption("remove", "R", value: "NAME", "Permanently remove a node from the CIB"),
+        CommandOption("force", "f", "Confirm --remove, even if the node is online"),
+        CommandOption("corosync", "C", "Ignored (accepted for compatibility)"),
     ] + commonIncumbentOptions
 ) { session, arguments in
     let questions = ["name", "cluster-id", "list", "partition", "quorum", "name-for-id", "remove"]
@@ -32,7 +32,7 @@ let crmNodeProgram = Command(
         session.console.print(node.name)
     case "remove":
         guard arguments.has("force") else {
-            throw CommandFailure.usage("--remove forgets all that is known of the node: it needs --force")
+            throw CommandFailure.usage("--remove deletes all records of the node, so it requires --force")
         }
         // Who takes nodes out of a cluster asks this in any case, and what is gone already is no mistake.
         do throws(CommandFailure) { try removeNode(subject, session, isForced: true) } catch {

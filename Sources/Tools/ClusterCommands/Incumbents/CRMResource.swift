@@ -15,52 +15,54 @@ let crmResourceProgram = Command(
         "-r RESOURCE -M|-B|-U [-N NODE]",
     ],
     options: [
-        CommandOption("resource", "r", value: "RESOURCE", "The resource"),
-        CommandOption("list", "L", "All resources with their state"),
-        CommandOption("list-raw", "l", "The ids of all instances"),
-        CommandOption("locate", "W", "The nodes that the resource runs on"),
-        CommandOption("query-xml", "q", "State and definition"), CommandOption("query-xml-raw", "w", "The same"),
-        CommandOption("constraints", "a", "The constraints that say where it may be"),
-        CommandOption("stack", "A", "The same, and those of what is placed with it"),
-        CommandOption("why", "Y", "Whether resources run, and why not"),
-        CommandOption("digests", "Digests of its parameters on the node of -N; others may follow as NAME=VALUE"),
-        CommandOption("delete", "D", "Remove it from the configuration; needs -t"),
-        CommandOption("resource-type", "t", value: "TYPE", "With -D and -S: primitive, group, clone or bundle"),
+        CommandOption("resource", "r", value: "RESOURCE", "Resource ID"),
+        CommandOption("list", "L", "List all resources and their state"),
+        CommandOption("list-raw", "l", "List the IDs of all resource instances"),
+        CommandOption("locate", "W", "Show the nodes where the resource is running"),
+        CommandOption("query-xml", "q", "Show the resource's state and XML"),
+        CommandOption("query-xml-raw", "w", "Same, without expanding templates"),
+        CommandOption("constraints", "a", "Show its location and colocation constraints"),
+        CommandOption("stack", "A", "Like -a, but include colocated resources recursively"),
+        CommandOption("why", "Y", "Show whether resources are running and, if not, why"),
+        CommandOption("digests", "Show parameter digests for node -N; NAME=VALUE arguments override parameters"),
+        CommandOption("delete", "D", "Delete the resource from the CIB (requires -t)"),
+        CommandOption("resource-type", "t", value: "TYPE", "With -D or -S: primitive, group, clone or bundle"),
         CommandOption("get-parameter", "g", value: "NAME", "Show a parameter"),
-        CommandOption("get-property", "G", value: "NAME", "Show its class, provider, type or description"),
-        CommandOption("set-property", "S", value: "NAME", "Set the like to the value of -v; needs -t"),
+        CommandOption("get-property", "G", value: "NAME", "Show the class, provider, type or description"),
+        CommandOption("set-property", "S", value: "NAME", "Set a property to the value of -v (requires -t)"),
         CommandOption("set-parameter", "p", value: "NAME", "Set a parameter to the value of -v"),
         CommandOption("delete-parameter", "d", value: "NAME", "Remove a parameter"),
-        CommandOption("parameter-value", "v", value: "VALUE", "The value for -p"),
-        CommandOption("set-name", "s", value: "ID", "With -p and -d: only in this set"),
-        CommandOption("nvpair", "i", value: "ID", "With -p and -d: only the entry with this id"),
-        CommandOption("recursive", "With -m -p: also for what is placed with it; with -a: their constraints, too"),
-        CommandOption("meta", "m", "A meta attribute instead of a parameter"),
-        CommandOption("utilization", "z", "A utilization value instead of a parameter"),
-        CommandOption("cleanup", "C", "Forget failures"), CommandOption("refresh", "R", "Forget all, and look again"),
-        CommandOption("move", "M", "Move it to the node of -N, or away"),
-        CommandOption("ban", "B", "Keep it off a node"),
-        CommandOption("clear", "U", "Remove what -M and -B have set"),
-        CommandOption("lifetime", "u", value: "TIME", "How long -M and -B hold, as PT1H"),
-        CommandOption("promoted", "With -M and -B: only where it is promoted"),
-        CommandOption("master", "The same"),
-        CommandOption("expired", "e", "With -U: only what no longer holds"),
-        CommandOption("operation", "n", value: "OPERATION", "With -C: only if that has failed"),
+        CommandOption("parameter-value", "v", value: "VALUE", "Value for -p or -S"),
+        CommandOption("set-name", "s", value: "ID", "With -p or -d: ID of the attribute set"),
+        CommandOption("nvpair", "i", value: "ID", "With -p or -d: ID of the nvpair"),
+        CommandOption("recursive", "With -m -p or -a: include colocated resources"),
+        CommandOption("meta", "m", "Use a meta attribute instead of a parameter"),
+        CommandOption("utilization", "z", "Use a utilization attribute instead of a parameter"),
+        CommandOption("cleanup", "C", "Clear the resource's failures"),
+        CommandOption("refresh", "R", "Clear its history and probe again"),
+        CommandOption("move", "M", "Move the resource to node -N, or off its current node"),
+        CommandOption("ban", "B", "Ban the resource from a node"),
+        CommandOption("clear", "U", "Remove the constraints created by -M and -B"),
+        CommandOption("lifetime", "u", value: "TIME", "Lifetime of -M and -B constraints, such as PT1H"),
+        CommandOption("promoted", "With -M or -B: apply to the promoted role only"),
+        CommandOption("master", "Legacy alias for --promoted"),
+        CommandOption("expired", "e", "With -U: remove only expired constraints"),
+        CommandOption("operation", "n", value: "OPERATION", "With -C: clean up only if this operation failed"),
         CommandOption("interval", "I", value: "TIME", "With -C and -n: the operation's interval"),
-        CommandOption("fail", "F", "Have the cluster take it for failed on the node of -N"),
-        CommandOption("restart", "Stop it, then start it"),
-        CommandOption("wait", "Return when the cluster has settled"),
-        CommandOption("list-options", value: "SET", "Which options there are: primitive or fencing"),
-        CommandOption("all", "With --list-options: all of them, which is what it shows anyway"),
-        CommandOption("node", "N", value: "NODE", "The node"),
-        CommandOption("host-uname", "H", value: "NODE", "The same"),
-        CommandOption("force", "f", "In spite of warnings"),
-        CommandOption("timeout", "T", value: "SECONDS", "With --wait"),
+        CommandOption("fail", "F", "Report the resource as failed on node -N"),
+        CommandOption("restart", "Restart the resource"),
+        CommandOption("wait", "Wait until the cluster has settled"),
+        CommandOption("list-options", value: "SET", "List the available options; SET is primitive or fencing"),
+        CommandOption("all", "Ignored: --list-options always shows all options"),
+        CommandOption("node", "N", value: "NODE", "Node name"),
+        CommandOption("host-uname", "H", value: "NODE", "Legacy alias for --node"),
+        CommandOption("force", "f", "Proceed despite warnings"),
+        CommandOption("timeout", "T", value: "SECONDS", "Time limit for --wait"),
     ] + agentQueries + operationQueries + forcedOperations + commonIncumbentOptions, run: runResourceProgram)
 
 private func runResourceProgram(_ session: Session, _ arguments: Arguments) throws {
     if !arguments.words.isEmpty, !arguments.has("digests") {
-        throw CommandFailure.usage("unexpected word \"\(arguments.words[0])\": --help lists the options")
+        throw CommandFailure.usage("unexpected argument \"\(arguments.words[0])\"; see --help")
     }
     if try answerOperationQuery(session, arguments) { return }
     try forceOperationOfAgent(session, arguments)
@@ -172,9 +174,9 @@ private func workOnResource(_ session: Session, _ arguments: Arguments, _ output
         ResourceRelations(draft.configuration, isRecursive: isRecursive, at: session.facilities.now())
             .report(arguments.has("force") ? id : draft.outermost(id), &output)
     } else if arguments.has("digests") {
-        guard let node else { throw CommandFailure.usage("--digests needs a node: -N NODE") }
+        guard let node else { throw CommandFailure.usage("--digests requires a node: use -N NODE") }
         guard element.name == "primitive" else {
-            throw CommandFailure(.unimplemented, "only a primitive has parameters to be digested, not \(id)")
+            throw CommandFailure(.unimplemented, "--digests requires a primitive, but \(id) is not one")
         }
         let input = try session.schedulerInput(session.connection().document())
         try ResourceDigests(of: id, on: node, in: input, overrides: arguments.words).report(&output)
@@ -292,7 +294,8 @@ private func move(
     } else {
         for new in after where !before.contains(new) && new.hasPrefix("cli-ban-") {
             output.remark(
-                "WARNING: \(new) keeps \(id) off that node, even if it is the last one, until: crm_resource --clear -r \(id)"
+                "WARNING: \(new) bans \(id) from that node, even if no other node is available, until you run: "
+                    + "crm_resource --clear -r \(id)"
             )
         }
     }
@@ -331,17 +334,17 @@ private func workOnValue(
         guard let type = arguments.value("resource-type") else {
             throw CommandFailure(.noSuchObject, "You need to specify a resource type with -t")
         }
-        guard name.isXMLName else { throw CommandFailure.usage("\"\(name)\" cannot be the name of a property") }
+        guard name.isXMLName else { throw CommandFailure.usage("\"\(name)\" is not a valid property name") }
         let change = XMLElement(type, ["id": id, name: arguments.value("parameter-value") ?? ""])
         _ = try session.connection().change([.modify(change, in: .section(.resources))], expecting: nil)
     } else if let name = arguments.value("set-parameter") {
         guard let value = arguments.value("parameter-value") else {
-            throw CommandFailure.usage("-p needs a value: -v VALUE")
+            throw CommandFailure.usage("-p requires a value: use -v VALUE")
         }
         try change(name, to: value)
     } else if let name = arguments.value("delete-parameter") {
         try change(name, to: nil)
     } else {
-        throw CommandFailure.usage("what is to be done with \(id)? --help lists the options")
+        throw CommandFailure.usage("no command specified for \(id); see --help")
     }
 }

@@ -8,29 +8,30 @@ internal import XMLTree
 ///
 /// - Source: crm_shadow(8); output that scripts read and exit codes as Pacemaker 2.1.5 gives them.
 let crmShadowProgram = Command(
-    "crm_shadow", "Try changes of the configuration on a copy",
+    "crm_shadow", "Test configuration changes in a shadow CIB",
     usage: ["-w|-p|-E|-d|-F", "-c|-e|-r|-s|-C|-D NAME [-b] [-f]"],
     options: [
-        CommandOption("which", "w", "The name of the copy in use"),
-        CommandOption("display", "p", "Print it"), CommandOption("edit", "E", "Edit it in $EDITOR"),
-        CommandOption("diff", "d", "Print what it changes; the exit status is 1 when it changes something"),
-        CommandOption("file", "F", "Where it is"),
-        CommandOption("create", "c", value: "NAME", "Copy the cluster's configuration"),
-        CommandOption("create-empty", "e", value: "NAME", "Make an empty configuration"),
-        CommandOption("commit", "C", value: "NAME", "Make the cluster's configuration that of the copy"),
-        CommandOption("delete", "D", value: "NAME", "Delete the copy"),
-        CommandOption("reset", "r", value: "NAME", "Copy the cluster's configuration again"),
-        CommandOption("switch", "s", value: "NAME", "Use the copy"),
-        CommandOption("force", "f", "In spite of warnings"),
-        CommandOption("batch", "b", "Start no shell that uses the copy"),
-        CommandOption("all", "a", "With --commit: the whole document, status included"),
-        CommandOption("validate-with", "v", value: "SCHEMA", "With --create-empty: the schema"),
+        CommandOption("which", "w", "Show the name of the active shadow CIB"),
+        CommandOption("display", "p", "Print the active shadow CIB"),
+        CommandOption("edit", "E", "Edit the active shadow CIB in $EDITOR"),
+        CommandOption("diff", "d", "Show its changes; exit with status 1 if there are any"),
+        CommandOption("file", "F", "Show the path of its file"),
+        CommandOption("create", "c", value: "NAME", "Create a shadow CIB from the live CIB"),
+        CommandOption("create-empty", "e", value: "NAME", "Create an empty shadow CIB"),
+        CommandOption("commit", "C", value: "NAME", "Replace the live configuration with a shadow CIB"),
+        CommandOption("delete", "D", value: "NAME", "Delete a shadow CIB"),
+        CommandOption("reset", "r", value: "NAME", "Reset a shadow CIB to the live CIB"),
+        CommandOption("switch", "s", value: "NAME", "Switch to a shadow CIB"),
+        CommandOption("force", "f", "Proceed despite warnings"),
+        CommandOption("batch", "b", "Do not start a new shell"),
+        CommandOption("all", "a", "With --commit: include the status section"),
+        CommandOption("validate-with", "v", value: "SCHEMA", "With --create-empty: the schema to use"),
     ] + commonIncumbentOptions
 ) { session, arguments in
     let active = session.environment["CIB_shadow"].flatMap { $0.isEmpty ? nil : $0 }
     if let query = ["which", "display", "edit", "diff", "file"].first(where: arguments.has) {
         guard let active else {
-            throw CommandFailure.noSuchObject("no shadow configuration is in use: CIB_shadow is not set")
+            throw CommandFailure.noSuchObject("no shadow CIB is active: CIB_shadow is not set")
         }
         return try answer(query, active, session)
     }
@@ -41,10 +42,10 @@ let crmShadowProgram = Command(
     }
     let isForced = session.options.forces
     if !isForced, command == "commit" || command == "delete" {
-        throw CommandFailure.usage("--\(command) needs --force: it cannot be undone")
+        throw CommandFailure.usage("--\(command) cannot be undone, so it requires --force")
     }
     if !isForced, let active, active != name, command != "create", command != "switch" {
-        throw CommandFailure.usage("\(name) is not the shadow configuration in use, \(active): this needs --force")
+        throw CommandFailure.usage("\(name) is not the active shadow CIB (\(active)); to proceed anyway, use --force")
     }
     switch command {
     case "create": try session.makeShadow(name, replacing: isForced)
@@ -60,11 +61,12 @@ let crmShadowProgram = Command(
     default: _ = try session.shadows.file(of: name)
     }
     guard command != "commit", command != "delete" else {
-        session.console.print("To work on the cluster again, paste into your shell:\n  unset CIB_shadow")
+        session.console.print("To return to the live CIB, paste this into your shell:\n  unset CIB_shadow")
         return
     }
     if !arguments.has("batch"), session.console.isTerminal { startShell(using: name, session) }
-    session.console.print("To work on it, paste into your shell:\n  CIB_shadow=\(name) ; export CIB_shadow")
+    session.console.print(
+        "To use this shadow CIB, paste this into your shell:\n  CIB_shadow=\(name) ; export CIB_shadow")
 }
 
 private func answer(_ query: String, _ name: String, _ session: Session) throws {
@@ -75,7 +77,7 @@ private func answer(_ query: String, _ name: String, _ session: Session) throws 
     case "display": session.console.write(try shadows.read(name).root.formatted())
     case "edit":
         guard let editor = session.environment["EDITOR"] else {
-            throw CommandFailure(.configuration, "no editor is set: EDITOR")
+            throw CommandFailure(.configuration, "the EDITOR environment variable is not set")
         }
         guard runEditor(editor, try shadows.file(of: name)) else {
             throw CommandFailure(.failure, "the editor \"\(editor)\" failed")
@@ -91,7 +93,7 @@ private func answer(_ query: String, _ name: String, _ session: Session) throws 
 /// Becomes a shell whose commands work on the copy; returns when there is none.
 private func startShell(using name: String, _ session: Session) {
     guard let shell = session.environment["SHELL"] else { return }
-    session.console.print("Commands now work on \(name); Ctrl-D ends this.")
+    session.console.print("Commands now use shadow CIB \(name). Press Ctrl-D to leave this shell.")
     setenv("CIB_shadow", name, 1)
     setenv("PS1", "shadow[\(name.prefix(40))] # ", 1)
     // Its start-up files would set another prompt.

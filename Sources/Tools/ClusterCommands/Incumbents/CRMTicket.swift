@@ -11,25 +11,25 @@ let crmTicketProgram = Command(
     "crm_ticket", "Show, grant and revoke tickets",
     usage: ["-l|-L|-w|-q|-c [-t TICKET]", "-t TICKET -g|-r|-s|-a|-C", "-t TICKET -G|-D NAME, -S NAME -v VALUE"],
     options: [
-        CommandOption("ticket", "t", value: "TICKET", "The ticket"),
-        CommandOption("info", "l", "Whether tickets are granted"),
-        CommandOption("details", "L", "The same, with all that is known"),
-        CommandOption("raw", "w", "The names of tickets"),
-        CommandOption("query-xml", "q", "The state of tickets as XML"),
-        CommandOption("constraints", "c", "The constraints that need tickets, as XML"),
-        CommandOption("grant", "g", "This site gets the ticket"),
-        CommandOption("revoke", "r", "This site loses it, and loss-policy applies"),
-        CommandOption("standby", "s", "What needs it is stopped in good order, although it is granted"),
-        CommandOption("activate", "a", "No longer"),
+        CommandOption("ticket", "t", value: "TICKET", "Ticket ID"),
+        CommandOption("info", "l", "Show whether tickets are granted"),
+        CommandOption("details", "L", "Show tickets with all their attributes"),
+        CommandOption("raw", "w", "List ticket IDs only"),
+        CommandOption("query-xml", "q", "Show the ticket state as XML"),
+        CommandOption("constraints", "c", "Show the ticket constraints as XML"),
+        CommandOption("grant", "g", "Grant the ticket to this site"),
+        CommandOption("revoke", "r", "Revoke the ticket from this site, triggering loss-policy"),
+        CommandOption("standby", "s", "Put the ticket in standby, stopping its resources gracefully"),
+        CommandOption("activate", "a", "Take the ticket out of standby"),
         CommandOption("get-attr", "G", value: "NAME", "Show an attribute of the ticket"),
-        CommandOption("set-attr", "S", value: "NAME", "Set it to the value of -v"),
-        CommandOption("delete-attr", "D", value: "NAME", "Remove it"),
+        CommandOption("set-attr", "S", value: "NAME", "Set an attribute to the value of -v"),
+        CommandOption("delete-attr", "D", value: "NAME", "Delete an attribute"),
         CommandOption("attr-value", "v", value: "VALUE", "The value for -S"),
-        CommandOption("default", "d", value: "VALUE", "What -G shows of an attribute that is not there"),
-        CommandOption("cleanup", "C", "Forget the state of the ticket"),
-        CommandOption("force", "f", "Grant and revoke without further questions"),
-        CommandOption("set-name", "n", value: "ID", "Accepted, has no effect"),
-        CommandOption("nvpair", "i", value: "ID", "Accepted, has no effect"),
+        CommandOption("default", "d", value: "VALUE", "Value for -G to show if the attribute is not set"),
+        CommandOption("cleanup", "C", "Delete the ticket's state"),
+        CommandOption("force", "f", "Confirm a grant, revocation or cleanup"),
+        CommandOption("set-name", "n", value: "ID", "Ignored (accepted for compatibility)"),
+        CommandOption("nvpair", "i", value: "ID", "Ignored (accepted for compatibility)"),
     ] + commonIncumbentOptions
 ) { session, arguments in
     let isQuery = ["info", "details", "raw", "query-xml", "constraints"].contains { arguments.has($0) }
@@ -151,7 +151,7 @@ private struct TicketChange {
         let granted = values.first { $0.key == "granted" }?.value
         if granted.flatMap({ Bool(flagText: $0) }) == true {
             session.console.print(
-                "No other site may have '\(ticket)' now, and that cannot be seen from here. To grant it all the same: --force"
+                "This command cannot verify that '\(ticket)' is not granted to another site. To grant it anyway, use --force."
             )
         } else if granted != nil || deletions.contains("granted") {
             warnOfLoss(ticket, session)
@@ -198,8 +198,8 @@ private func isGranted(_ state: XMLElement?) -> Bool { state?["granted"].flatMap
 
 private func warnOfLoss(_ ticket: String, _ session: Session) {
     session.console.print(
-        "What needs '\(ticket)' is treated as its loss-policy says (see --constraints); --standby stops it in good order first. "
-            + "To revoke it now: --force")
+        "Revoking '\(ticket)' triggers the loss-policy of dependent resources (see --constraints). "
+            + "To stop them gracefully first, use --standby. To revoke it now, use --force.")
 }
 
 extension CommandFailure {

@@ -6,31 +6,31 @@ internal import ClusterTypes
 let crmFailcountProgram = Command(
     "crm_failcount", "Query or delete the fail count of a resource", usage: ["-r RESOURCE --query|--delete [-N NODE]"],
     options: [
-        CommandOption("resource", "r", value: "RESOURCE", "The resource"),
-        CommandOption("query", "G", "Show the count"), CommandOption("delete", "D", "Forget the failures"),
-        CommandOption("node", "N", value: "NODE", "On this node; the local one when none is named"),
-        CommandOption("uname", "U", value: "NODE", "The same, an older name"),
-        CommandOption("attr-value", "v", value: "0", "The same as --delete, an older name; another value does nothing"),
-        CommandOption("get-value", "The same as --query, an older name"),
-        CommandOption("delete-attr", "The same as --delete, an older name"),
-        CommandOption("resource-id", value: "RESOURCE", "The same as --resource, an older name"),
-        CommandOption("lifetime", "l", value: "TIME", "Accepted, has no effect"),
-        CommandOption("attr-id", "i", value: "ID", "Accepted, has no effect"),
-        CommandOption("operation", "n", value: "NAME", "Of this operation only"),
-        CommandOption("interval", "I", value: "TIME", "With the operation: its interval"),
-        CommandOption("quiet", "q", "Show the count only"),
+        CommandOption("resource", "r", value: "RESOURCE", "Resource ID"),
+        CommandOption("query", "G", "Show the fail count"), CommandOption("delete", "D", "Clear the failures"),
+        CommandOption("node", "N", value: "NODE", "Target node (default: the local node)"),
+        CommandOption("uname", "U", value: "NODE", "Legacy alias for --node"),
+        CommandOption("attr-value", "v", value: "0", "Legacy alias for --delete; only 0 is supported"),
+        CommandOption("get-value", "Legacy alias for --query"),
+        CommandOption("delete-attr", "Legacy alias for --delete"),
+        CommandOption("resource-id", value: "RESOURCE", "Legacy alias for --resource"),
+        CommandOption("lifetime", "l", value: "TIME", "Ignored (accepted for compatibility)"),
+        CommandOption("attr-id", "i", value: "ID", "Ignored (accepted for compatibility)"),
+        CommandOption("operation", "n", value: "NAME", "Count only failures of this operation"),
+        CommandOption("interval", "I", value: "TIME", "Interval of the operation given with -n"),
+        CommandOption("quiet", "q", "Print only the count"),
     ] + commonIncumbentOptions
 ) { session, arguments in
     guard
         let resource = arguments.value("resource") ?? arguments.value("resource-id")
             ?? session.environment["OCF_RESOURCE_INSTANCE"]
     else {
-        throw CommandFailure.usage("a resource is needed: -r RESOURCE")
+        throw CommandFailure.usage("no resource specified: use -r RESOURCE")
     }
     let isDeletion =
         arguments.has("delete") || arguments.has("delete-attr") || arguments.value("attr-value") == "0"
     guard isDeletion || arguments.has("query") || arguments.has("get-value") else {
-        throw CommandFailure.usage("expected what to do: --query or --delete")
+        throw CommandFailure.usage("no command specified: use --query or --delete")
     }
     let node = try arguments.value("node") ?? arguments.value("uname") ?? session.localNodeName()
     if isDeletion {

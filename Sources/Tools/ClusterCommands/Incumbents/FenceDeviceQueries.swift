@@ -13,11 +13,11 @@ func askDevice(
         var found = draft.resource(id)
         if found == nil { found = try session.connection().fenceDevices().first { $0.id == id } }
         guard let device = found, let agent = draft.agent(of: device), agent.standard == .stonith else {
-            throw .noSuchObject("there is no fence device \(id)")
+            throw .noSuchObject("fence device \(id) does not exist")
         }
         let parameters = device.values(in: "instance_attributes").map { (name: $0.name, value: $0.value) }
         guard let answer = session.agents.ask(agent, "monitor", parameters: parameters) else {
-            throw CommandFailure(.notInstalled, "\(agent) is not installed here, or does not answer in time")
+            throw CommandFailure(.notInstalled, "\(agent) is not installed on this node, or timed out")
         }
         guard answer.status == 0 else { throw CommandFailure(.failure, saidBy(answer)) }
         return true

@@ -16,7 +16,7 @@ func registerFencing(_ session: Session, _ arguments: Arguments) throws(CommandF
         try session.connection().registerFencing(.fenceDevice(id, agent: nil))
     } else if let target = arguments.value("register-level") {
         let devices = arguments.values.filter { $0.option == "device" }.map(\.value)
-        if devices.isEmpty { throw .usage("--register-level needs a device: --device DEVICE") }
+        if devices.isEmpty { throw .usage("--register-level requires a device: use --device DEVICE") }
         try session.connection().registerFencing(level(for: target, arguments, devices: devices.joined(separator: ",")))
     } else if let target = arguments.value("deregister-level") {
         try session.connection().registerFencing(level(for: target, arguments, devices: nil))
@@ -55,7 +55,7 @@ private func level(
     for target: String, _ arguments: Arguments, devices: String?
 ) throws(CommandFailure) -> XMLElement {
     guard let index = arguments.value("index"), Int(index).map({ (1...9).contains($0) }) ?? false else {
-        throw .usage("a level needs its number: --index 1 to 9")
+        throw .usage("a fencing level requires --index with a number from 1 to 9")
     }
     var level = XMLElement("fencing-level", ["index": index, "devices": devices])
     if target.hasPrefix("@") {

@@ -7,11 +7,13 @@ internal import XMLTree
 ///
 /// - Source: fence_watchdog(8) of Pacemaker 2.1.5; Fence Agent API of ClusterLabs.
 let fenceWatchdogProgram = Command(
-    "fence_watchdog", "Describe the fence device that stands for the watchdogs of the nodes", usage: ["-o metadata"],
+    "fence_watchdog", "Describe the pseudo fence device for watchdog self-fencing", usage: ["-o metadata"],
     options: [
-        CommandOption("action", "o", value: "ACTION", "metadata; without it, the line action=ACTION on standard input"),
-        CommandOption("nodename", "N", value: "NODE", "Accepted, has no effect"),
-        CommandOption("plug", "n", value: "NODE", "Accepted, has no effect"),
+        CommandOption(
+            "action", "o", value: "ACTION",
+            "Only \"metadata\" is supported (default: read action=ACTION from standard input)"),
+        CommandOption("nodename", "N", value: "NODE", "Ignored (accepted for compatibility)"),
+        CommandOption("plug", "n", value: "NODE", "Ignored (accepted for compatibility)"),
         CommandOption("version", "V", "Show the version"),
     ]
 ) { session, arguments in
@@ -21,7 +23,10 @@ let fenceWatchdogProgram = Command(
         action = lines.first { $0.hasPrefix("action=") }.map { String($0.dropFirst("action=".count)) }
     }
     guard action == "metadata" else {
-        throw CommandFailure(.failure, "a watchdog resets its node when that has lost the others: nobody can call it")
+        throw CommandFailure(
+            .failure,
+            "only the metadata action is supported: a node's watchdog resets it automatically when it loses the cluster"
+        )
     }
     session.console.write("<?xml version=\"1.0\"?>\n" + document.formatted())
 }
@@ -36,12 +41,12 @@ private var document: XMLElement {
             ])
     }
     return XMLElement(
-        "resource-agent", ["name": "fence_watchdog", "shortdesc": "The watchdogs of the nodes"],
+        "resource-agent", ["name": "fence_watchdog", "shortdesc": "Watchdog self-fencing"],
         children: [
             XMLElement(
                 "longdesc",
                 text:
-                    "Says which nodes are reset by their own watchdogs when they have lost the others. Nothing is called for it."
+                    "Specifies which nodes are reset by their own watchdog when they lose the cluster. This agent is never run for fencing."
             ),
             XMLElement(
                 "parameters",

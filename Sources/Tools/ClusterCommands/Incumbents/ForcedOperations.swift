@@ -11,16 +11,17 @@ internal import XMLTree
 ///
 /// - Source: crm_resource(8); output and exit codes as Pacemaker 2.1.5 gives them.
 let forcedOperations = [
-    CommandOption("force-check", value: "LEVEL", "Ask the agent of the resource how it is here").withOptionalValue,
-    CommandOption("force-start", "Have the agent start the resource here"),
-    CommandOption("force-stop", "Have the agent stop the resource here"),
-    CommandOption("force-promote", "Have the agent promote the resource here"),
-    CommandOption("force-demote", "Have the agent demote the resource here"),
-    CommandOption("validate", value: "LEVEL", "Have the agent check the parameters").withOptionalValue,
-    CommandOption("class", value: "CLASS", "With the above: the agent's class, instead of a resource"),
-    CommandOption("provider", value: "PROVIDER", "The agent's provider"),
-    CommandOption("agent", value: "TYPE", "The agent's type"),
-    CommandOption("option", value: "NAME=VALUE", "A parameter for that agent; may be repeated"),
+    CommandOption("force-check", value: "LEVEL", "Check the resource on this node, bypassing the cluster")
+        .withOptionalValue,
+    CommandOption("force-start", "Start the resource on this node, bypassing the cluster"),
+    CommandOption("force-stop", "Stop the resource on this node, bypassing the cluster"),
+    CommandOption("force-promote", "Promote the resource on this node, bypassing the cluster"),
+    CommandOption("force-demote", "Demote the resource on this node, bypassing the cluster"),
+    CommandOption("validate", value: "LEVEL", "Validate the parameters with the agent").withOptionalValue,
+    CommandOption("class", value: "CLASS", "Agent class, to run an agent without a resource"),
+    CommandOption("provider", value: "PROVIDER", "Agent provider"),
+    CommandOption("agent", value: "TYPE", "Agent type"),
+    CommandOption("option", value: "NAME=VALUE", "Agent parameter (may be repeated)"),
 ]
 
 /// An operation that is asked for by the name of an option.
@@ -59,11 +60,11 @@ private struct ForcedOperation {
         }
         guard agent.standard == .ocf else {
             throw CommandFailure(
-                .unimplemented, "only agents of class ocf can be called past the cluster, and this is \(agent)")
+                .unimplemented, "only OCF agents can be run directly, and \(agent) is not one")
         }
         guard let answer = session.agents.operate(agent, action, variables: variables) else {
             if resource == nil { throw CommandFailure.usage("\(agent) is not a known resource") }
-            throw CommandFailure(.notInstalled, "\(agent) did not answer on this machine: is it installed?")
+            throw CommandFailure(.notInstalled, "\(agent) is not installed on this node, or timed out")
         }
         let code = ResultCode(rawValue: answer.status)
         let said = String(decoding: answer.text, as: UTF8.self)
@@ -115,7 +116,7 @@ func forceOperationOfAgent(_ session: Session, _ arguments: Arguments) throws {
     }
     let standard = arguments.value("class") ?? "ocf"
     guard let type = arguments.value("agent"), let standard = AgentStandard(rawValue: standard) else {
-        throw CommandFailure.usage("an agent needs --class and --agent, and one of class ocf --provider")
+        throw CommandFailure.usage("specify both --class and --agent, and also --provider for OCF agents")
     }
     // Parameters may also come as agents get them.
     let prefix = "OCF_RESKEY_"
@@ -125,7 +126,7 @@ func forceOperationOfAgent(_ session: Session, _ arguments: Arguments) throws {
     for option in arguments.values where option.option == "option" {
         let sides = option.value.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
         guard sides.count == 2 else {
-            throw CommandFailure.usage("--option is \"\(option.value)\", expected NAME=VALUE")
+            throw CommandFailure.usage("invalid value \"\(option.value)\" for --option, expected NAME=VALUE")
         }
         parameters.append((name: sides[0], value: sides[1]))
     }
@@ -139,7 +140,8 @@ func forceOperation(on resource: XMLElement, id: String, _ session: Session, _ a
     let isClone = ["clone", "master"].contains(resource.name)
     let element = isClone ? resource.child("primitive") ?? resource : resource
     guard element.name == "primitive" else {
-        throw CommandFailure(.unimplemented, "only a primitive has an agent, and \(id) is a \(element.name)")
+        throw CommandFailure(
+            .unimplemented, "--\(operation.title) requires a primitive, but \(id) is a \(element.name)")
     }
     if ["start", "demote", "promote"].contains(operation.action), !arguments.has("force") {
         try requireNoInstance(of: element.id ?? id, session, for: operation.title)
@@ -157,7 +159,7 @@ extension Session {
         let sources = [primitive] + [primitive["template"].flatMap { draft.resource($0) }].compactMap(\.self)
         let id = primitive.id ?? ""
         guard let agent = sources.lazy.compactMap(AgentReference.init(of:)).first else {
-            throw CommandFailure(.configuration, "\(id) names no agent")
+            throw CommandFailure(.configuration, "resource \(id) has no agent")
         }
         let secrets = SecretFolder(path: NodeDirectory(root: root).secrets)
         var known: Set<String> = []
@@ -189,6 +191,7 @@ private func requireNoInstance(of id: String, _ session: Session, for option: St
     let isInClone = status.resources(named: id).contains { !$0.owners.isEmpty && $0.id != id || $0.isPromotable }
     guard isInClone, status.places(of: id).contains(where: { $0.node == name }) else { return }
     throw CommandFailure(
-        .unsafe, "It is not safe to \(option.dropFirst("force-".count)) \(id) here: the cluster runs an instance of it",
-        advice: "To do it all the same: --force")
+        .unsafe,
+        "It is not safe to \(option.dropFirst("force-".count)) \(id) here: the cluster is already running an instance of it",
+        advice: "To proceed anyway, use --force.")
 }

@@ -64,7 +64,8 @@ func judgingConfiguration(_ work: () throws -> Void) throws {
 
 /// Options that all of them have.
 let commonIncumbentOptions = [
-    CommandOption("quiet", "Q", "Say less"), CommandOption("verbose", "V", "Accepted, has no effect"),
+    CommandOption("quiet", "Q", "Print less output"),
+    CommandOption("verbose", "V", "Ignored (accepted for compatibility)"),
     CommandOption("version", "$", "Show the version"),
 ]
 
@@ -100,7 +101,7 @@ private func readArguments(
         if name == "output-as" {
             throw CommandFailure(.failure, "Error creating output format \(value): Unknown output format")
         }
-        throw .usage("--\(name) is \"\(value)\", expected \(list(choices, last: "or"))")
+        throw .usage("invalid value \"\(value)\" for --\(name), expected \(list(choices, last: "or"))")
     }
     arguments.words = found.words
     return (arguments, found.helpTopic)

@@ -9,8 +9,8 @@ internal import XMLTree
 /// - Source: crm_resource(8); output as Pacemaker 2.1.5 gives it.
 let operationQueries =
     [
-        CommandOption("list-operations", "O", "Operations on active resources; with -r and -N only those"),
-        CommandOption("list-all-operations", "o", "The same, with those before the last start"),
+        CommandOption("list-operations", "O", "List operations of active resources; filter with -r and -N"),
+        CommandOption("list-all-operations", "o", "Like -O, but include operations before the last start"),
     ] + formOptions
 
 /// Answers such a query; `false` when it is none.

@@ -18,7 +18,7 @@ let optionDocumentPrograms: [Command] = daemonOptions.map { daemon in
         }
         guard arguments.word(0) == "metadata" else {
             throw CommandFailure.usage(
-                "lockstepd does the work of this daemon; only \"metadata\" and \"version\" are answered here")
+                "lockstepd replaces this daemon; only \"metadata\" and \"version\" are supported")
         }
         session.console.write("<?xml version=\"1.0\"?>\n" + daemon.document.formatted())
     }
@@ -44,14 +44,14 @@ private struct DaemonOptions: Sendable {
 }
 
 private let daemonOptions = [
-    DaemonOptions(tool: .pacemakerBased, formerName: "cib", subject: "the configuration") { OptionTable.storeOptions },
+    DaemonOptions(tool: .pacemakerBased, formerName: "cib", subject: "the CIB manager") { OptionTable.storeOptions },
     DaemonOptions(tool: .pacemakerControld, formerName: "crmd", subject: "the controller") {
         OptionTable.controllerOptions
     },
     DaemonOptions(tool: .pacemakerSchedulerd, formerName: "pengine", subject: "the scheduler") {
         OptionTable.schedulerOptions
     },
-    DaemonOptions(tool: .pacemakerFenced, formerName: "stonithd", subject: "every fence device") {
+    DaemonOptions(tool: .pacemakerFenced, formerName: "stonithd", subject: "all fence devices") {
         OptionTable.fenceDevice.options
     },
 ]
@@ -69,14 +69,14 @@ enum OptionList: String, CaseIterable {
     private var document: XMLElement {
         switch self {
         case .cluster:
-            optionDocument(name: "cluster-options", title: "Options of the cluster", OptionTable.cluster.options)
+            optionDocument(name: "cluster-options", title: "Cluster options", OptionTable.cluster.options)
         case .primitive:
             optionDocument(
-                name: "primitive-meta", title: "Meta-attributes of resources", OptionTable.resourceMeta.options,
+                name: "primitive-meta", title: "Resource meta-attributes", OptionTable.resourceMeta.options,
                 usesPresentNames: true)
         case .fencing:
             optionDocument(
-                name: "fence-attributes", title: "Options of every fence device", OptionTable.fenceDevice.options,
+                name: "fence-attributes", title: "Options common to all fence devices", OptionTable.fenceDevice.options,
                 usesPresentNames: true)
         }
     }

@@ -6,13 +6,13 @@ internal import XMLTree
 ///
 /// - Source: pacemakerd(8) of Pacemaker 2.1.5.
 let pacemakerdProgram = Command(
-    "pacemakerd", "Say what the cluster's daemon can do, and stop it",
+    "pacemakerd", "Show the cluster daemon's features, or stop it",
     options: [
-        CommandOption("features", "F", "The version, and what can be done with it"),
-        CommandOption("shutdown", "S", "Stop this node: resources move away first"),
-        CommandOption("foreground", "f", "Accepted, has no effect"),
-        CommandOption("pid-file", "p", value: "FILE", "Accepted, has no effect"),
-        CommandOption("standby", "s", "Not here: PCMK_node_start_state=standby in /etc/default/pacemaker does it"),
+        CommandOption("features", "F", "Show the version and supported features"),
+        CommandOption("shutdown", "S", "Move resources off this node and stop the daemon"),
+        CommandOption("foreground", "f", "Ignored (accepted for compatibility)"),
+        CommandOption("pid-file", "p", value: "FILE", "Ignored (accepted for compatibility)"),
+        CommandOption("standby", "s", "Not supported: set PCMK_node_start_state=standby in /etc/default/pacemaker"),
     ] + formOptions + commonIncumbentOptions
 ) { session, arguments in
     if arguments.has("features") {
@@ -34,7 +34,8 @@ let pacemakerdProgram = Command(
         return try session.show(&output, arguments)
     }
     guard arguments.has("shutdown") else {
-        throw CommandFailure(.unimplemented, "lockstepd does the work of this daemon: systemctl start lockstepd")
+        throw CommandFailure(
+            .unimplemented, "lockstepd replaces this daemon. To start it, run: systemctl start lockstepd")
     }
     try session.connection().shutDown()
 }

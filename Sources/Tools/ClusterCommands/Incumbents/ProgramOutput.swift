@@ -2,15 +2,15 @@ internal import ToolReports
 
 /// The options of programs whose answers have forms.
 let formOptions = [
-    CommandOption("output-as", value: "FORMAT", choices: ["text", "xml", "none"], "text or xml"),
+    CommandOption("output-as", value: "FORMAT", choices: ["text", "xml", "none"], "Output format: text, xml or none"),
     CommandOption("output-to", value: "FILE", "Write to a file; \"-\" is standard output"),
-    CommandOption("text-fancy", "Lists with titles, with --output-as=text"),
+    CommandOption("text-fancy", "With --output-as=text: add list titles"),
 ]
 
 /// Of those that also write pages for browsers.
 let pageOptions = [
-    CommandOption("html-title", value: "TITLE", "With --output-as=html: the page's title"),
-    CommandOption("html-stylesheet", value: "URI", "With --output-as=html: the address of the page's stylesheet"),
+    CommandOption("html-title", value: "TITLE", "With --output-as=html: the page title"),
+    CommandOption("html-stylesheet", value: "URI", "With --output-as=html: the stylesheet URI"),
 ]
 
 extension Session {

@@ -24,7 +24,7 @@ struct ResourceDigests {
         var parameters = readParameters(input, of: id, on: node) ?? [:]
         for text in overrides {
             let sides = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
-            guard sides.count == 2 else { throw .usage("\"\(text)\" is no parameter, expected NAME=VALUE") }
+            guard sides.count == 2 else { throw .usage("invalid parameter \"\(text)\", expected NAME=VALUE") }
             parameters[sides[0]] = sides[1]
         }
         interval = Duration(intervalText: parameters["CRM_meta_interval"].map { $0 + "ms" } ?? "0") ?? .zero

@@ -59,7 +59,7 @@ private func report(
         check["locked-to"] = lock.node
     }
     if let node, node.health == .red {
-        output.verbatim("'\(outermost)' may not run on a node in bad health\n")
+        output.verbatim("'\(outermost)' cannot run on unhealthy nodes\n")
         check["unhealthy"] = "true"
     }
     output.add(check)

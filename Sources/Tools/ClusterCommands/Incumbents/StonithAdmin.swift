@@ -9,45 +9,46 @@ internal import XMLTree
 ///
 /// - Source: stonith_admin(8); output and exit codes as Pacemaker 2.1.5 gives them.
 let stonithAdminProgram = Command(
-    "stonith_admin", "Fence nodes, and show fence devices and what was fenced",
+    "stonith_admin", "Fence nodes, and show fence devices and fencing history",
     usage: ["-B|-F|-U|-C NODE", "-H NODE [-V] [-c]", "--last NODE", "-L | -l NODE | -s DEVICE | -I | -M -a AGENT"],
     options: [
-        CommandOption("reboot", "B", value: "NODE", "Have the node rebooted, and wait for it"),
-        CommandOption("fence", "F", value: "NODE", "Have the node switched off, and wait for it"),
-        CommandOption("unfence", "U", value: "NODE", "Have the node switched on, and wait for it"),
-        CommandOption("confirm", "C", value: "NODE", "Vouch that the node is down"),
-        CommandOption("history", "H", value: "NODE", "What was last fenced; * for all nodes"),
-        CommandOption("last", "h", value: "NODE", "When the node was last fenced"),
-        CommandOption("as-node-id", "n", "With --last: the node is given by its id"),
-        CommandOption("cleanup", "c", "With --history: forget it"),
-        CommandOption("broadcast", "b", "Accepted, has no effect: all nodes know the same"),
-        CommandOption("list-registered", "L", "The fence devices of the cluster"),
-        CommandOption("list", "l", value: "NODE", "Those that can fence the node"),
-        CommandOption("list-targets", "s", value: "DEVICE", "The nodes that the device is configured for"),
-        CommandOption("query", "Q", value: "DEVICE", "Whether the device answers, asked from this machine"),
-        CommandOption("validate", "K", "Let an agent check parameters: with --agent and --option"),
-        CommandOption("register", "R", value: "DEVICE", "Have all nodes know a device that the CIB does not have"),
-        CommandOption("deregister", "D", value: "DEVICE", "Have them forget it"),
+        CommandOption("reboot", "B", value: "NODE", "Reboot the node and wait for the result"),
+        CommandOption("fence", "F", value: "NODE", "Power off the node and wait for the result"),
+        CommandOption("unfence", "U", value: "NODE", "Unfence the node and wait for the result"),
+        CommandOption("confirm", "C", value: "NODE", "Confirm that the node is safely down"),
+        CommandOption("history", "H", value: "NODE", "Show the fencing history of NODE (* for all nodes)"),
+        CommandOption("last", "h", value: "NODE", "Show when the node was last fenced"),
+        CommandOption("as-node-id", "n", "With --last: NODE is a node ID"),
+        CommandOption("cleanup", "c", "With --history: clear the history"),
+        CommandOption("broadcast", "b", "Ignored: all nodes have the same history"),
+        CommandOption("list-registered", "L", "List all fence devices"),
+        CommandOption("list", "l", value: "NODE", "List the devices that can fence NODE"),
+        CommandOption("list-targets", "s", value: "DEVICE", "List the nodes that DEVICE is configured to fence"),
+        CommandOption("query", "Q", value: "DEVICE", "Check from this node that DEVICE responds"),
+        CommandOption("validate", "K", "Validate parameters (use --agent and --option)"),
+        CommandOption("register", "R", value: "DEVICE", "Register a device on all nodes, outside the CIB"),
+        CommandOption("deregister", "D", value: "DEVICE", "Unregister a device"),
         CommandOption(
-            "register-level", "r", value: "TARGET", "The same for a level: of a node, @PATTERN or ATTRIBUTE=VALUE"),
-        CommandOption("deregister-level", "d", value: "TARGET", "Have them forget it"),
-        CommandOption("index", "i", value: "LEVEL", "The level's number, 1 to 9"),
-        CommandOption("device", "v", value: "DEVICE", "A device of the level; may be repeated"),
-        CommandOption("option", "o", value: "NAME=VALUE", "A parameter to validate or register; may be repeated"),
-        CommandOption("env-option", "e", value: "NAME", "The same, with the value of the variable OCF_RESKEY_NAME"),
-        CommandOption("list-installed", "I", "The fence agents of this machine"),
-        CommandOption("metadata", "M", "What an agent says about itself"),
-        CommandOption("agent", "a", value: "AGENT", "With --metadata, --validate and --register: the agent"),
-        CommandOption("tolerance", value: "SECONDS", "Do nothing when that succeeded so recently"),
-        CommandOption("timeout", "t", value: "SECONDS", "How long the devices may take, instead of stonith-timeout"),
+            "register-level", "r", value: "TARGET", "Register a fencing level for a node, @PATTERN or ATTRIBUTE=VALUE"),
+        CommandOption("deregister-level", "d", value: "TARGET", "Unregister a fencing level"),
+        CommandOption("index", "i", value: "LEVEL", "Fencing level number, 1 to 9"),
+        CommandOption("device", "v", value: "DEVICE", "Device in the fencing level (may be repeated)"),
+        CommandOption("option", "o", value: "NAME=VALUE", "Parameter to validate or register (may be repeated)"),
+        CommandOption("env-option", "e", value: "NAME", "Like -o, taking the value from OCF_RESKEY_NAME"),
+        CommandOption("list-installed", "I", "List the installed fence agents"),
+        CommandOption("metadata", "M", "Show an agent's metadata"),
+        CommandOption("agent", "a", value: "AGENT", "Agent for --metadata, --validate or --register"),
+        CommandOption("tolerance", value: "SECONDS", "Do nothing if the same action succeeded within SECONDS"),
+        CommandOption("timeout", "t", value: "SECONDS", "Fencing timeout (default: stonith-timeout)"),
         CommandOption(
             "delay", "y", value: "SECONDS", "Wait this long in addition to the device's delay; -1 for no delay at all"),
-        CommandOption("tag", "T", value: "TAG", "Accepted, has no effect"),
-        CommandOption("quiet", "q", "Show the time only, as seconds since 1970"),
-        CommandOption("verbose", "V", "With --history: all that is known"),
+        CommandOption("tag", "T", value: "TAG", "Ignored (accepted for compatibility)"),
+        CommandOption("quiet", "q", "Print only the time, in seconds since the epoch"),
+        CommandOption("verbose", "V", "With --history: show all events"),
         CommandOption("version", "$", "Show the version"),
         CommandOption(
-            "output-as", value: "FORMAT", choices: ["text", "xml", "html", "none"], "text, xml, html or none"),
+            "output-as", value: "FORMAT", choices: ["text", "xml", "html", "none"],
+            "Output format: text, xml, html or none"),
     ] + formOptions.filter { $0.long != "output-as" } + pageOptions
 ) { session, arguments in
     var output = session.toolOutput(arguments)
@@ -55,7 +56,7 @@ let stonithAdminProgram = Command(
         try !tellHistory(session, arguments, &output),
         try !listDevices(session, arguments, &output), try !askDevice(session, arguments, &output)
     {
-        throw CommandFailure.usage("expected what to do, such as --reboot NODE; see --help")
+        throw CommandFailure.usage("no command specified, such as --reboot NODE; see --help")
     }
     try session.show(&output, arguments)
 }
@@ -70,7 +71,7 @@ private func fence(_ session: Session, _ arguments: Arguments) throws(CommandFai
         guard let node = arguments.value(option) else { continue }
         if let text = arguments.value("tolerance") {
             guard let tolerance = Duration(intervalText: text) else {
-                throw .usage("the tolerance is \"\(text)\", expected seconds")
+                throw .usage("invalid value \"\(text)\" for --tolerance, expected a number of seconds")
             }
             let earliest = session.facilities.now().seconds - tolerance.milliseconds / 1000
             let isDone = try session.connection().fencing().contains {
@@ -81,7 +82,7 @@ private func fence(_ session: Session, _ arguments: Arguments) throws(CommandFai
         }
         func seconds(_ option: String) throws(CommandFailure) -> String? {
             if let text = arguments.value(option), Int64(text) == nil {
-                throw .usage("the \(option) is \"\(text)\", expected seconds")
+                throw .usage("invalid value \"\(text)\" for --\(option), expected a number of seconds")
             }
             return arguments.value(option)
         }
@@ -160,7 +161,7 @@ private func listDevices(
         output.verbatim(counted(names.count, what) + "\n")
     }
     if arguments.has("metadata") {
-        guard let agent = arguments.value("agent") else { throw .usage("--metadata needs --agent AGENT") }
+        guard let agent = arguments.value("agent") else { throw .usage("--metadata requires --agent AGENT") }
         let text = try metadata(ofAgent: "stonith:\(agent)", session)
         output.item(text, XMLElement("metadata", text: text))
         return true

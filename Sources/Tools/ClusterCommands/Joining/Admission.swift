@@ -14,13 +14,13 @@ enum Admission: Sendable, Equatable {
     init(of request: JoinRequest, to settings: ClusterSettings, online: [String]) throws(JoinRefusal) {
         let name = request.name
         guard Self.isUsable(name) else {
-            throw JoinRefusal("\"\(name)\" cannot be the name of a node: choose another one with --as NAME")
+            throw JoinRefusal("\"\(name)\" is not a valid node name; choose another with --as NAME")
         }
         let addresses = try Self.addresses(of: request, for: settings)
         let namesake = settings.node(named: name)
         if let namesake, online.contains(namesake.name) {
             throw JoinRefusal(
-                "the cluster has a node \(name) already, at \(namesake.addresses.map(\.address).joined(separator: ", ")): "
+                "the cluster already has a node named \(name), at \(namesake.addresses.map(\.address).joined(separator: ", ")); "
                     + "choose another name with --as NAME")
         }
         if let namesake, namesake.addresses.map(\.address) == addresses {
@@ -29,11 +29,11 @@ enum Admission: Sendable, Equatable {
         }
         if let namesake {
             throw JoinRefusal(
-                "the cluster knows \(name), which is off, at \(namesake.addresses.map(\.address).joined(separator: ", ")). "
-                    + "Is this its successor? Then type on a member first: crm cluster remove \(name)")
+                "the cluster already has an offline node named \(name), at \(namesake.addresses.map(\.address).joined(separator: ", ")). "
+                    + "To replace it, first run on a cluster node: crm cluster remove \(name)")
         }
         let owner = settings.nodes.first { node in node.addresses.contains { addresses.contains($0.address) } }
-        if let owner { throw JoinRefusal("the cluster has the address \(addresses[0]) for its node \(owner.name)") }
+        if let owner { throw JoinRefusal("address \(addresses[0]) is already used by node \(owner.name)") }
         self = .new(
             ClusterFileChange(
                 .add(NamedNode(id: Self.nextID(in: settings), name: name), addresses: addresses),
@@ -66,16 +66,16 @@ enum Admission: Sendable, Equatable {
             let addresses = request.addresses.prefix(request.isChosen ? request.addresses.count : 1).map(\.address)
             guard addresses.count == max(1, links.count) else {
                 throw JoinRefusal(
-                    "a node has \(links.count) links here, and \(request.name) offers \(addresses.count): "
-                        + "say an interface for each, as in: -i eth0 -i eth1")
+                    "each node needs \(links.count) links, but \(request.name) offered \(addresses.count). "
+                        + "Specify one interface per link, for example: -i eth0 -i eth1")
             }
             return addresses
         }
         return try links.map { (link) throws(JoinRefusal) in
             guard let address = request.addresses.first(where: { $0.isNeighbour(of: link.address) }) else {
                 throw JoinRefusal(
-                    "\(request.name) has no address in the net of \(link.address), link \(link.link) of the cluster: "
-                        + "say an interface for each of the \(links.count) links, as in: -i eth0 -i eth1")
+                    "\(request.name) has no address in the subnet of \(link.address) (link \(link.link)). "
+                        + "Specify an interface for each of the \(links.count) links, for example: -i eth0 -i eth1")
             }
             return address.address
         }

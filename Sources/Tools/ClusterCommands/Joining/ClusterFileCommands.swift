@@ -7,13 +7,15 @@ internal import ToolReports
 
 /// `cluster address`: a node moves to another network.
 let addressCommand = Command(
-    "address", "Tell the cluster a node's new address", usage: ["NODE ADDRESS …"],
+    "address", "Change the address of a node", usage: ["NODE ADDRESS …"],
     details: """
-        All members change corosync.conf and hear the node at both places until it answers at the new one: no service stops. Give the
-        machine the new address first, beside the old one. With several links, give an address for each, in their order.
+        Updates corosync.conf on all nodes. The node stays reachable at both addresses during the change, so no
+        resources stop. Add the new address to the host first, and keep the old one until the command has finished. With
+        several links, specify one address per link, in link order.
           cluster address beta 192.168.7.2
 
-        Was the machine moved while it was off? Then type this on a member, and the same on the machine before it starts.
+        If the node was moved while it was down, run this command on a cluster node, and again on the moved node before
+        starting it.
         """, words: [.node]
 ) { session, arguments in
     guard let name = arguments.word(0), arguments.words.count > 1 else {
@@ -23,39 +25,44 @@ let addressCommand = Command(
     let settings = try PresentCluster(session).settings
     guard let node = settings.node(named: name) else {
         throw CommandFailure.noSuchObject(
-            "there is no node \"\(name)\"; the cluster has \(settings.nodes.map(\.name).joined(separator: ", "))")
+            "node \"\(name)\" does not exist; the cluster nodes are: \(settings.nodes.map(\.name).joined(separator: ", "))"
+        )
     }
     if let owner = settings.nodes.first(where: { other in
         other.id != node.id && other.addresses.contains { addresses.contains($0.address) }
     }) {
-        throw CommandFailure(.exists, "\(owner.name) has that address: \(owner.addresses[0].address)")
+        throw CommandFailure(
+            .exists, "that address is already used by node \(owner.name) (\(owner.addresses[0].address))")
     }
     for address in addresses {
         // No daemon starts with a name that its machine does not know.
         do { _ = try HostAddress.all(of: address) } catch {
             throw CommandFailure(
-                .dataError, "\"\(address)\" is no address, and no name that this machine knows: \(error)")
+                .dataError, "\"\(address)\" is neither an IP address nor a resolvable host name: \(error)")
         }
     }
     let step = ClusterFileChange.Step.setAddresses(NamedNode(id: node.id, name: node.name), addresses)
     let isOnline = try changeFiles(step, session)
     let places = addresses.joined(separator: " and ")
-    session.console.note("\(name) is at \(places) now")
+    session.console.note("changed the address of \(name) to \(places)")
     guard isOnline else { return }
     if try session.connection().activity()?.members.contains(node.name) == false {
         session.console.note(
-            "\(name) has not heard of it, and cannot start with its old file: copy \(NodeDirectory(root: session.root).configuration) there"
+            "\(name) is offline and missed this change. Before starting it, "
+                + "copy \(NodeDirectory(root: session.root).configuration) to it"
         )
     } else {
-        session.console.note("its former address may go once all hear it there: \(session.programName) corosync status")
+        session.console.note(
+            "you can remove the old address once all links are connected. To check, run: \(session.programName) corosync status"
+        )
     }
 }
 
 /// `cluster rename`: another `cluster_name`.
 let renameCommand = Command(
-    "rename", "Give the cluster another name", usage: ["NAME"],
+    "rename", "Rename the cluster", usage: ["NAME"],
     details: """
-        Changes cluster_name in corosync.conf on all members, and the cluster-name that rules and status know. Services run on.
+        Changes cluster_name in corosync.conf on all nodes, and the cluster-name option. Resources keep running.
         """
 ) { session, arguments in
     guard let name = arguments.word(0), arguments.words.count == 1 else {
@@ -63,24 +70,25 @@ let renameCommand = Command(
     }
     try changeFiles(.setName(name), session)
     try runWords(["configure", "property", "cluster-name=\(name)"], session)
-    session.console.note("the cluster is called \"\(name)\" now")
+    session.console.note("renamed the cluster to \"\(name)\"")
 }
 
 /// `cluster key`: another secret for what nodes say to each other.
 let newKeyCommand = Command(
-    "key", "Replace the key with which nodes talk to each other", usage: ["--new"],
+    "key", "Replace the cluster's authentication key", usage: ["--new"],
     details: """
-        All members write a new key, and understand both until everybody has it: no ring ends, no service stops. It travels under the
-        old key. If a stranger may have that one, carry the new key yourself: crm keygen --force on one node, copy the file to the
-        others, then corosync-cfgtool -R.
-        """, options: [CommandOption("new", "Make one, and have all nodes use it")]
+        All nodes write the new key and accept both keys until every node has it, so membership and resources are not
+        affected. The new key is sent encrypted with the old one. If the old key may be compromised, distribute a new
+        key yourself instead: run "crm keygen --force" on one node, copy the file to the other nodes, and then run
+        "corosync-cfgtool -R".
+        """, options: [CommandOption("new", "Generate a new key and switch all nodes to it")]
 ) { session, arguments in
     guard arguments.has("new") else {
-        throw CommandFailure.usage("cluster key: --new replaces the key on all nodes")
+        throw CommandFailure.usage("cluster key: specify --new to replace the key on all nodes")
     }
     try changeFiles(.setKey(newClusterKey()), session)
-    session.console.note("all nodes have a new key")
-    session.console.note("invitations that nobody has used yet still work; copies of the old key are worth nothing now")
+    session.console.note("all nodes now use a new key")
+    session.console.note("the old key is no longer valid; unused invitations still work")
 }
 
 /// Has all members change their files; where no daemon runs, this machine's alone.
@@ -89,13 +97,14 @@ let newKeyCommand = Command(
 @discardableResult private func changeFiles(
     _ step: ClusterFileChange.Step, _ session: Session
 ) throws(CommandFailure) -> Bool {
-    try session.refuseTrial(of: "a change of corosync.conf or of the key")
+    try session.refuseTrial(of: "changes to corosync.conf or the cluster key")
     let cluster = try PresentCluster(session)
     let change = ClusterFileChange(step, basis: cluster.settings.nodeListDigest)
     guard (try? session.connection().activity()) != nil else {
         guard case .setAddresses = step else {
             throw CommandFailure(
-                .unavailable, "no daemon runs here", advice: "Start it first: \(session.programName) cluster start")
+                .unavailable, "lockstepd is not running on this node",
+                advice: "To start it, run: \(session.programName) cluster start")
         }
         let text: String
         do { text = try ClusterSettings.text(cluster.text, file: cluster.directory.configuration, after: change) } catch
@@ -103,7 +112,7 @@ let newKeyCommand = Command(
             throw CommandFailure(.configuration, error.description)
         }
         try writeFile(cluster.directory.configuration, Array(text.utf8), mode: nil)
-        session.console.note("no daemon runs here: only this machine's corosync.conf was changed")
+        session.console.note("lockstepd is not running on this node, so only the local corosync.conf was changed")
         return false
     }
     try session.connection().changeFiles(change)

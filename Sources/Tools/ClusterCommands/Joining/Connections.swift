@@ -5,7 +5,7 @@ internal import NetworkAddresses
 enum Connections {
     /// - Throws: why nobody answers at any address of the host.
     static func open(to host: String, port: UInt16) throws(LineBreak) -> Int32 {
-        var reason = "it has no address"
+        var reason = "the host name has no address"
         for address in try addresses(of: host, port: port) {
             do throws(AddressFailure) {
                 let descriptor = try address.connect()
@@ -22,7 +22,7 @@ enum Connections {
     /// - Returns: why it failed; `nil` when there is a connection.
     private static func outcome(of descriptor: Int32) -> String? {
         var entry = pollfd(fd: descriptor, events: Int16(POLLOUT), revents: 0)
-        return poll(&entry, 1, 10_000) > 0 ? HostAddress.failure(of: descriptor) : "no answer in 10 s"
+        return poll(&entry, 1, 10_000) > 0 ? HostAddress.failure(of: descriptor) : "connection timed out after 10 s"
     }
 
     /// Listens at an address of this machine: at the port, or at any when somebody else has that.

@@ -13,12 +13,12 @@ func hasServiceManager(_ session: Session) -> Bool { session.root == nil && isUn
 func runServiceManager(_ verb: String) throws(CommandFailure) {
     guard isUnderSystemd else {
         throw CommandFailure(
-            .unavailable, "systemd does not run this machine, and so cannot \(verb) lockstepd",
-            advice: "crm cluster start and crm cluster stop work without it.")
+            .unavailable, "cannot \(verb) lockstepd because this host is not running systemd",
+            advice: "\"crm cluster start\" and \"crm cluster stop\" work without systemd.")
     }
     guard runShellLine("systemctl --quiet \(verb) lockstepd.service") else {
         throw CommandFailure(
-            .failure, "systemctl \(verb) lockstepd failed", advice: "Why: journalctl -u lockstepd -n 20")
+            .failure, "systemctl \(verb) lockstepd failed", advice: "For details, run: journalctl -u lockstepd -n 20")
     }
 }
 
@@ -33,14 +33,16 @@ func startDaemon(_ session: Session, enables: Bool) throws(CommandFailure) {
         try requireStartableDaemon(session)
         _ = try BackgroundProcess.start([program] + place, program: program)
     }
-    let advice = hasServiceManager(session) ? "Why: journalctl -u lockstepd -n 20" : "Why: tail \(session.logFile)"
+    let advice =
+        "For details, run: "
+        + (hasServiceManager(session) ? "journalctl -u lockstepd -n 20" : "tail \(session.logFile)")
     guard session.activity(within: 30, where: { _ in true }) != nil else {
-        throw CommandFailure(.timeout, "lockstepd was started, and does not answer after 30 s", advice: advice)
+        throw CommandFailure(.timeout, "lockstepd was started but has not responded after 30 s", advice: advice)
     }
     // What is typed next is about the cluster, and not only this node.
     if session.activity(within: 10, where: { $0.controller != nil }) != nil { return }
     guard (try? session.connection().activity()) != nil else {
-        throw CommandFailure(.failure, "lockstepd was started, and has ended again", advice: advice)
+        throw CommandFailure(.failure, "lockstepd exited shortly after starting", advice: advice)
     }
 }
 
@@ -59,7 +61,7 @@ private func daemonProgram() throws(CommandFailure) -> String {
     let folder = path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
     let places = [folder + "/lockstepd", folder + "/../sbin/lockstepd", "/usr/sbin/lockstepd"]
     guard let program = places.first(where: { access($0, X_OK) == 0 }) else {
-        throw CommandFailure(.notInstalled, "there is no lockstepd beside \(path)")
+        throw CommandFailure(.notInstalled, "cannot find lockstepd in the directory of \(path) or in /usr/sbin")
     }
     return program
 }

@@ -16,7 +16,7 @@ extension Session {
             """
         for firewall in firewalls where runShellLine(isClosed, firewall.rules, firewall.isOn) {
             console.warning(
-                "\(firewall.name) is on, and has no rule for the cluster's ports. To let other nodes in: \(firewall.remedy)"
+                "\(firewall.name) is active but has no rule for the cluster ports. To open them, run: \(firewall.remedy)"
             )
         }
     }

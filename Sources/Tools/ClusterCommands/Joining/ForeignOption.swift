@@ -6,7 +6,7 @@ struct ForeignOption: Sendable {
     var advice: String
 
     init(_ long: String, _ short: Character?, value: String? = nil, _ advice: String) {
-        option = CommandOption(long, short, value: value, "Not here: " + advice)
+        option = CommandOption(long, short, value: value, "Not supported. " + advice)
         self.advice = advice
     }
 }
@@ -16,7 +16,7 @@ extension Arguments {
     func refuse(_ foreign: [ForeignOption], of command: String) throws(CommandFailure) {
         guard let given = foreign.first(where: { has($0.option.long) }) else { return }
         throw CommandFailure(
-            .unavailable, "cluster \(command): --\(given.option.long) is not done here", advice: given.advice)
+            .unavailable, "cluster \(command): --\(given.option.long) is not supported", advice: given.advice)
     }
 
     /// All values of an option that may be given more than once.
@@ -25,9 +25,9 @@ extension Arguments {
 
 /// Where this machine's node is, in `init` and `join` alike.
 let addressOptions = [
-    CommandOption("as", value: "NAME", "What the cluster calls this machine (its host name)"),
-    CommandOption("address", value: "ADDRESS", "Its address for the cluster; once for each link"),
-    CommandOption("interface", "i", value: "IF", "The same by interface; once for each link"),
+    CommandOption("as", value: "NAME", "Node name (default: the host name)"),
+    CommandOption("address", value: "ADDRESS", "Cluster address of this node (repeat for each link)"),
+    CommandOption("interface", "i", value: "IF", "Use the address of this interface (repeat for each link)"),
 ]
 
 extension Session {
@@ -39,8 +39,8 @@ extension Session {
 
 /// What the crm shell's commands have in common.
 let mannerOptions = [
-    CommandOption("quiet", "q", "Say only what is needed"),
-    CommandOption("yes", "y", "Ask nothing"),
+    CommandOption("quiet", "q", "Print only essential output"),
+    CommandOption("yes", "y", "Do not ask for confirmation"),
 ]
 
 extension AddressWish {

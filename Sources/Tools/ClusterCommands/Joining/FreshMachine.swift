@@ -14,16 +14,17 @@ struct FreshMachine {
             let others = activity.members.filter { $0 != activity.node }
             throw CommandFailure(
                 .exists,
-                "this machine is a node already: \(activity.node)"
-                    + (others.isEmpty ? ", alone" : ", with \(list(others, last: "and"))"),
-                advice: "To take in another machine, type here: \(program) cluster invite\n"
-                    + "To give this one up: \(program) cluster stop, then \(program) cluster remove --force")
+                "this host is already the cluster node \(activity.node)"
+                    + (others.isEmpty ? " (the only member)" : " (other members: \(list(others, last: "and")))"),
+                advice: "To add another node, run: \(program) cluster invite\n"
+                    + "To remove this host from the cluster, run: \(program) cluster stop, then \(program) cluster remove --force"
+            )
         }
         if session.root == nil, let other = Self.runningIncumbent {
             throw CommandFailure(
-                .exists, "\(other) runs on this machine, and does the same job",
-                advice: "If nobody needs it: systemctl disable --now pacemaker corosync. "
-                    + "To go on with its cluster, keep its corosync.conf and authkey, and type: \(program) cluster start"
+                .exists, "\(other) is running on this host and would conflict with Lockstep",
+                advice: "If it is no longer needed, run: systemctl disable --now pacemaker corosync. "
+                    + "To take over its cluster, keep its corosync.conf and authkey, and run: \(program) cluster start"
             )
         }
         let file = directory.configuration
@@ -37,10 +38,11 @@ struct FreshMachine {
             let nodes = settings?.nodes.map(\.name).joined(separator: ", ") ?? ""
             throw CommandFailure(
                 .exists,
-                "this machine is configured for a cluster already" + (nodes.isEmpty ? "" : " of \(nodes)")
+                "this host is already configured for a cluster" + (nodes.isEmpty ? "" : " with the nodes \(nodes)")
                     + ": \(file)",
                 advice:
-                    "To go on with it: \(program) cluster start. To give it up here: \(program) cluster remove --force")
+                    "To start that cluster, run: \(program) cluster start. To discard the configuration, run: \(program) cluster remove --force"
+            )
         }
     }
 
@@ -106,7 +108,7 @@ func setAside(_ path: String) throws(CommandFailure) -> String {
     }
     // A folder that came with a container's image can be copied only.
     guard rename(path, name) == 0 || errno == EXDEV && runShellLine("mv \"$@\"", path, name) else {
-        throw CommandFailure(.cannotCreate, "\(path): cannot be set aside: \(systemError())")
+        throw CommandFailure(.cannotCreate, "cannot back up \(path): \(systemError())")
     }
     return name
 }

@@ -5,25 +5,26 @@ internal import ToolReports
 
 /// `cluster init`: a machine becomes the first node of a new cluster.
 let initCommand = Command(
-    "init", "Make this machine the first node of a new cluster", usage: ["[OPTIONS]"],
+    "init", "Create a new cluster with this host as its first node", usage: ["[OPTIONS]"],
     details: """
-        Finds this machine's name and address, writes corosync.conf and a key, starts the daemon, and prints what to type on the
-        next machine. A machine that has a part in a cluster already is left as it is.
+        Detects this host's name and address, writes corosync.conf and an authentication key, starts the daemon, and
+        prints the command to run on the next node. A host that already belongs to a cluster is not changed.
           cluster init
           cluster init --name pair -i eth0 -i eth1
           cluster init -N beta
         """,
-    options: mannerOptions + [CommandOption("name", "n", value: "NAME", "The name of the cluster (hacluster)")]
+    options: mannerOptions + [CommandOption("name", "n", value: "NAME", "Cluster name (default: hacluster)")]
         + addressOptions + [
-            CommandOption("ipv6", "I", "Take an IPv6 address"),
-            CommandOption("node", "N", value: "HOST", "Let this machine join, too, by ssh; may be repeated"),
-            CommandOption("unicast", "u", "What is always done: packets go from node to node"),
-            CommandOption("no-overwrite-sshkey", "What is always done: keys of ssh are left alone"),
+            CommandOption("ipv6", "I", "Use an IPv6 address"),
+            CommandOption("node", "N", value: "HOST", "Also add HOST to the cluster over SSH (may be repeated)"),
+            CommandOption("unicast", "u", "Ignored: unicast is always used"),
+            CommandOption("no-overwrite-sshkey", "Ignored: SSH keys are never changed"),
         ] + foreignOptions.map(\.option)
 ) { session, arguments in
     try arguments.refuse(foreignOptions, of: "init")
     if let stage = arguments.word(0) {
-        throw CommandFailure.usage("cluster init does all at once: there is no stage \"\(stage)\"")
+        throw CommandFailure.usage(
+            "cluster init: stages such as \"\(stage)\" are not supported; the command performs all steps at once")
     }
     try beginCluster(session, arguments)
     let hosts = arguments.all("node")
@@ -32,22 +33,25 @@ let initCommand = Command(
 }
 
 private let foreignOptions = [
-    ForeignOption("multicast", "U", "nodes know each other by address; transport: udp in corosync.conf multicasts."),
-    ForeignOption("multi-heartbeats", "M", "Name two interfaces: -i eth0 -i eth1"),
+    ForeignOption("multicast", "U", "For multicast, set \"transport: udp\" in corosync.conf."),
+    ForeignOption("multi-heartbeats", "M", "Specify two interfaces instead: -i eth0 -i eth1"),
     ForeignOption(
-        "admin-ip", "A", value: "IP", "Afterwards: crm configure primitive admin-ip ocf:heartbeat:IPaddr2 params ip=IP"),
-    ForeignOption("watchdog", "w", value: "DEVICE", "resources { watchdog_device: DEVICE } in corosync.conf does it."),
+        "admin-ip", "A", value: "IP",
+        "Afterwards, run: crm configure primitive admin-ip ocf:heartbeat:IPaddr2 params ip=IP"),
+    ForeignOption("watchdog", "w", value: "DEVICE", "In corosync.conf, set: resources { watchdog_device: DEVICE }"),
     ForeignOption(
         "enable-sbd", "S",
-        "resources { watchdog_device: /dev/watchdog  watchdog_fencing: yes } in corosync.conf does it."),
-    ForeignOption("sbd-device", "s", value: "DEVICE", "crm configure primitive fence stonith:fence_sbd does it."),
+        "In corosync.conf, set: resources { watchdog_device: /dev/watchdog  watchdog_fencing: yes }"),
     ForeignOption(
-        "ocfs2-device", "o", value: "DEVICE", "Make the file system yourself; ocf:heartbeat:Filesystem mounts it."),
-    ForeignOption("cluster-lvm2", "C", "ocf:heartbeat:LVM-activate manages volumes."),
-    ForeignOption("mount-point", "m", value: "PLACE", "ocf:heartbeat:Filesystem mounts file systems."),
+        "sbd-device", "s", value: "DEVICE", "Afterwards, run: crm configure primitive fence stonith:fence_sbd"),
+    ForeignOption(
+        "ocfs2-device", "o", value: "DEVICE",
+        "Create the file system yourself, and mount it with ocf:heartbeat:Filesystem."),
+    ForeignOption("cluster-lvm2", "C", "Manage volumes with ocf:heartbeat:LVM-activate."),
+    ForeignOption("mount-point", "m", value: "PLACE", "Mount file systems with ocf:heartbeat:Filesystem."),
     ForeignOption(
         "qnetd-hostname", nil, value: "HOST",
-        "Section quorum { device { … } } in corosync.conf and corosync-qdevice do it."),
+        "Add quorum { device { … } } to corosync.conf, and run corosync-qdevice."),
 ]
 
 private func beginCluster(_ session: Session, _ arguments: Arguments) throws(CommandFailure) {
@@ -58,12 +62,12 @@ private func beginCluster(_ session: Session, _ arguments: Arguments) throws(Com
     let name = session.nodeName(arguments)
     guard Admission.isUsable(name) else {
         throw CommandFailure(
-            .configuration, "\"\(name)\" cannot be the name of a node",
-            advice: "Choose one with --as NAME, or: hostnamectl set-hostname NAME")
+            .configuration, "\"\(name)\" is not a valid node name",
+            advice: "Choose another with --as NAME, or run: hostnamectl set-hostname NAME")
     }
     let cluster = arguments.value("name") ?? "hacluster"
     guard !cluster.isEmpty, !cluster.contains(where: { $0.isWhitespace || $0 == "{" || $0 == "}" }) else {
-        throw .usage("--name is \"\(cluster)\", expected a word")
+        throw .usage("invalid value \"\(cluster)\" for --name, expected a name without spaces or braces")
     }
     for address in addresses { try requireFreePort(UInt16(LinkSettings.defaultPort), at: address.address) }
     session.warnOfFirewalls()
@@ -88,25 +92,26 @@ private func beginCluster(_ session: Session, _ arguments: Arguments) throws(Com
     }
     guard !arguments.has("quiet") else { return }
     let places = addresses.map { "\($0.address) (\($0.interface))" }.joined(separator: " and ")
-    session.console.note("the cluster \"\(cluster)\" runs, with \(name) at \(places) as its only node")
+    session.console.note("cluster \"\(cluster)\" is running, with \(name) at \(places) as its only node")
     let others = known.filter { !addresses.contains($0) }
     if wish.isEmpty, !others.isEmpty {
         let words = others.map { "\($0.address) (\($0.interface))" }.joined(separator: ", ")
-        session.console.note("this machine also has \(words): --address chooses")
+        session.console.note("this host also has \(words); use --address to choose a different address")
     }
 }
 
 /// Puts a machine's files into place; a former life's stay beside them.
 func establish(_ files: NodeFiles, on machine: FreshMachine, _ session: Session) throws(CommandFailure) {
     for path in try machine.establish(files) {
-        session.console.note("what a former life had left is in \(path) now")
+        session.console.note("moved files from a previous cluster to \(path)")
     }
 }
 
 func requireFreePort(_ port: UInt16, at address: String) throws(CommandFailure) {
     guard NetworkInterfaces.isFree(port: port, at: address) != false else {
         throw CommandFailure(
-            .unavailable, "another program has UDP port \(port) at \(address), by which nodes talk",
-            advice: "Who: ss -lunp 'sport = :\(port)'")
+            .unavailable,
+            "UDP port \(port) on \(address) is needed for cluster traffic, but another program is using it",
+            advice: "To identify the program, run: ss -lunp 'sport = :\(port)'")
     }
 }

@@ -44,16 +44,18 @@ struct InvitationToken: Sendable, Equatable {
     init(reading text: String) throws(CommandFailure) {
         func wrong(_ reason: String) -> CommandFailure {
             .usage(
-                "\"\(text)\" is no invitation: \(reason)",
-                advice: "Copy the whole line that a node of the cluster prints for: crm cluster invite")
+                "\"\(text)\" is not a valid invitation token: \(reason)",
+                advice: "Copy the entire command that \"crm cluster invite\" prints on a cluster node.")
         }
         guard let at = text.firstIndex(of: "@") else { throw wrong("expected SECRET@ADDRESS") }
         let typed = text[..<at].lowercased().filter { $0 != "-" }.map { Self.lookalikes[$0] ?? $0 }
         guard typed.count == Self.secretLength + 1 else {
-            throw wrong("its secret has \(typed.count) letters, not \(Self.secretLength + 1)")
+            throw wrong("the secret has \(typed.count) characters instead of \(Self.secretLength + 1)")
         }
         secret = String(typed.dropLast())
-        guard let letter = Self.checkLetter(of: secret), letter == typed.last else { throw wrong("a letter is wrong") }
+        guard let letter = Self.checkLetter(of: secret), letter == typed.last else {
+            throw wrong("it contains a mistyped character")
+        }
         let place = text[text.index(after: at)...]
         if place.hasPrefix("["), let end = place.firstIndex(of: "]") {
             host = String(place[place.index(after: place.startIndex)..<end])
@@ -62,7 +64,7 @@ struct InvitationToken: Sendable, Equatable {
             host = String(place.prefix { $0 != ":" })
             port = try Self.port(place.dropFirst(host.count), wrong)
         }
-        guard !host.isEmpty else { throw wrong("it has no address") }
+        guard !host.isEmpty else { throw wrong("the address is missing") }
     }
 
     private static func port(
@@ -70,7 +72,7 @@ struct InvitationToken: Sendable, Equatable {
     ) throws(CommandFailure) -> UInt16 {
         if text.isEmpty { return standardPort }
         guard text.first == ":", let port = UInt16(text.dropFirst()), port > 0 else {
-            throw wrong("\"\(text)\" is no port")
+            throw wrong("\"\(text)\" is not a valid port")
         }
         return port
     }

@@ -8,19 +8,19 @@ internal import ToolReports
 
 /// `cluster invite`: another machine may become a node.
 let inviteCommand = Command(
-    "invite", "Let another machine join: prints what to type there", usage: ["[OPTIONS]"],
+    "invite", "Print a command that lets another host join the cluster", usage: ["[OPTIONS]"],
     details: """
-        Prints a command with a token for one machine. The token holds an address of this node and a secret; with it, the machine gets
-        the cluster's configuration and key over an encrypted connection (TCP port 2224, or another when a foreign program has that),
-        and all members learn of the new node before it starts. With --wait the command returns when the machine has joined, and
-        Ctrl-C withdraws the invitation; --withdraw withdraws all that this node has given.
+        Prints a join command with a token that is valid for one host. The token contains an address of this node and a
+        secret. The new host uses it to fetch the cluster's configuration and key over an encrypted connection (TCP port
+        2224, or another port if that one is in use). All nodes add the new node before it starts. With --wait, the
+        command returns when the host has joined, and Ctrl-C withdraws the invitation.
         """,
     options: [
-        CommandOption("for", value: "TIME", "How long the invitation is good (30min)"),
-        CommandOption("address", value: "ADDRESS", "Where the machine reaches this node (its address in the cluster)"),
-        CommandOption("port", value: "PORT", "The TCP port (2224, or another when that is taken)"),
-        CommandOption("quiet", "q", "Print the command alone"),
-        CommandOption("withdraw", "Let nobody in who was invited here"),
+        CommandOption("for", value: "TIME", "How long the invitation is valid (default: 30min)"),
+        CommandOption("address", value: "ADDRESS", "Address to listen on (default: this node's cluster address)"),
+        CommandOption("port", value: "PORT", "TCP port (default: 2224, or a free port if it is in use)"),
+        CommandOption("quiet", "q", "Print only the join command"),
+        CommandOption("withdraw", "Withdraw all invitations issued by this node"),
     ]
 ) { session, arguments in
     if let place = BackgroundProcess.secret(session.environment) {
@@ -47,7 +47,7 @@ func withdrawInvitations(_ session: Session) {
 private func invitationTime(_ arguments: Arguments) throws(CommandFailure) -> Duration {
     let text = arguments.value("for") ?? "30min"
     guard let time = Duration(timeText: text), (.seconds(10) ... .seconds(86_400)).contains(time) else {
-        throw .usage("--for is \"\(text)\", expected a time from 10s to 24h")
+        throw .usage("invalid value \"\(text)\" for --for, expected a time from 10s to 24h")
     }
     return time
 }
@@ -57,7 +57,7 @@ func invite(_ session: Session, _ arguments: Arguments) throws(CommandFailure) {
     let time = try invitationTime(arguments)
     let token = try openInvitation(session, arguments, for: time)
     if !arguments.has("quiet") {
-        session.console.note("on the machine that shall join, type this within \(time.minutesText):")
+        session.console.note("run this command on the new node within \(time.minutesText):")
     }
     session.console.print("\(session.programName) cluster join \(token.text)")
     guard session.options.waits, let before = try session.connection().activity()?.members else { return }
@@ -67,7 +67,7 @@ func invite(_ session: Session, _ arguments: Arguments) throws(CommandFailure) {
     while !patience.isOver {
         if session.facilities.interruptions.isWaiting() {
             InvitationFolder(root: session.root, host: token.host).withdraw(InvitationToken.name(of: token.secret))
-            throw CommandFailure(.failure, "interrupted: the invitation is withdrawn")
+            throw CommandFailure(.failure, "interrupted: the invitation was withdrawn")
         }
         let members = (try? session.connection().activity())?.members ?? before
         if let new = members.first(where: { !before.contains($0) }) {
@@ -75,7 +75,7 @@ func invite(_ session: Session, _ arguments: Arguments) throws(CommandFailure) {
         }
         session.facilities.pause(.milliseconds(200))
     }
-    throw CommandFailure(.timeout, "nobody has joined within \(time.minutesText)")
+    throw CommandFailure(.timeout, "no node joined within \(time.minutesText)")
 }
 
 extension Duration {
@@ -90,19 +90,21 @@ func openInvitation(
     _ session: Session, _ arguments: Arguments, for time: Duration
 ) throws(CommandFailure) -> InvitationToken {
     guard let activity = try session.connection().activity() else {
-        throw CommandFailure(.unavailable, "this is a file, and no cluster")
+        throw CommandFailure(.unavailable, "this command requires a running cluster, not a CIB file")
     }
     let present = try PresentCluster(session)
     _ = try present.files(configuration: present.text)
     guard let host = arguments.value("address") ?? present.settings.node(named: activity.node)?.addresses.first?.address
     else {
         throw CommandFailure(
-            .configuration, "\(present.settings.file) has no node \(activity.node)",
-            advice: "Say where the machine reaches this node: --address ADDRESS")
+            .configuration, "node \(activity.node) is not listed in \(present.settings.file)",
+            advice: "Specify the address at which the new host can reach this node with --address ADDRESS.")
     }
     var port: UInt16?
     if let text = arguments.value("port") {
-        guard let number = UInt16(text), number > 0 else { throw .usage("--port is \"\(text)\", expected 1 to 65535") }
+        guard let number = UInt16(text), number > 0 else {
+            throw .usage("invalid value \"\(text)\" for --port, expected 1 to 65535")
+        }
         port = number
     }
     do {
@@ -117,7 +119,7 @@ func openInvitation(
     } catch let error as CommandFailure {
         throw error
     } catch {
-        throw CommandFailure(.unavailable, "nobody can be invited to \(host): \(error)")
+        throw CommandFailure(.unavailable, "cannot listen for joining nodes on \(host): \(error)")
     }
 }
 
@@ -143,8 +145,9 @@ struct PresentCluster {
         guard crypto.keyFile == nil else {
             throw CommandFailure(
                 .unavailable,
-                "the cluster's key is in \(crypto.keyFile ?? ""), where only you can put it on another machine",
-                advice: "Copy it and corosync.conf there, or keep the key in \(directory.authKey) and take keyfile out."
+                "cannot send the cluster key automatically because it is in a custom location: \(crypto.keyFile ?? "")",
+                advice: "Copy the key and corosync.conf to the new host yourself, "
+                    + "or move the key to \(directory.authKey) and remove the keyfile option."
             )
         }
         if crypto.key == nil, fileExists(directory.authKey) { files.key = try readFile(directory.authKey) }
@@ -200,7 +203,7 @@ private func serveVisitor(_ folder: InvitationFolder, _ session: Session) {
         session.logSecurityEvent("\(subject) succeeded")
     } catch {
         folder.giveBack(name)
-        let advice = ". That machine has the cluster key; if you do not trust it, run: crm cluster key --new"
+        let advice = ". That host has the cluster key; if you do not trust it, run: crm cluster key --new"
         session.logSecurityEvent("\(subject) failed: \(error)\(hasSentKey ? advice : "")", isWarning: true)
         if !(error is LineBreak) { try? line.send(JoinAnswer.refusal("\(error)").json) }
     }
@@ -224,7 +227,7 @@ private func receive(_ line: SecureLine, _ session: Session, authorize: (String)
         try authorize(request.name)
         try line.send(offer.json)
         guard try line.receive(within: .seconds(60))["ready"]?.bool == true else {
-            throw LineBreak("the machine is not ready")
+            throw LineBreak("the joining host did not confirm that it is ready")
         }
         do throws(CommandFailure) {
             if case .new(let change) = admission { try session.connection().changeFiles(change) }
@@ -236,11 +239,11 @@ private func receive(_ line: SecureLine, _ session: Session, authorize: (String)
         }
         try line.send(JoinAnswer.welcome.json)
         guard try line.receive(within: .seconds(30))["done"]?.bool == true else {
-            throw LineBreak("the machine did not install its files")
+            throw LineBreak("the joining host did not install its files")
         }
         return
     }
-    throw JoinRefusal("too many machines join at once: try again")
+    throw JoinRefusal("too many hosts are joining at the same time; try again")
 }
 
 extension Admission {

@@ -7,14 +7,15 @@ internal import ToolReports
 
 /// `cluster join`: this machine becomes a node of a running cluster.
 let joinCommand = Command(
-    "join", "Make this machine a node of a running cluster", usage: ["TOKEN", "-", "-c HOST"],
+    "join", "Add this host to a running cluster", usage: ["TOKEN", "-", "-c HOST"],
     details: """
-        TOKEN is what a node of the cluster prints for: crm cluster invite. With -c HOST the invitation is fetched by ssh. The machine
-        gets corosync.conf and the key, all members learn of it, and its daemon starts. Services that run are not touched.
-        With - the token is read from standard input, where other users of this machine cannot see it.
+        To get a TOKEN, run "crm cluster invite" on a cluster node, or use -c HOST to fetch one over SSH. This host
+        receives corosync.conf and the cluster key, all nodes add it to their configuration, and its daemon starts.
+        Running resources are not affected. Use - to read the token from standard input, which hides it from other users
+        of this host.
         """,
     options: mannerOptions + [
-        CommandOption("cluster-node", "c", value: "HOST", "Ask this node of the cluster by ssh")
+        CommandOption("cluster-node", "c", value: "HOST", "Fetch an invitation from this cluster node over SSH")
     ] + addressOptions + foreignOptions.map(\.option)
 ) { session, arguments in
     try arguments.refuse(foreignOptions, of: "join")
@@ -35,8 +36,8 @@ let joinCommand = Command(
     case (nil, let host?): token = try invitation(of: host)
     default:
         throw CommandFailure.usage(
-            "cluster join: expected a TOKEN, or -c HOST",
-            advice: "On a node of the cluster, this prints the whole command: crm cluster invite")
+            "cluster join: expected a TOKEN or -c HOST",
+            advice: "To get the complete command, run on a cluster node: crm cluster invite")
     }
     try join(token, machine, session, arguments)
 }
@@ -50,7 +51,7 @@ private func hideFromProcessList(_ argument: String) {
 }
 
 private let foreignOptions = [
-    ForeignOption("watchdog", "w", value: "DEVICE", "resources { watchdog_device: DEVICE } in corosync.conf does it.")
+    ForeignOption("watchdog", "w", value: "DEVICE", "In corosync.conf, set: resources { watchdog_device: DEVICE }")
 ]
 
 private func join(
@@ -70,11 +71,11 @@ private func join(
         try line.send(request.json)
         while true {
             guard let answer = JoinAnswer(try line.receive(within: .seconds(90))) else {
-                throw LineBreak("its answer cannot be understood")
+                throw LineBreak("received an invalid reply")
             }
             switch answer {
             case .refusal(let reason):
-                throw CommandFailure(.failure, "\(token.host) does not take this machine in: \(reason)")
+                throw CommandFailure(.failure, "\(token.host) refused to add this host: \(reason)")
             case .offer(let files, let clock, let unitsOfCluster):
                 try check(files, clock: clock, name: request.name, session)
                 prepared = files
@@ -82,7 +83,7 @@ private func join(
                 try machine.prepare(files)
                 try line.send(.object(["ready": .bool(true)]))
             case .welcome:
-                guard let prepared else { throw LineBreak("its answers have another order") }
+                guard let prepared else { throw LineBreak("received replies in an unexpected order") }
                 // The cluster counts on this machine from now on.
                 session.facilities.interruptions.hold()
                 defer { session.facilities.interruptions.release() }
@@ -93,8 +94,8 @@ private func join(
                     return try begin(session, request.name, isQuiet: arguments.has("quiet"))
                 } catch {
                     let remedy =
-                        "The cluster counts \(request.name) as a node already. To go on: \(session.programName) cluster start. "
-                        + "To give it up, on another node: \(session.programName) cluster remove \(request.name)"
+                        "\(request.name) has already been added to the cluster. To continue, run: \(session.programName) "
+                        + "cluster start. To cancel, run on another node: \(session.programName) cluster remove \(request.name)"
                     throw CommandFailure(
                         error.code, error.message,
                         advice: [error.advice, remedy].compactMap { $0 }.joined(separator: "\n"))
@@ -105,22 +106,22 @@ private func join(
         if let prepared { machine.discard(prepared) }
         if let failure = error as? CommandFailure { throw failure }
         throw CommandFailure(
-            .disconnected, "the talk with \(token.host) broke off: \(error)",
-            advice: "Nothing has changed on this machine. The same command may be given again.")
+            .disconnected, "the connection to \(token.host) was lost: \(error)",
+            advice: "Nothing was changed on this host. You can run the same command again.")
     }
 }
 
 private func call(_ token: InvitationToken, _ session: Session) throws(CommandFailure) -> SecureLine {
     let remedy =
-        "An invitation is good for one machine and a limited time. A new one, on a node of the cluster: "
+        "An invitation is valid for one host and a limited time. To get a new one, run on a cluster node: "
         + "\(session.programName) cluster invite"
     do throws(LineBreak) {
         return try SecureLine(try Connections.open(to: token.host, port: token.port), secret: token.secret)
     } catch {
         throw error.isForeign
-            ? CommandFailure(.notPermitted, "\(token.host) does not know this invitation", advice: remedy)
+            ? CommandFailure(.notPermitted, "\(token.host) does not recognize this invitation token", advice: remedy)
             : CommandFailure(
-                .noHost, "nobody waits for this machine at \(token.host), TCP port \(token.port): \(error)",
+                .noHost, "cannot connect to \(token.host) on TCP port \(token.port): \(error)",
                 advice: remedy)
     }
 }
@@ -130,8 +131,8 @@ private func check(_ files: NodeFiles, clock: Int64, name: String, _ session: Se
     let settings: ClusterSettings
     do { settings = try ClusterSettings.parse(files.configuration, file: "corosync.conf").settings } catch {
         throw CommandFailure(
-            .configuration, "this machine cannot read the cluster's configuration: \(error)",
-            advice: "Install the same version of Lockstep everywhere.")
+            .configuration, "this host cannot parse the cluster's corosync.conf: \(error)",
+            advice: "Install the same version of Lockstep on all nodes.")
     }
     for link in settings.links {
         guard let own = settings.node(named: name)?.addresses.first(where: { $0.link == link.number }) else { continue }
@@ -141,7 +142,7 @@ private func check(_ files: NodeFiles, clock: Int64, name: String, _ session: Se
     guard strangers.isEmpty else {
         throw CommandFailure(
             .noHost,
-            "the cluster's nodes are known by names that this machine cannot resolve: "
+            "this host cannot resolve the names of these cluster nodes: "
                 + strangers.joined(separator: ", "),
             advice: "Add them to /etc/hosts, then join again.")
     }
@@ -149,7 +150,7 @@ private func check(_ files: NodeFiles, clock: Int64, name: String, _ session: Se
     let difference = abs(Int64(time(nil)) - clock)
     if difference > 2 {
         session.console.warning(
-            "the clock of this machine differs from the cluster's by \(difference) s: logs will not fit together. "
+            "this host's clock differs from the cluster's by \(difference) s, so log timestamps will not match. "
                 + "Install chrony on all nodes.")
     }
 }
@@ -159,12 +160,14 @@ private func begin(_ session: Session, _ name: String, isQuiet: Bool) throws(Com
     try startDaemon(session, enables: true)
     guard let activity = session.activity(within: 30, where: { $0.members.count > 1 && $0.isQuorate }) else {
         throw CommandFailure(
-            .timeout, "\(name) runs, and hears no other node after 30 s",
-            advice: "Does a firewall keep UDP port 5405 closed? How the links stand: \(session.programName) messaging")
+            .timeout, "\(name) has started but has not formed a quorate cluster with the other nodes after 30 s",
+            advice:
+                "Check that no firewall blocks UDP port 5405. To see the link status, run: \(session.programName) messaging"
+        )
     }
     if isQuiet { return }
     let others = activity.members.filter { $0 != activity.node }
-    session.console.note("\(activity.node) is in the cluster now, with \(list(others, last: "and"))")
+    session.console.note("\(activity.node) has joined the cluster with \(list(others, last: "and"))")
     // What is still to be done before anything starts; a moment later the status says the same.
     if let status = try? session.status() {
         for obstacle in session.obstacles(status, activity) { session.console.note(obstacle) }
@@ -178,7 +181,7 @@ private func begin(_ session: Session, _ name: String, isQuiet: Bool) throws(Com
 private func invitation(of host: String) throws(CommandFailure) -> InvitationToken {
     let lines = try shellOutput(on: host, "crm cluster invite --quiet")
     guard let word = lines.split(whereSeparator: \.isWhitespace).last else {
-        throw CommandFailure(.protocolError, "\(host) gives no invitation")
+        throw CommandFailure(.protocolError, "\(host) did not return an invitation token")
     }
     return try InvitationToken(reading: String(word))
 }
@@ -198,7 +201,7 @@ func shellOutput(
     on host: String, _ command: String, isPatient: Bool = true, input: String? = nil
 ) throws(CommandFailure) -> String {
     guard !host.hasPrefix("-"), !host.contains(where: { $0.isWhitespace || $0 == "'" }) else {
-        throw .usage("\"\(host)\" is no name of a host")
+        throw .usage("\"\(host)\" is not a valid host name")
     }
     let target = host.contains("@") ? host : "root@\(host)"
     let manner = isPatient ? "" : "-T -o BatchMode=yes -o ConnectTimeout=3 "
@@ -207,14 +210,14 @@ func shellOutput(
     let feed = input == nil ? "" : "printf '%s\\n' \"$LOCKSTEP_INPUT\" | "
     let words = feed + "exec ssh \(manner)'\(target)' '\(command)'" + (isPatient ? "" : " 2>/dev/null </dev/null")
     guard let pipe = popen(words, "r") else {
-        throw CommandFailure(.osError, "ssh cannot be started: \(systemError())")
+        throw CommandFailure(.osError, "cannot start ssh: \(systemError())")
     }
     var output: [UInt8] = []
     while case let byte = getc(pipe), byte != EOF { output.append(UInt8(truncatingIfNeeded: byte)) }
     guard pclose(pipe) == 0 else {
         throw CommandFailure(
-            .failure, "this failed on \(host): \(command)",
-            advice: "Can you type this without a password? ssh \(target)")
+            .failure, "command failed on \(host): \(command)",
+            advice: "Check that you can log in without a password: ssh \(target)")
     }
     return String(decoding: output, as: UTF8.self)
 }

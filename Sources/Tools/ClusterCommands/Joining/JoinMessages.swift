@@ -37,11 +37,12 @@ struct JoinRequest: Sendable, Equatable {
         version = json["version"]?.string ?? "unknown"
         guard json["protocol"] == .integer(Self.protocolVersion) else {
             throw JoinRefusal(
-                "it has Lockstep \(version) and the cluster has \(lockstepVersion): install the same version")
+                "the joining host runs Lockstep \(version), but the cluster runs \(lockstepVersion); install the same version"
+            )
         }
         guard let name = json["name"]?.string, let list = json["addresses"]?.array, let chosen = json["chosen"]?.bool
         else {
-            throw JoinRefusal("its request cannot be understood")
+            throw JoinRefusal("the join request is malformed")
         }
         self.name = name
         isChosen = chosen

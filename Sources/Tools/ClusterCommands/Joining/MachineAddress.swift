@@ -39,14 +39,16 @@ struct AddressWish: Sendable, Equatable {
         var chosen: [MachineAddress] = []
         for wish in addresses {
             guard let found = machine.first(where: { $0.address == wish }) else {
-                throw .noSuchObject("this machine has no address \(wish); it has \(known.isEmpty ? "none" : known)")
+                throw .noSuchObject(
+                    "this host does not have the address \(wish); available addresses: \(known.isEmpty ? "none" : known)"
+                )
             }
             chosen.append(found)
         }
         for wish in interfaces {
             guard let found = fitting.first(where: { $0.interface == wish }) else {
                 throw .noSuchObject(
-                    "interface \(wish) has no IPv\(wantsIPv6 ? 6 : 4) address; there are \(known.isEmpty ? "none" : known)"
+                    "interface \(wish) has no IPv\(wantsIPv6 ? 6 : 4) address; available addresses: \(known.isEmpty ? "none" : known)"
                 )
             }
             chosen.append(found)
@@ -54,8 +56,8 @@ struct AddressWish: Sendable, Equatable {
         if !chosen.isEmpty { return chosen }
         guard let found = fitting.first(where: { $0.address == usual }) ?? fitting.first else {
             throw .noSuchObject(
-                "this machine has no IPv\(wantsIPv6 ? 6 : 4) address that others could reach",
-                advice: known.isEmpty ? nil : "It has \(known): choose with --address or -i.")
+                "this host has no IPv\(wantsIPv6 ? 6 : 4) address that other nodes could reach",
+                advice: known.isEmpty ? nil : "Available addresses: \(known). Choose one with --address or -i.")
         }
         return [found]
     }

@@ -6,30 +6,31 @@ internal import ToolReports
 
 /// `cluster remove`: a node leaves for good.
 let removeCommand = Command(
-    "remove", ["delete"], "Take a node out of the cluster for good", usage: ["NODE", "--force"],
+    "remove", ["delete"], "Permanently remove a node from the cluster", usage: ["NODE", "--force"],
     details: """
-        A node that runs is stopped first: its resources move away. Then all members forget it. A machine that is dead, or lost, is
-        removed the same way. With --force and without NODE, a machine that the cluster has removed gives up its own configuration,
-        so that it can join again, or begin a cluster of its own.
+        If the node is running, its resources are moved away and it is stopped. Then it is removed from the
+        configuration of all nodes. This also works for a node that is down or unreachable. To discard the cluster
+        configuration on the removed host, run the command there with --force and without NODE. The host can then join
+        again or create a new cluster.
         """,
     options: mannerOptions + [
-        CommandOption("cluster-node", "c", value: "NODE", "The same as NODE")
+        CommandOption("cluster-node", "c", value: "NODE", "Node to remove (same as the NODE argument)")
     ] + foreignOptions.map(\.option), words: [.node]
 ) { session, arguments in
     try arguments.refuse(foreignOptions, of: "remove")
     try session.refuseTrial(of: "the removal of a node")
     let names = arguments.words + arguments.all("cluster-node")
     if names.isEmpty, session.options.forces { return try giveUp(session) }
-    guard !names.isEmpty else { throw CommandFailure.usage("cluster remove: which node?") }
+    guard !names.isEmpty else { throw CommandFailure.usage("cluster remove: no node specified") }
     for name in names { try remove(name, session, isQuiet: arguments.has("quiet")) }
 }
 
-private let foreignOptions = [ForeignOption("qdevice", nil, "Remove section 'device' from corosync.conf.")]
+private let foreignOptions = [ForeignOption("qdevice", nil, "Remove the \"device\" section from corosync.conf.")]
 
 private func remove(_ name: String, _ session: Session, isQuiet: Bool) throws(CommandFailure) {
     let program = session.programName
     guard let activity = try session.connection().activity() else {
-        throw CommandFailure(.unavailable, "this is a file, and no cluster")
+        throw CommandFailure(.unavailable, "this command requires a running cluster, not a CIB file")
     }
     let settings = try PresentCluster(session).settings
     guard
@@ -38,14 +39,15 @@ private func remove(_ name: String, _ session: Session, isQuiet: Bool) throws(Co
         })
     else {
         throw .noSuchObject(
-            "there is no node \"\(name)\"; the cluster has \(settings.nodes.map(\.name).joined(separator: ", "))")
+            "node \"\(name)\" does not exist; the cluster nodes are: \(settings.nodes.map(\.name).joined(separator: ", "))"
+        )
     }
     guard node.name != activity.node else {
         let other = activity.members.first { $0 != node.name }
         throw CommandFailure(
-            .unsafe, "\(node.name) is this node: another one must remove it",
-            advice: other.map { "On \($0), type: \(program) cluster remove \(node.name)" }
-                ?? "It is the last one. To end the cluster: \(program) cluster stop, then \(program) cluster remove --force"
+            .unsafe, "\(node.name) is the local node and cannot remove itself",
+            advice: other.map { "On \($0), run: \(program) cluster remove \(node.name)" }
+                ?? "It is the only online node. To dissolve the cluster, run: \(program) cluster stop, then \(program) cluster remove --force"
         )
     }
     let change = ClusterFileChange(.remove(NamedNode(id: node.id, name: node.name)), basis: settings.nodeListDigest)
@@ -58,14 +60,16 @@ private func remove(_ name: String, _ session: Session, isQuiet: Bool) throws(Co
     }
     try forget(node.name, session)
     guard !isQuiet else { return }
-    session.console.note("\(node.name) is no node any more")
+    session.console.note("removed \(node.name) from the cluster")
     let fencing = try session.presentState(of: session.connection().document()).fencing()
     for device in fencing.devices where device["pcmk_host_list"] == node.name {
         session.console.note(
-            "\(device.id) has nobody to switch off any more: \(program) --force configure delete \(device.id)")
+            "fence device \(device.id) is no longer needed. To delete it, run: \(program) --force configure delete \(device.id)"
+        )
     }
     session.console.note(
-        "that machine still has its configuration; to give it up, type there: \(program) cluster remove --force")
+        "\(node.name) still has its cluster configuration. To discard it, run on that host: \(program) cluster remove --force"
+    )
 }
 
 /// Takes the node out of the CIB, which other members may just do as well.
@@ -81,15 +85,15 @@ private func forget(_ name: String, _ session: Session) throws(CommandFailure) {
 private func giveUp(_ session: Session) throws(CommandFailure) {
     if let activity = try? session.connection().activity() {
         throw CommandFailure(
-            .unsafe, "this machine still runs as \(activity.node)",
+            .unsafe, "this host is still running as the cluster node \(activity.node)",
             advice: activity.members.count > 1
-                ? "On another node, type: \(session.programName) cluster remove \(activity.node)"
-                : "Stop it first: \(session.programName) cluster stop")
+                ? "On another node, run: \(session.programName) cluster remove \(activity.node)"
+                : "To stop it first, run: \(session.programName) cluster stop")
     }
     let directory = NodeDirectory(root: session.root)
     let files = [directory.configuration, directory.authKey, directory.state].filter(fileExists)
-    guard !files.isEmpty else { throw .noSuchObject("this machine is configured for no cluster") }
+    guard !files.isEmpty else { throw .noSuchObject("this host has no cluster configuration") }
     withdrawInvitations(session)
     if hasServiceManager(session) { try runServiceManager("disable") }
-    for file in files { session.console.note("kept for the record: \(try setAside(file))") }
+    for file in files { session.console.note("kept a backup: \(try setAside(file))") }
 }

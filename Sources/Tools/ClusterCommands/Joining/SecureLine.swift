@@ -51,10 +51,10 @@ final class SecureLine {
             if let end = received.firstIndex(of: UInt8(ascii: "\n")) {
                 let line = Array(received[..<end])
                 received.removeSubrange(...end)
-                do { return try JSON(parsing: line) } catch { throw LineBreak("what comes is no JSON: \(error)") }
+                do { return try JSON(parsing: line) } catch { throw LineBreak("received invalid JSON: \(error)") }
             }
             do { received += try session.receive(within: patience.rest) } catch { throw LineBreak(error.description) }
-            guard received.count <= Self.limit else { throw LineBreak("what comes has no end") }
+            guard received.count <= Self.limit else { throw LineBreak("the received message is too large") }
         }
     }
 }

@@ -4,26 +4,29 @@ internal import ToolReports
 
 /// `keygen`: the secret that the nodes of a cluster share.
 let keygenCommand = Command(
-    "keygen", "Make the key that the nodes of a cluster share",
+    "keygen", "Generate the cluster's authentication key",
     usage: ["[FILE]"],
     details: """
-        Writes 256 random bytes that only their owner can read (mode 0400), by default where the node looks for its key.
-        Copy the file to every node: with it, what they say to each other is authenticated and encrypted.
+        Writes 256 random bytes to FILE with mode 0400. The default is the node's authkey file. Copy the file to every
+        node; it is used to authenticate and encrypt cluster traffic.
         """,
     options: [
-        CommandOption("key-file", "k", value: "FILE", "Where to write the key"),
-        CommandOption("less-secure", "l", "Accepted, has no effect"),
+        CommandOption("key-file", "k", value: "FILE", "Write the key to FILE"),
+        CommandOption("less-secure", "l", "Ignored (accepted for compatibility)"),
     ], words: [.file]
 ) { session, arguments in
     let path = arguments.value("key-file") ?? arguments.word(0) ?? NodeDirectory(root: session.root).authKey
     if fileExists(path), !session.options.forces {
         throw CommandFailure(
-            .exists, "\(path) exists already",
-            advice: "Nodes with different keys cannot talk. To replace the key on all nodes, repeat with --force.")
+            .exists, "\(path) already exists",
+            advice:
+                "Nodes with different keys cannot communicate. To overwrite the key, use --force, then copy it to all nodes."
+        )
     }
     try makeFolder(ofFile: path)
     try writeFile(path, newClusterKey(), mode: 0o400)
-    session.console.note("key written to \(path); copy it to the other nodes, same place, same mode")
+    session.console.note(
+        "key written to \(path); copy it to the same path on the other nodes, with the same permissions")
 }
 
 func newClusterKey() -> [UInt8] { randomBytes(256) }
@@ -40,6 +43,6 @@ func makeFolder(ofFile path: String) throws(CommandFailure) {
     if fileExists(folder) { return }
     try makeFolder(ofFile: folder)
     guard mkdir(folder, 0o755) == 0 || errno == EEXIST else {
-        throw CommandFailure(.cannotCreate, "\(folder): cannot be made: \(systemError())")
+        throw CommandFailure(.cannotCreate, "cannot create directory \(folder): \(systemError())")
     }
 }

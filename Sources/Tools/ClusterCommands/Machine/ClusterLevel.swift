@@ -4,60 +4,67 @@ internal import ToolReports
 
 /// `cluster …`: which machines it consists of, the daemon of this node, and whether the cluster is well.
 let clusterLevel = CommandLevel(
-    "cluster", [], "Machines that come and go; the daemon of this node",
+    "cluster", [], "Create a cluster; add, remove, start and stop nodes",
     [
         initCommand, inviteCommand, joinCommand,
         Command(
-            "add", "Let another machine join, by ssh", usage: ["HOST …"],
-            details: "The same as: crm cluster invite here, and what it prints on HOST."
+            "add", "Add another host to the cluster over SSH", usage: ["HOST …"],
+            details: "Equivalent to running \"crm cluster invite\" on this node, and then the printed command on HOST."
         ) { session, arguments in
-            guard !arguments.words.isEmpty else { throw CommandFailure.usage("cluster add: which machine?") }
+            guard !arguments.words.isEmpty else { throw CommandFailure.usage("cluster add: no host specified") }
             for host in arguments.words { try addByShell(host, session) }
         },
         removeCommand, addressCommand, renameCommand, newKeyCommand,
-        Command("status", "Show whether the daemon runs, and who is with it") { session, _ in
+        Command("status", "Show the daemon's state, the membership and the DC") { session, _ in
             guard let activity = try session.connection().activity() else {
-                throw CommandFailure(.unavailable, "this is a file, and no cluster")
+                throw CommandFailure(.unavailable, "this command requires a running cluster, not a CIB file")
             }
-            session.console.print("lockstepd runs on \(activity.node)")
+            session.console.print("lockstepd is running on \(activity.node)")
             session.console.print("Members: \(activity.members.joined(separator: ", "))")
             session.console.print("Quorum: \(activity.isQuorate ? "yes" : "no")")
             session.console.print("Designated controller: \(activity.controller ?? "none yet")")
         },
-        Command("health", "Say what is wrong with configuration, nodes and resources", run: showHealth),
+        Command("health", "Check the configuration, nodes and resources for problems", run: showHealth),
         clusterStartCommand, clusterStopCommand, clusterRestartCommand, clusterRunCommand, clusterCopyCommand,
-        Command("enable", "Start the daemon whenever the machine does") { _, _ in try runServiceManager("enable") },
-        Command("disable", "Leave the daemon off when the machine starts") { _, _ in try runServiceManager("disable") },
-        Command("wait_for_startup", ["wait-for-startup"], "Return when the cluster is up", usage: ["[SECONDS]"]) {
+        Command("enable", "Start the daemon at boot") { _, _ in try runServiceManager("enable") },
+        Command("disable", "Do not start the daemon at boot") { _, _ in try runServiceManager("disable") },
+        Command(
+            "wait_for_startup", ["wait-for-startup"], "Wait until the cluster has elected a DC", usage: ["[SECONDS]"]
+        ) {
             session, arguments in
             guard let limit = Int(arguments.word(0) ?? "30"), (0...86_400).contains(limit) else {
                 throw CommandFailure.usage("cluster wait_for_startup: expected a number of seconds")
             }
             if session.activity(within: limit, where: { $0.controller != nil }) != nil { return }
             guard try session.connection().activity()?.controller != nil else {
-                throw CommandFailure(.timeout, "the cluster has no designated controller after \(limit) s")
+                throw CommandFailure(.timeout, "the cluster has not elected a DC after \(limit) s")
             }
         },
     ],
     elsewhere: [
-        "diff": "ssh NODE cat FILE | diff FILE -",
-        "crash_test": "lockstep demo shows a crash on a pair of its own; crm node fence NODE tries a fence device.",
+        "diff": "To compare a file, run: ssh NODE cat FILE | diff FILE -",
+        "crash_test":
+            "To watch a failover in a demo cluster, run: lockstep demo. To test a fence device, run: crm node fence NODE",
     ])
 
 /// `maintenance …`: hands off, of everything or of one resource.
 let maintenanceLevel = CommandLevel(
-    "maintenance", [], "Maintenance mode: on and off",
+    "maintenance", [], "Turn maintenance mode on or off",
     [
-        Command("on", "Leave a resource, or all, as they are", usage: ["[RESOURCE]"], words: [.resource]) {
+        Command("on", "Put a resource or the cluster into maintenance mode", usage: ["[RESOURCE]"], words: [.resource])
+        {
             try setMaintenance("on", $0, $1)
         },
-        Command("off", "Manage a resource, or all, again", usage: ["[RESOURCE]"], words: [.resource]) {
+        Command(
+            "off", "Take a resource or the cluster out of maintenance mode", usage: ["[RESOURCE]"], words: [.resource]
+        ) {
             try setMaintenance("off", $0, $1)
         },
         Command(
-            "action", "Have the agent of a resource do something, past the cluster", usage: ["RESOURCE ACTION [ssh]"],
+            "action", "Run an agent action directly, bypassing the cluster", usage: ["RESOURCE ACTION [ssh]"],
             details: """
-                Only in maintenance, and, but for "start" and "monitor", on the node where the resource runs. With ssh all nodes do it.
+                The resource must be in maintenance mode. Except for "start" and "monitor", run the action on the node
+                where the resource is active. With "ssh", the action runs on all nodes.
                   maintenance on web
                   maintenance action web monitor
                 """,
@@ -69,19 +76,22 @@ private func setMaintenance(_ word: String, _ session: Session, _ arguments: Arg
     let remedy = "\(session.programName) maintenance off"
     if let id = arguments.word(0) {
         try run(["resource", "maintenance", id, word], on: session)
-        if word == "on" { session.console.note("the cluster leaves \(id) alone until: \(remedy) \(id)") }
+        if word == "on" { session.console.note("resource \(id) is in maintenance mode until you run: \(remedy) \(id)") }
         return
     }
     try run(["configure", "property", "maintenance-mode=\(word == "on")"], on: session)
     guard word == "off" else {
-        return session.console.note("the cluster leaves all resources alone until: \(remedy)")
+        return session.console.note(
+            "the cluster is in maintenance mode, and all resources are unmanaged until you run: \(remedy)")
     }
     // What was said of one resource holds on its own.
     let draft = try session.currentDraft()
     for id in draft.resourceIDs {
         let own = draft.resource(id)?.values(in: "meta_attributes").first { $0.name == "maintenance" }?.value
         guard Bool(flagText: own ?? "") == true else { continue }
-        session.console.warning("\(id) is still in maintenance, by itself; to end that: \(remedy) \(id)")
+        session.console.warning(
+            "resource \(id) is still in maintenance mode because it has its own maintenance=true. To clear it, run: \(remedy) \(id)"
+        )
     }
 }
 
@@ -105,11 +115,11 @@ private func showHealth(_ session: Session, _: Arguments) throws {
     for problem in problems { session.console.error(problem) }
     if !silent.isEmpty {
         session.console.note(
-            "whether corosync.conf is the same on \(list(silent, last: "and")) is not known: ssh does not let root in there without a "
-                + "password")
+            "could not compare corosync.conf with \(list(silent, last: "and")): passwordless SSH login as root failed")
     }
     guard problems.isEmpty else {
-        throw CommandFailure(.failure, "the cluster is not well", advice: "More: \(session.programName) status")
+        throw CommandFailure(
+            .failure, "the cluster is not healthy", advice: "For details, run: \(session.programName) status")
     }
     session.console.print("The configuration is valid, all nodes are online, and nothing has failed.")
 }

@@ -42,7 +42,9 @@ extension Session {
             for unit in ours {
                 let order = "systemctl disable --now \(unit)"
                 if (try? shellOutput(on: member, order, isPatient: false)) == nil {
-                    console.warning("if \(member) starts \(unit) by itself, too, type there: \(order)")
+                    console.warning(
+                        "could not disable \(unit) on \(member). If it starts at boot there, run on that node: \(order)"
+                    )
                 }
             }
         }
@@ -52,7 +54,7 @@ extension Session {
     func doubleStarts(_ units: [String]) -> [String] {
         guard !units.isEmpty, hasServiceManager(self), place == .cluster else { return [] }
         return units.filter(startsWithMachine).map {
-            "systemd starts \($0) with this machine, and so does the cluster. On every node: systemctl disable \($0)"
+            "\($0) is started both by systemd at boot and by the cluster. On every node, run: systemctl disable \($0)"
         }
     }
 
@@ -68,10 +70,10 @@ extension Session {
         let found = units.filter(startsWithMachine)
         for unit in found {
             guard runShellLine("systemctl disable --quiet \(endsThem ? "--now " : "")\"$1\" 2>/dev/null", unit) else {
-                console.warning("\(unit) still starts with this machine; to end that: systemctl disable --now \(unit)")
+                console.warning("\(unit) still starts at boot. To disable it, run: systemctl disable --now \(unit)")
                 continue
             }
-            console.note("\(unit) does not start with this machine any more: the cluster starts it")
+            console.note("disabled \(unit) in systemd because the cluster now starts it")
         }
         return found
     }

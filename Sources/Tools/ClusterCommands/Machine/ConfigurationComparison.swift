@@ -46,7 +46,7 @@ extension Session {
         let here = (try? connection().activity())?.node
         var result: (differences: [String], silent: [String]) = ([], [])
         for member in members where member != here {
-            console.progress("\(member) is asked for its configuration …")
+            console.progress("fetching corosync.conf from \(member) …")
             let answer = try? shellOutput(on: member, "cat \(file)", isPatient: false)
             guard let answer else {
                 result.silent.append(member)

@@ -3,9 +3,11 @@ internal import ToolReports
 
 /// `corosync …`: the file that the messaging is configured in, and how it stands.
 let corosyncLevel = CommandLevel(
-    "corosync", [], "corosync.conf and the messaging",
+    "corosync", [], "Manage corosync.conf and the messaging layer",
     [
-        Command("status", "Show links, or votes", usage: ["[ring|quorum]"], words: [.choice(["ring", "quorum"])]) {
+        Command(
+            "status", "Show the link or quorum status", usage: ["[ring|quorum]"], words: [.choice(["ring", "quorum"])]
+        ) {
             session, arguments in
             let tools = ["ring": ("corosync-cfgtool", "-s"), "quorum": ("corosync-quorumtool", "-s")]
             guard let (program, option) = tools[arguments.word(0) ?? "ring"] else {
@@ -13,16 +15,16 @@ let corosyncLevel = CommandLevel(
             }
             try runWords([program, option], session)
         },
-        Command("reload", "Let all nodes read their corosync.conf again") { session, _ in
+        Command("reload", "Reload corosync.conf on all nodes") { session, _ in
             try checkConfigurationFile(session)
             try runWords(["corosync-cfgtool", "-R"], session)
         },
         Command("show", "Print corosync.conf") { session, _ in
             session.console.write(String(decoding: try readFile(configurationFile(session)), as: UTF8.self))
         },
-        Command("get", "Print a value of corosync.conf", usage: ["KEY"]) { session, arguments in
+        Command("get", "Print a value from corosync.conf", usage: ["KEY"]) { session, arguments in
             guard let key = arguments.word(0) else {
-                throw CommandFailure.usage("corosync get: which key? Such as totem.token")
+                throw CommandFailure.usage("corosync get: no key specified, such as totem.token")
             }
             let path = configurationFile(session)
             let text = String(decoding: try readFile(path), as: UTF8.self)
@@ -39,10 +41,11 @@ let corosyncLevel = CommandLevel(
                 throw CommandFailure(.failure, "the editor \"\(editor)\" failed")
             }
             session.console.note(
-                "check it with: lockstepd -t. Copy it to the other nodes, then: \(session.programName) corosync reload")
+                "check the file with \"lockstepd -t\", copy it to the other nodes, and then run: \(session.programName) corosync reload"
+            )
         },
         Command(
-            "set", "Set a value in the corosync.conf of this node", usage: ["KEY VALUE"],
+            "set", "Set a value in this node's corosync.conf", usage: ["KEY VALUE"],
             details: "  corosync set totem.token 5000", takesRawWords: true
         ) { session, arguments in
             guard let key = arguments.word(0), let value = arguments.word(1), arguments.words.count == 2 else {
@@ -58,26 +61,26 @@ let corosyncLevel = CommandLevel(
             }
             try writeFile(path, Array(changed.utf8), mode: nil)
             session.console.note(
-                "the others get it with: \(session.programName) corosync push; then: \(session.programName) corosync reload"
+                "to apply the change on all nodes, run: \(session.programName) corosync push, then \(session.programName) corosync reload"
             )
         },
-        Command("push", "Copy corosync.conf to the other nodes, by ssh", usage: ["[NODE …]"], words: [.node]) {
+        Command("push", "Copy corosync.conf to the other nodes over SSH", usage: ["[NODE …]"], words: [.node]) {
             session, arguments in
             try checkConfigurationFile(session)
             try runWords(["cluster", "copy", configurationFile(session)] + arguments.words, session)
         },
-        Command("pull", "Take over the corosync.conf of another node, by ssh", usage: ["NODE"], words: [.node]) {
+        Command("pull", "Fetch corosync.conf from another node over SSH", usage: ["NODE"], words: [.node]) {
             session, arguments in
-            guard let node = arguments.word(0) else { throw CommandFailure.usage("corosync pull: from which node?") }
+            guard let node = arguments.word(0) else { throw CommandFailure.usage("corosync pull: no node specified") }
             let path = configurationFile(session)
             let text = try shellOutput(on: node, "cat \(path)")
             do { _ = try ClusterSettings.parse(text, file: path) } catch {
-                throw CommandFailure(.configuration, "\(node) has no valid corosync.conf, and nothing was changed")
+                throw CommandFailure(.configuration, "the corosync.conf on \(node) is not valid; nothing was changed")
             }
             try writeFile(path, Array(text.utf8), mode: nil)
         },
         Command(
-            "diff", "Say what other nodes have otherwise in their corosync.conf, by ssh", usage: ["[NODE …]"],
+            "diff", "Compare corosync.conf with the other nodes over SSH", usage: ["[NODE …]"],
             words: [.node]
         ) {
             session, arguments in
@@ -86,7 +89,8 @@ let corosyncLevel = CommandLevel(
             let (differences, silent) = session.comparedConfigurations(members)
             for difference in differences { session.console.print(difference) }
             if !silent.isEmpty {
-                throw CommandFailure(.failure, "\(list(silent, last: "and")) did not answer")
+                throw CommandFailure(
+                    .failure, "could not fetch corosync.conf from \(list(silent, last: "and")) over SSH")
             }
         },
         Command("log", "Print the log of this node's daemon") { session, _ in
@@ -94,8 +98,8 @@ let corosyncLevel = CommandLevel(
         },
     ],
     elsewhere: [
-        "add-node": "crm cluster invite prints what to type on the new machine.",
-        "del-node": "crm cluster remove NODE does it on all nodes.",
+        "add-node": "To add a node, run: crm cluster invite",
+        "del-node": "To remove a node, run: crm cluster remove NODE",
     ])
 
 private func configurationFile(_ session: Session) -> String { NodeDirectory(root: session.root).configuration }

@@ -1,10 +1,10 @@
 internal import ToolReports
 
 let clusterRunCommand = Command(
-    "run", "Run a command on all nodes, or on some, by ssh", usage: ["COMMAND [NODE …]"],
+    "run", "Run a command on all or selected nodes over SSH", usage: ["COMMAND [NODE …]"],
     details: "  cluster run \"uptime\"", words: [.anything, .node]
 ) { session, arguments in
-    guard let command = arguments.word(0) else { throw CommandFailure.usage("cluster run: which command?") }
+    guard let command = arguments.word(0) else { throw CommandFailure.usage("cluster run: no command specified") }
     try onEach(arguments, session) { node, isHere in
         session.console.print("[\(node)]")
         return isHere ? runShellLine(command) : runShellLine("exec ssh \"root@$1\" \"$2\"", node, command)
@@ -12,10 +12,10 @@ let clusterRunCommand = Command(
 }
 
 let clusterCopyCommand = Command(
-    "copy", "Copy a file to the same place on the other nodes, by ssh", usage: ["FILE [NODE …]"], words: [.file, .node]
+    "copy", "Copy a file to the same path on other nodes over SSH", usage: ["FILE [NODE …]"], words: [.file, .node]
 ) { session, arguments in
     guard let file = arguments.word(0), file.hasPrefix("/") else {
-        throw CommandFailure.usage("cluster copy: expected a file with its whole path, such as /etc/motd")
+        throw CommandFailure.usage("cluster copy: expected an absolute path, such as /etc/motd")
     }
     try onEach(arguments, session) { node, isHere in
         isHere || runShellLine("exec scp -pq \"$2\" \"root@$1:$2\"", node, file)
@@ -29,5 +29,5 @@ private func onEach(_ arguments: Arguments, _ session: Session, _ act: (String, 
     let (isHereToo, others) = try session.nodes(Array(arguments.words.dropFirst()))
     var failed = others.filter { !act($0, false) }
     if isHereToo, case let here = try session.localNodeName(), !act(here, true) { failed.append(here) }
-    if !failed.isEmpty { throw CommandFailure(.failure, "this failed on \(list(failed, last: "and"))") }
+    if !failed.isEmpty { throw CommandFailure(.failure, "the command failed on \(list(failed, last: "and"))") }
 }

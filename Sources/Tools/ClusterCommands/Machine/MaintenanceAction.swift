@@ -18,8 +18,8 @@ func callAgent(_ session: Session, _ arguments: Arguments) throws {
         || status.resources(named: id).flatMap(\.instances).allSatisfy(\.isInMaintenance)
     guard isHeld || session.options.forces else {
         throw CommandFailure(
-            .unsafe, "\(id) is not in maintenance: the cluster would take what its agent does for a failure",
-            advice: "\(session.programName) maintenance on \(id)")
+            .unsafe, "\(id) is not in maintenance mode, so the cluster would treat the action as a failure",
+            advice: "First run: \(session.programName) maintenance on \(id)")
     }
     let here = try session.localNodeName()
     // What changes something happens in one place.
@@ -33,26 +33,29 @@ func callAgent(_ session: Session, _ arguments: Arguments) throws {
         let places = status.places(of: id).map(\.node)
         guard places == [here] else {
             throw CommandFailure(
-                .unsafe, "\(id) runs on \(places.isEmpty ? "no node" : list(places, last: "and")), and this is \(here)",
-                advice: places.first.map { "Type it there: ssh \($0)" })
+                .unsafe,
+                "\(id) is not running exclusively on this node (\(here)); it is active on "
+                    + "\(places.isEmpty ? "no node" : list(places, last: "and"))",
+                advice: places.first.map { "Run the command on \($0)." })
         }
     }
     let (agent, parameters) = try session.agentWithParameters(of: element)
     let known = session.agents.metadata(of: agent)?.actions.map(\.name) ?? []
     guard known.isEmpty || known.contains(action) || ["meta-data", "validate-all"].contains(action) else {
         throw CommandFailure.usage(
-            "\(agent) has no action \"\(action)\"", advice: "It has " + list(known, last: "and"))
+            "\(agent) does not support the action \"\(action)\"",
+            advice: "Supported actions: " + list(known, last: "and"))
     }
     let operation = element.child("operations")?.children("op").first { $0["name"] == action }
     let timeout = operation?["timeout"].flatMap { Duration(intervalText: $0) } ?? .seconds(20)
     let variables = operationVariables(
         of: id, parameters, timeout: timeout, interval: action == "monitor" ? .seconds(10) : .zero)
     guard let answer = session.agents.operate(agent, action, variables: variables) else {
-        throw CommandFailure(.notInstalled, "\(agent) did not answer on this machine: is it installed?")
+        throw CommandFailure(.notInstalled, "\(agent) is not installed on this node, or timed out")
     }
     session.console.write(String(decoding: answer.text, as: UTF8.self))
     guard answer.status == 0 else {
         let code = ResultCode(rawValue: answer.status)
-        throw CommandFailure(.failure, "\(action) of \(id) on \(here) ended with \(answer.status) (\(code))")
+        throw CommandFailure(.failure, "\(action) of \(id) on \(here) exited with status \(answer.status) (\(code))")
     }
 }

@@ -3,14 +3,14 @@ internal import ToolReports
 
 /// `site …`: what this cluster may run of the services that several sites share.
 let siteLevel = CommandLevel(
-    "site", [], "Tickets: what this site may run",
+    "site", [], "Manage tickets for multi-site clusters",
     [
         Command(
-            "ticket", "Grant a ticket, take it back, or show it",
+            "ticket", "Grant, revoke or show a ticket",
             usage: ["grant|revoke|standby|activate|show|time|delete TICKET"],
             details: """
-                Resources that a ticket constraint names run only where the ticket is granted. Nothing here knows what other sites have:
-                grant a ticket only after it was revoked there, and then with --force.
+                Resources with a ticket constraint run only at the site where the ticket is granted. This command cannot
+                check other sites, so make sure that the ticket is revoked there, and then grant it with --force.
                   site ticket show payment
                 """,
             words: [.choice(["grant", "revoke", "standby", "activate", "show", "time", "delete"]), .anything],
@@ -29,15 +29,15 @@ private func manageTicket(_ session: Session, _ arguments: Arguments) throws {
         try crmTicketProgram.run(session, Arguments(words: [], values: [("ticket", id), change] + force))
     case "show", "time":
         guard let ticket = try session.status(withDetails: true).tickets.first(where: { $0.id == id }) else {
-            throw CommandFailure.noSuchObject("nothing is known of the ticket \"\(id)\"")
+            throw CommandFailure.noSuchObject("ticket \"\(id)\" does not exist")
         }
         guard verb == "time" else {
             return session.console.print("ticket \(id) is \(ticket.isGranted ? "granted" : "revoked")")
         }
         guard let time = ticket.lastGranted else {
-            throw CommandFailure.noSuchObject("the ticket \"\(id)\" was never granted")
+            throw CommandFailure.noSuchObject("ticket \"\(id)\" has never been granted")
         }
         session.console.print("ticket \(id) last time granted on \(TimeText.local.local(time))")
-    default: throw CommandFailure.usage("site ticket: unexpected word \"\(verb)\"")
+    default: throw CommandFailure.usage("site ticket: unknown subcommand \"\(verb)\"")
     }
 }

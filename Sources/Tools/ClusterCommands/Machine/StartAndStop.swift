@@ -3,10 +3,10 @@ internal import ClusterTypes
 internal import Glibc
 internal import ToolReports
 
-private let allOption = CommandOption("all", "All nodes")
+private let allOption = CommandOption("all", "Apply to all nodes")
 
 let clusterStartCommand = Command(
-    "start", "Start the daemon of this node, or of others by ssh", usage: ["[NODE …] [--all]"], options: [allOption],
+    "start", "Start the daemon on this node, or on others over SSH", usage: ["[NODE …] [--all]"], options: [allOption],
     words: [.node]
 ) { session, arguments in
     let (local, others) = try chosenNodes(arguments, session)
@@ -15,14 +15,14 @@ let clusterStartCommand = Command(
 }
 
 let clusterStopCommand = Command(
-    "stop", "Stop this node cleanly, or others; returns when their daemons have ended", usage: ["[NODE …] [--all]"],
-    details: "Resources move away first; with --all there is no place, and they stop.", options: [allOption],
+    "stop", "Stop this node or others cleanly, and wait for them", usage: ["[NODE …] [--all]"],
+    details: "Resources are moved to other nodes first. With --all, they are stopped.", options: [allOption],
     words: [.node]
 ) { session, arguments in
     let (local, others) = try chosenNodes(arguments, session)
     let names = others + (local ? ["this node"] : [])
-    let fate = arguments.has("all") ? "stop" : "move away"
-    try confirm(session, "The resources of \(list(names, last: "and")) \(fate), then the daemon ends.")
+    let fate = arguments.has("all") ? "stopped" : "moved away"
+    try confirm(session, "The resources on \(list(names, last: "and")) will be \(fate), and then the daemon will stop.")
     // All at once, so that nothing moves to a node that is next.
     for node in others { try session.askToLeave(node) }
     if local { try session.connection().shutDown() }
@@ -35,7 +35,7 @@ let clusterRestartCommand = Command(
 ) { session, _ in
     // Nothing is stopped that could not come back.
     try requireStartableDaemon(session)
-    try confirm(session, "The resources of this node move away, then come back.")
+    try confirm(session, "Resources will be moved off this node while its daemon restarts.")
     if hasServiceManager(session) { return try runServiceManager("restart") }
     try session.connection().shutDown()
     try waitForEnd(session)
@@ -52,8 +52,8 @@ private func chosenNodes(_ arguments: Arguments, _ session: Session) throws(Comm
 private func waitForEnd(_ session: Session) throws(CommandFailure) {
     let path = NodeDirectory(root: session.root).lock
     while isLocked(path) {
-        let progress = (try? session.connection().activity())?.progressText ?? "the daemon ends"
-        session.console.progress("This node leaves: \(progress)")
+        let progress = (try? session.connection().activity())?.progressText ?? "the daemon is exiting"
+        session.console.progress("Stopping this node: \(progress)")
         session.facilities.pause(.milliseconds(100))
     }
     session.console.progress("")
@@ -73,7 +73,7 @@ extension Session {
         let names = names.isEmpty ? known : names.map { NodeName($0).spelling(among: known) }
         guard !names.isEmpty else { return (true, []) }
         if let stranger = names.first(where: { !known.contains($0) }) {
-            throw .noSuchObject("there is no node \"\(stranger)\"", advice: suggestion(for: stranger, among: known))
+            throw .noSuchObject("node \"\(stranger)\" does not exist", advice: suggestion(for: stranger, among: known))
         }
         let own = (try? connection().activity())?.node ?? nodeName(Arguments(words: []))
         return (names.contains(own), names.filter { $0 != own })
@@ -88,11 +88,11 @@ extension Session {
     /// Agents may take long to stop a service; who waits may interrupt.
     func waitForDeparture(of node: String) throws(CommandFailure) {
         while let activity = try connection().activity(), activity.members.contains(node) {
-            console.progress("\(node) leaves: \(activity.progressText)")
+            console.progress("Stopping \(node): \(activity.progressText)")
             facilities.pause(.milliseconds(200))
             if facilities.interruptions.isWaiting() {
                 console.progress("")
-                throw CommandFailure(.failure, "interrupted: \(node) still leaves")
+                throw CommandFailure(.failure, "interrupted: \(node) is still shutting down")
             }
         }
         console.progress("")

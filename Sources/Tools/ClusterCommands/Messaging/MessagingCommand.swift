@@ -8,18 +8,20 @@ internal import XMLTree
 
 /// `messaging`: links, ring, quorum, groups, map and statistics of a node.
 let messagingCommand = Command(
-    "messaging", ["ring"], "Show links, ring, quorum, process groups, and the figures behind them",
+    "messaging", ["ring"], "Show links, membership, quorum and process groups",
     usage: ["", "--map[=PREFIX]", "--statistics[=PREFIX]"],
     details: """
-        Shows what the messaging of this node is like: who is in the ring, whether it is quorate, how the links to each node
-        are, who is in which process group, and what has been counted since the start. json and xml contain everything, also
-        the configuration map and the statistics that --map and --statistics show. Works on a corosync daemon, too.
+        Shows the state of this node's messaging layer: ring membership, quorum, the links to each node, process group
+        members, and counters since startup. JSON and XML output also include the configuration map and the statistics
+        (see --map and --statistics). This command also works with a corosync daemon.
         """,
     options: [
-        CommandOption("output-as", value: "FORMAT", choices: ["text", "json", "xml"], "text, json or xml"),
-        CommandOption("map", "m", value: "PREFIX", "The configuration map, or the keys of it that begin so")
+        CommandOption(
+            "output-as", value: "FORMAT", choices: ["text", "json", "xml"], "Output format: text, json or xml"),
+        CommandOption("map", "m", value: "PREFIX", "Show the configuration map, or keys starting with PREFIX")
             .withOptionalValue,
-        CommandOption("statistics", "s", value: "PREFIX", "The statistics, or those that begin so").withOptionalValue,
+        CommandOption("statistics", "s", value: "PREFIX", "Show the statistics, or keys starting with PREFIX")
+            .withOptionalValue,
     ]
 ) { session, arguments in
     let snapshot = try session.facilities.observeMessaging(session.root)
@@ -44,9 +46,9 @@ let messagingCommand = Command(
             + (arguments.value("statistics").map { prefix in snapshot.statistics.filter { $0.key.hasPrefix(prefix) } }
                 ?? [])
         for entry in chosen { console.print("\(entry.key) = \(entry.value.text)") }
-        if chosen.isEmpty { throw CommandFailure.noSuchObject("no key begins so") }
+        if chosen.isEmpty { throw CommandFailure.noSuchObject("no key starts with that prefix") }
     case let format:
-        throw CommandFailure.usage("--output-as is \"\(format)\", expected text, json or xml")
+        throw CommandFailure.usage("invalid value \"\(format)\" for --output-as, expected text, json or xml")
     }
 }
 
@@ -69,15 +71,16 @@ extension CommandFailure {
         switch error {
         case .library:
             self.init(
-                .disconnected, "no daemon answers for the messaging of this node",
+                .disconnected, "cannot connect to the messaging layer on this node",
                 advice: root == nil
                     ? SilentDaemon(programName: "lockstep", root: nil).advice
-                    : "Is the daemon of \(NodeDirectory(root: root).run) running, without --no-corosync-ipc?")
+                    : "Check that the daemon for \(NodeDirectory(root: root).run) is running, and without --no-corosync-ipc."
+            )
         case .access:
             self.init(
-                .insufficientPrivileges, "this user may not ask for the messaging of this node",
-                advice: "Root may, and who is named in a uidgid section of corosync.conf(5).")
-        default: self.init(.disconnected, "the daemon does not answer for its messaging: \(error.name)")
+                .insufficientPrivileges, "permission denied: this user may not query the messaging layer",
+                advice: "Run the command as root, or add the user to a uidgid section; see corosync.conf(5).")
+        default: self.init(.disconnected, "could not query the messaging layer: \(error.name)")
         }
     }
 }

@@ -11,8 +11,8 @@ struct MessagingText {
         var lines = head + quorum + nodes + groups + supervised + traffic
         lines.append("")
         lines.append(
-            "The map has \(snapshot.map.count) keys, the statistics \(snapshot.statistics.count): "
-                + "--map and --statistics show them.")
+            "Use --map to show the \(snapshot.map.count) configuration map keys, "
+                + "or --statistics to show the \(snapshot.statistics.count) statistics.")
         return lines.map { Self.broken($0, at: width) }.joined(separator: "\n") + "\n"
     }
 
@@ -27,7 +27,8 @@ struct MessagingText {
         let members = snapshot.ring.members.map(snapshot.name).joined(separator: " ")
         let name = snapshot.clusterName.isEmpty ? "" : " of cluster \(snapshot.clusterName)"
         return [
-            "Messaging" + name + " as node \(snapshot.name(of: snapshot.localNode)) (id \(snapshot.localNode)) sees it",
+            "Messaging layer" + name
+                + " as seen from node \(snapshot.name(of: snapshot.localNode)) (id \(snapshot.localNode))",
             "  * Transport: \(snapshot.transport), "
                 + (snapshot.isEncrypted ? "encrypted" : styled("not encrypted", .yellow)),
             "  * Ring: \(snapshot.ring.id), members [ \(members) ]",
@@ -111,17 +112,20 @@ struct MessagingText {
     private var traffic: [String] {
         func count(_ name: String) -> String { snapshot.statistic("stats.srp.\(name)").map { String($0) } ?? "?" }
         var lines = [
-            "", styled("Counters since the start", .bold) + ":",
+            "", styled("Counters since startup", .bold) + ":",
             "  * Tokens: \(count("orf_token_rx")) received, \(count("operational_token_lost")) lost",
-            "  * Messages: \(count("mcast_tx")) sent, \(count("mcast_rx")) received, \(count("mcast_retx")) repeated, "
+            "  * Messages: \(count("mcast_tx")) sent, \(count("mcast_rx")) received, \(count("mcast_retx")) retransmitted, "
                 + "\(count("rx_msg_dropped")) packets rejected",
-            "  * Rings: \(count("operational_entered")) formed, \(count("gather_entered")) gatherings, "
-                + "\(count("consensus_timeouts")) without consensus in time",
-            "  * Programs: \(snapshot.statistic("stats.ipcs.global.active").map { String($0) } ?? "?") connected",
+            "  * Rings: \(count("operational_entered")) formed, \(count("gather_entered")) gather rounds, "
+                + "\(count("consensus_timeouts")) consensus timeouts",
+            "  * Clients: \(snapshot.statistic("stats.ipcs.global.active").map { String($0) } ?? "?") connected",
         ]
         if snapshot.statistic("stats.srp.firewall_enabled_or_nic_failure") == 1 {
             lines.append(
-                "  * " + styled("This node hears nobody: is a firewall between, or a network card broken?", .red))
+                "  * "
+                    + styled(
+                        "This node is receiving no cluster traffic. Check the firewall and the network interface.", .red
+                    ))
         }
         return lines
     }

@@ -5,7 +5,7 @@ internal import XMLTree
 
 /// `node …`: the machines of the cluster.
 let nodeLevel = CommandLevel(
-    "node", ["nodes"], "Nodes: standby, online, maintenance, fence",
+    "node", ["nodes"], "Manage nodes: standby, online, maintenance, fence",
     [
         Command("list", ["status"], "List the nodes with their state") { session, _ in
             for node in try session.status().nodes {
@@ -17,40 +17,42 @@ let nodeLevel = CommandLevel(
         },
         Command("show", "Show nodes with their attributes", usage: ["[NODE …]"], words: [.node], run: showNodes),
         Command(
-            "standby", "Let resources leave nodes", usage: ["[NODE …] [reboot|forever] [--all]"],
-            details: "The local node when none is named.\n  node standby n1 --wait",
-            options: [CommandOption("all", "All nodes")], words: [.node]
+            "standby", "Put nodes in standby, moving their resources away",
+            usage: ["[NODE …] [reboot|forever] [--all]"],
+            details: "NODE defaults to the local node.\n  node standby n1 --wait",
+            options: [CommandOption("all", "Apply to all nodes")], words: [.node]
         ) { try setStandby(true, $0, $1) },
         Command(
-            "online", ["unstandby"], "Let resources return to nodes", usage: ["[NODE …] [--all]"],
-            options: [CommandOption("all", "All nodes")], words: [.node]
+            "online", ["unstandby"], "Take nodes out of standby", usage: ["[NODE …] [--all]"],
+            options: [CommandOption("all", "Apply to all nodes")], words: [.node]
         ) { try setStandby(false, $0, $1) },
-        Command("maintenance", "Leave everything on a node as it is", usage: ["[NODE]"], words: [.node]) {
+        Command("maintenance", "Put a node into maintenance mode", usage: ["[NODE]"], words: [.node]) {
             try setMaintenance(true, $0, $1)
         },
-        Command("ready", "End the maintenance of a node", usage: ["[NODE]"], words: [.node]) {
+        Command("ready", "Take a node out of maintenance mode", usage: ["[NODE]"], words: [.node]) {
             try setMaintenance(false, $0, $1)
         },
         Command(
-            "fence", "Fence a node: make sure that it does nothing any more", usage: ["NODE [reboot|off]"],
-            details: "Returns when the fence device has confirmed it.", words: [.node, .choice(["reboot", "off"])],
+            "fence", "Fence a node (reboot it or power it off)", usage: ["NODE [reboot|off]"],
+            details: "Waits until the fence device reports success.", words: [.node, .choice(["reboot", "off"])],
             run: fenceNode),
         Command(
-            "clearstate", "State that a node is down for certain", usage: ["NODE"],
+            "clearstate", "Manually confirm that a node is powered off", usage: ["NODE"],
             details: """
-                Only when you have seen that the machine is off: the cluster takes your word for it and starts its
-                resources elsewhere. If the machine is alive, both run and data is lost.
+                Use this only after verifying that the node is powered off. The cluster treats it as fenced and starts
+                its resources on other nodes. If the node is still running, the resources run twice, which can corrupt
+                data.
                 """, words: [.node], run: clearNode),
         nodeValueCommand("attribute", "instance_attributes", "attributes"),
-        nodeValueCommand("utilization", "utilization", "capacities"),
+        nodeValueCommand("utilization", "utilization", "utilization attributes"),
         Command(
-            "status-attr", "Show, set or delete attributes that live until the node leaves",
+            "status-attr", "Show, set or delete transient node attributes",
             usage: ["NODE set NAME VALUE", "NODE show [NAME]", "NODE delete NAME"],
             words: [.node, .choice(["set", "show", "delete"])], run: changeTransientAttribute),
         Command(
-            "delete", ["remove"], "Forget a node that is gone for good", usage: ["NODE"], words: [.node],
+            "delete", ["remove"], "Delete an offline node from the CIB", usage: ["NODE"], words: [.node],
             run: deleteNode),
-        Command("server", "Show by which names or addresses nodes are reached", usage: ["[NODE …]"], words: [.node]) {
+        Command("server", "Show the host name or address of nodes", usage: ["[NODE …]"], words: [.node]) {
             session, arguments in
             let draft = try session.currentDraft()
             for name in arguments.words.isEmpty ? draft.nodeNames : arguments.words {
@@ -117,39 +119,39 @@ private func setMaintenance(_ isOn: Bool, _ session: Session, _ arguments: Argum
     guard isOn else { return }
     let running = try session.status(of: draft.base).nodes.first { $0.name == name }?.running.map(\.name).uniqued ?? []
     session.console.note(
-        "the cluster leaves \(name) alone"
+        "node \(name) is in maintenance mode"
             + (running.isEmpty
                 ? ""
-                : ", and neither watches nor moves what runs there ("
+                : ", so its resources are not monitored or moved ("
                     + "\(running.prefix(5).joined(separator: ", "))\(running.count > 5 ? ", …" : ""))")
-            + ", until: \(session.programName) node ready \(name)")
+            + ". To end it, run: \(session.programName) node ready \(name)")
 }
 
 private func fenceNode(_ session: Session, _ arguments: Arguments) throws {
-    guard let word = arguments.word(0) else { throw CommandFailure.usage("node fence: which node?") }
+    guard let word = arguments.word(0) else { throw CommandFailure.usage("node fence: no node specified") }
     let draft = try session.currentDraft()
     let name = try draft.requireNode(word)["uname"] ?? word
     let action = arguments.word(1) ?? draft.clusterOption("stonith-action") ?? "reboot"
     guard ["reboot", "off", "on"].contains(action) else {
-        throw CommandFailure.usage("node fence: action \"\(action)\", expected reboot or off")
+        throw CommandFailure.usage("node fence: invalid action \"\(action)\", expected reboot or off")
     }
     try session.requireCluster(for: "fencing")
-    try confirm(session, "Fencing \(name) ends everything that runs there.")
+    try confirm(session, "Fencing \(name) will kill everything that is running on it.")
     try session.connection().fence(node: name, action: action)
-    session.console.note("\(name) is fenced (\(action))")
+    session.console.note("\(name) was fenced (\(action))")
 }
 
 private func clearNode(_ session: Session, _ arguments: Arguments) throws {
-    guard let word = arguments.word(0) else { throw CommandFailure.usage("node clearstate: which node?") }
+    guard let word = arguments.word(0) else { throw CommandFailure.usage("node clearstate: no node specified") }
     let name = try session.currentDraft().requireNode(word)["uname"] ?? word
-    try session.requireCluster(for: "confirming a fencing")
+    try session.requireCluster(for: "confirming that a node is down")
     let activity = try session.connection().activity()
     guard activity?.members.contains(name) != true else {
         throw CommandFailure(
-            .dataError, "node \"\(name)\" is a member of the cluster: it is not down",
-            advice: "To have it switched off: \(session.programName) node fence \(name)")
+            .dataError, "node \"\(name)\" is an active cluster member, so it is not down",
+            advice: "To fence it, run: \(session.programName) node fence \(name)")
     }
-    try confirm(session, "If \(name) is not really off, its resources will run twice.")
+    try confirm(session, "If \(name) is not really powered off, its resources will run twice, which can corrupt data.")
     // A node that has yet to see the others has no quorum, and would go on waiting.
     if activity?.isWaitingForAll == true { try session.facilities.endWaiting(session.root) }
     try session.connection().confirmFenced(node: name)
@@ -158,7 +160,7 @@ private func clearNode(_ session: Session, _ arguments: Arguments) throws {
 /// Asks on a terminal, unless forced; elsewhere goes on.
 func confirm(_ session: Session, _ warning: String) throws {
     guard session.console.isTerminal, !session.options.forces else { return }
-    guard session.console.confirms(warning + " Go on?") else { throw CommandFailure(.failure, "nothing was done") }
+    guard session.console.confirms(warning + " Continue?") else { throw CommandFailure(.failure, "nothing was done") }
 }
 
 private func nodeValueCommand(_ name: String, _ setName: String, _ what: String) -> Command {
@@ -212,7 +214,7 @@ private func changeTransientAttribute(_ session: Session, _ arguments: Arguments
 }
 
 private func deleteNode(_ session: Session, _ arguments: Arguments) throws {
-    guard let word = arguments.word(0) else { throw CommandFailure.usage("node delete: which node?") }
+    guard let word = arguments.word(0) else { throw CommandFailure.usage("node delete: no node specified") }
     try removeNode(word, session, isForced: session.options.forces)
 }
 
@@ -231,8 +233,8 @@ func removeNode(_ name: String, _ session: Session, isForced: Bool) throws(Comma
     let condition = try session.status(of: document).nodes.first { $0.id == element.id }
     guard condition?.isOnline != true || isForced else {
         throw CommandFailure(
-            .unsafe, "node \"\(name)\" is online",
-            advice: "\(session.programName) cluster remove \(name) stops it, and takes it out everywhere.")
+            .unsafe, "cannot delete node \"\(name)\" while it is online",
+            advice: "To stop it and remove it from the cluster, run: \(session.programName) cluster remove \(name)")
     }
     var operations = [CIBOperation.delete(XMLElement("node", ["id": element.id]), in: .section(.nodes))]
     if document.status.children("node_state").contains(where: { $0.id == element.id }) {

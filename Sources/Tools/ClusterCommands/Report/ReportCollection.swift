@@ -62,7 +62,7 @@ final class ReportCollection {
             redaction.hide(in: &root)
             write(live == nil ? "cib.on-disk.xml" : "cib.xml", root.formatted())
         } else {
-            missing.append("cib.xml: neither the cluster nor the disk has one that can be read")
+            missing.append("cib.xml: could not read the CIB from the cluster or from disk")
         }
         copy(directory.configuration, as: "corosync.conf", hiding: redaction.configuration)
     }
@@ -103,7 +103,7 @@ final class ReportCollection {
             program, words, environment: session.environment.map { "\($0)=\($1)" }, limit: .seconds(20),
             takesErrors: true)
         guard let output else {
-            return missing.append("\(file): \(words.joined(separator: " ")) did not end in time, or said too much")
+            return missing.append("\(file): \(words.joined(separator: " ")) timed out or produced too much output")
         }
         write(file, redaction.text(String(decoding: output.text, as: UTF8.self)))
     }

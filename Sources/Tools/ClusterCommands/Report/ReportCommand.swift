@@ -4,13 +4,14 @@ internal import ToolReports
 
 /// `report`: everything that somebody needs who is to find out what went wrong, from all nodes, in one file.
 let reportCommand = Command(
-    "report", "Pack logs, status, configuration and timeline of all nodes for support, without passwords",
+    "report", "Collect logs, status and configuration for troubleshooting",
     usage: ["[--from TIME] [--to TIME] [DEST]"],
     details: """
           report --from 2h
           report -f "2026-12-23 20:00" -t "2026-12-23 21:00" web-was-down
-        Other nodes are asked by ssh; of those that do not answer it says so. DEST is a file or folder without ending.
-        Hidden are the cluster key, secrets, and values whose names contain pass, pwd, secret, key, token, community, credential or psk.
+        Data from other nodes is collected over SSH, with a warning for each node that cannot be reached. DEST is the
+        name of the archive or directory, without an extension. The report hides the cluster key, secrets, and values
+        whose names contain pass, pwd, secret, key, token, community, credential or psk.
         """, options: reportOptions, words: [.file], run: makeReport)
 
 /// `crm_report`: the same in the incumbents' words.
@@ -20,27 +21,29 @@ let crmReportProgram = Command(
     "crm_report", "Create archive of everything needed when reporting cluster problems",
     usage: ["-f TIME [-t TIME] [DEST]"],
     options: reportOptions + [
-        CommandOption("version", "v", "Show the version"), CommandOption("verbose", "V", "Accepted, has no effect"),
-        CommandOption("corosync", "C", "Accepted: nothing else is known"),
-        CommandOption("cluster", "c", value: "TYPE", choices: ["corosync"], "Accepted: nothing else is known"),
-        CommandOption("max-depth", "D", "Accepted, has no effect: nothing is searched for"),
-        CommandOption("sos-mode", "Only this node"),
+        CommandOption("version", "v", "Show the version"),
+        CommandOption("verbose", "V", "Ignored (accepted for compatibility)"),
+        CommandOption("corosync", "C", "Ignored: corosync is the only cluster type"),
+        CommandOption(
+            "cluster", "c", value: "TYPE", choices: ["corosync"], "Ignored: corosync is the only cluster type"),
+        CommandOption("max-depth", "D", "Ignored (accepted for compatibility)"),
+        CommandOption("sos-mode", "Same as --single-node"),
     ], words: [.file], run: makeReport)
 
 private let reportOptions = [
-    CommandOption("from", "f", value: "TIME", "From then on: 2h (ago), 20:14, 2026-12-23 20:14 (12h)"),
-    CommandOption("to", "t", value: "TIME", "Up to then (now)"),
-    CommandOption("nodes", "n", value: "NODES", "These nodes instead of all"),
-    CommandOption("node", value: "NODE", "The same"),
-    CommandOption("single-node", "S", "Only this node"),
-    CommandOption("logfile", "l", value: "FILE", "Another log to take along"),
-    CommandOption("no-logs", "M", "Without the daemon's own log"),
-    CommandOption("hide", "p", value: "PATTERN", "Also hide values with such names"),
-    CommandOption("find", "L", value: "PATTERN", "Also name log lines in which this is found"),
-    CommandOption("user", "u", value: "USER", "Who asks the other nodes (root)"),
-    CommandOption("rsh", "e", value: "COMMAND", "What asks them (ssh -T)"),
-    CommandOption("as-directory", "d", "Leave a folder, no archive"),
-    CommandOption("dest", value: "DEST", "Where to"),
+    CommandOption("from", "f", value: "TIME", "Start time: 2h (ago), 20:14, 2026-12-23 20:14 (default: 12h)"),
+    CommandOption("to", "t", value: "TIME", "End time (default: now)"),
+    CommandOption("nodes", "n", value: "NODES", "Collect from these nodes (default: all)"),
+    CommandOption("node", value: "NODE", "Same as --nodes"),
+    CommandOption("single-node", "S", "Collect from this node only"),
+    CommandOption("logfile", "l", value: "FILE", "Include an additional log file"),
+    CommandOption("no-logs", "M", "Omit the daemon's own log"),
+    CommandOption("hide", "p", value: "PATTERN", "Also hide values whose names match PATTERN"),
+    CommandOption("find", "L", value: "PATTERN", "Also list log lines matching PATTERN in analysis.txt"),
+    CommandOption("user", "u", value: "USER", "User name on the other nodes (default: root)"),
+    CommandOption("rsh", "e", value: "COMMAND", "Remote shell command (default: ssh -T)"),
+    CommandOption("as-directory", "d", "Create a directory instead of an archive"),
+    CommandOption("dest", value: "DEST", "Name of the archive or directory"),
 ]
 
 private func makeReport(_ session: Session, _ arguments: Arguments) throws {
@@ -59,10 +62,10 @@ private func makeReport(_ session: Session, _ arguments: Arguments) throws {
         return
     }
     for node in order.otherNodes {
-        session.console.progress("Asking \(node) …")
+        session.console.progress("Collecting from \(node) …")
         if !order.fetch(node, into: folder) {
             session.console.progress("")
-            session.console.warning("\(node) did not answer; type there: crm report --single-node")
+            session.console.warning("could not collect data from \(node). On that node, run: crm report --single-node")
         }
     }
     session.console.progress("")

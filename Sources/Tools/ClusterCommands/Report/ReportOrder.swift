@@ -26,7 +26,9 @@ struct ReportOrder {
     private var user: String
 
     init(_ session: Session, _ arguments: Arguments) throws(CommandFailure) {
-        if arguments.words.count > 1 { throw .usage("report: expected one DEST, also got \"\(arguments.words[1])\"") }
+        if arguments.words.count > 1 {
+            throw .usage("report: unexpected argument \"\(arguments.words[1])\"; specify only one DEST")
+        }
         var wanted = arguments
         if let from = arguments.value("from") { wanted.set("since", from) } else { wanted.set("since", "12h") }
         if let to = arguments.value("to") { wanted.set("until", to) }
@@ -60,15 +62,18 @@ struct ReportOrder {
         // They become words of a shell's command.
         for word in otherNodes + [name, localNode, user] where !word.allSatisfy(Self.isHarmless) || word.hasPrefix("-")
         {
-            throw .usage("report: \"\(word)\" cannot be used as a name here")
+            throw .usage(
+                "report: invalid name \"\(word)\": use only letters, digits and -_.:@, and do not start with -")
         }
-        guard destination == "-" || !destination.contains("'") else { throw .usage("report: no ' in DEST, please") }
+        guard destination == "-" || !destination.contains("'") else {
+            throw .usage("report: DEST must not contain a single quote (')")
+        }
     }
 
     /// One that matches what any of these does. A wrong one is refused: what it was to hide would be shown.
     private static func expression(_ patterns: [String]) throws(CommandFailure) -> String {
         for pattern in patterns where PatternExpression(pattern) == nil {
-            throw .usage("report: \"\(pattern)\" is no regular expression, such as \"secret|.*key\"")
+            throw .usage("report: \"\(pattern)\" is not a valid regular expression, such as \"secret|.*key\"")
         }
         return patterns.map { "(\($0))" }.joined(separator: "|")
     }
@@ -92,7 +97,7 @@ struct ReportOrder {
     func deliver(_ folder: String) throws(CommandFailure) -> String {
         if isFolder {
             guard runShellLine("cp -r '\(folder)' '\(destination)'") else {
-                throw CommandFailure(.cannotCreate, "\(destination) cannot be written")
+                throw CommandFailure(.cannotCreate, "cannot write \(destination)")
             }
             return destination
         }
@@ -100,7 +105,7 @@ struct ReportOrder {
         let file = destination + (hasBZip2 ? ".tar.bz2" : ".tar.gz")
         let parent = "\(folder)/.."
         guard runShellLine("umask 077; tar -C '\(parent)' \(hasBZip2 ? "-cjf" : "-czf") '\(file)' '\(name)'") else {
-            throw CommandFailure(.cannotCreate, "\(file) cannot be written")
+            throw CommandFailure(.cannotCreate, "cannot write \(file)")
         }
         return file
     }

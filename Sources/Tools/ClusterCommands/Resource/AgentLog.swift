@@ -6,7 +6,7 @@ internal import XMLTree
 
 /// `resource log RESOURCE`: what its agent printed last, or those of what is in it, from the log of this node.
 func showAgentLog(_ session: Session, _ arguments: Arguments) throws {
-    guard let id = arguments.word(0) else { throw CommandFailure.usage("resource log: which resource?") }
+    guard let id = arguments.word(0) else { throw CommandFailure.usage("resource log: no resource specified") }
     var ids: Set<String> = [id]
     let draft = try session.currentDraft()
     draft.resource(id)?.forEachDescendant { if isResource($0), let inner = $0.id { ids.insert(inner) } }
@@ -21,13 +21,15 @@ func showAgentLog(_ session: Session, _ arguments: Arguments) throws {
     }
     if lines.isEmpty {
         _ = try draft.requireResource(id)
-        session.console.note("the log of this node has nothing that the agent of \(id) printed")
+        session.console.note("this node's log contains no output from the agent of \(id)")
     }
     // Each node has the words of its own agents.
     let here = try session.localNodeName()
     let elsewhere = try session.status().places(of: id).map(\.node).filter { $0 != here }.uniqued
     for node in elsewhere {
-        session.console.hint("On \(node), where it runs: ssh \(node) \(session.programName) resource log \(id)")
+        session.console.hint(
+            "\(id) is running on \(node). To see the log there, run: ssh \(node) \(session.programName) resource log \(id)"
+        )
     }
 }
 
@@ -58,7 +60,7 @@ extension Session {
         let words = ["-q", "-t", "lockstepd", "-g", " printed: ", "-n", "2000", "-o", "short-iso", "--utc"]
         guard root == nil, let journal = runProgram("/bin/journalctl", words, environment: [], limit: .seconds(20)),
             journal.status == 0
-        else { throw CommandFailure(.noInput, "this node writes no \(file), and the journal has nothing of agents") }
+        else { throw CommandFailure(.noInput, "\(file) does not exist, and no agent output was found in the journal") }
         return journal.text
     }
 

@@ -11,7 +11,8 @@ func manageFailCount(_ session: Session, _ arguments: Arguments) throws {
                 + "[OPERATION [SECONDS]]")
     }
     guard verbs.contains(words[1]) else {
-        throw CommandFailure.usage("resource failcount: \"\(words[1])\", expected \(list(verbs, last: "or"))")
+        throw CommandFailure.usage(
+            "resource failcount: unknown subcommand \"\(words[1])\", expected \(list(verbs, last: "or"))")
     }
     let draft = try session.currentDraft()
     _ = try draft.requireResource(words[0])
@@ -26,14 +27,15 @@ func manageFailCount(_ session: Session, _ arguments: Arguments) throws {
         return try session.settle()
     }
     guard words[3] == "INFINITY" || UInt32(words[3]) != nil else {
-        throw CommandFailure.usage("resource failcount: the value is \"\(words[3])\", expected a number or INFINITY")
+        throw CommandFailure.usage("resource failcount: invalid value \"\(words[3])\", expected a number or INFINITY")
     }
     let prefix = "fail-count-\(words[0])#"
     var names = try session.transientAttributes(node: node).map(\.name).filter { $0.hasPrefix(prefix) }
     if words.count > 4 {
         let wanted = words.count > 5 ? Duration(intervalText: words[5]) : .zero
         guard let wanted else {
-            throw CommandFailure.usage("resource failcount: the interval is \"\(words[5])\", expected seconds")
+            throw CommandFailure.usage(
+                "resource failcount: invalid interval \"\(words[5])\", expected a number of seconds")
         }
         names = ["\(prefix)\(words[4])_\(wanted.milliseconds)"]
     }
@@ -41,8 +43,8 @@ func manageFailCount(_ session: Session, _ arguments: Arguments) throws {
     // Each operation has a count of its own.
     guard names.count == 1 || value == nil else {
         throw CommandFailure.usage(
-            "resource failcount: \(words[0]) has \(names.isEmpty ? "no count" : "\(names.count) counts") on \(node), "
-                + "so say which operation is meant: … set \(node) \(words[3]) monitor 10")
+            "resource failcount: \(words[0]) has \(names.isEmpty ? "no fail count" : "\(names.count) fail counts") on \(node); "
+                + "specify the operation, for example: … set \(node) \(words[3]) monitor 10")
     }
     try session.announce(names.map { (node, $0, value) }, in: draft)
     for name in names { try session.connection().setAttribute(node: node, name: name, value: value, lifetime: .reboot) }

@@ -6,13 +6,14 @@ internal import XMLTree
 
 /// `resource …`: what runs where, and changing it.
 let resourceLevel = CommandLevel(
-    "resource", ["rsc"], "Resources: start, stop, move, clean up",
+    "resource", ["rsc"], "Manage resources: start, stop, move, clean up",
     [
         Command(
-            "status", ["list", "show"], "Show where resources run", usage: ["[RESOURCE …]"], words: [.resource],
+            "status", ["list", "show"], "Show the status of resources", usage: ["[RESOURCE …]"], words: [.resource],
             run: listResources),
         Command(
-            "locate", ["where"], "Show the nodes that resources run on", usage: ["[RESOURCE …]"], words: [.resource],
+            "locate", ["where"], "Show the nodes where resources are running", usage: ["[RESOURCE …]"],
+            words: [.resource],
             run: locateResources),
         Command("start", "Start resources", usage: ["RESOURCE …"], details: targetDetails, words: [.resource]) {
             try setTargetRole("Started", $0, $1)
@@ -21,7 +22,7 @@ let resourceLevel = CommandLevel(
             try setTargetRole("Stopped", $0, $1)
         },
         Command(
-            "restart", "Stop resources, then start them", usage: ["RESOURCE …"], words: [.resource],
+            "restart", "Restart resources", usage: ["RESOURCE …"], words: [.resource],
             run: restartResources),
         Command("promote", "Promote instances of a clone", usage: ["CLONE …"], words: [.resource]) {
             try setTargetRole("Promoted", $0, $1)
@@ -30,28 +31,30 @@ let resourceLevel = CommandLevel(
             try setTargetRole("Unpromoted", $0, $1)
         },
         Command(
-            "move", ["migrate"], "Move a resource to a node, or away from where it runs",
+            "move", ["migrate"], "Move a resource to a node, or off its current node",
             usage: ["RESOURCE [NODE] [LIFETIME] [force]"],
             details: """
-                Adds a constraint that prefers NODE, or without NODE one that forbids the present node. It stays until
-                "resource clear RESOURCE", or until LIFETIME is over (PT1H, P1D, …).
+                Adds a location constraint that prefers NODE. Without NODE, the constraint bans the resource from its
+                current node. The constraint remains until you run "resource clear RESOURCE", or until LIFETIME (PT1H,
+                P1D, …) expires.
                   resource move web n2 --wait
                 """,
             words: [.resource, .node], run: moveResource),
         Command(
-            "ban", "Keep a resource off a node", usage: ["RESOURCE [NODE] [LIFETIME] [force]"],
+            "ban", "Ban a resource from a node", usage: ["RESOURCE [NODE] [LIFETIME] [force]"],
             words: [.resource, .node], run: banResource),
         Command(
-            "clear", ["unmove", "unmigrate", "unban"], "Remove what move and ban have set", usage: ["RESOURCE"],
+            "clear", ["unmove", "unmigrate", "unban"], "Remove the constraints created by move and ban",
+            usage: ["RESOURCE"],
             words: [.resource], run: clearResource),
         Command(
-            "cleanup", "Forget failures of a resource, so that it is tried again", usage: ["[RESOURCE] [NODE] [force]"],
+            "cleanup", "Clear a resource's failures so that it is retried", usage: ["[RESOURCE] [NODE] [force]"],
             words: [.resource, .node]
         ) {
             try forgetHistory(.cleanup, $0, $1.words)
         },
         Command(
-            "refresh", ["reprobe"], "Forget all that is known of a resource, and look again",
+            "refresh", ["reprobe"], "Clear a resource's history and probe it again",
             usage: ["[RESOURCE] [NODE] [force]"], words: [.resource, .node]
         ) {
             try forgetHistory(.refresh, $0, $1.words)
@@ -59,45 +62,48 @@ let resourceLevel = CommandLevel(
         Command("manage", "Let the cluster manage resources again", usage: ["RESOURCE …"], words: [.resource]) {
             try setMeta("is-managed", "true", $0, $1.words)
         },
-        Command("unmanage", "Leave resources as they are", usage: ["RESOURCE …"], words: [.resource]) {
+        Command("unmanage", "Stop managing resources without stopping them", usage: ["RESOURCE …"], words: [.resource])
+        {
             try setMeta("is-managed", "false", $0, $1.words)
         },
         Command(
-            "maintenance", "Stop managing and monitoring a resource, or resume", usage: ["RESOURCE [on|off]"],
+            "maintenance", "Turn maintenance mode on or off for a resource", usage: ["RESOURCE [on|off]"],
             words: [.resource, .choice(["on", "off"])], run: setMaintenance),
         Command(
-            "failcount", "Show, set or delete how often a resource failed on a node",
+            "failcount", "Show, set or delete a resource's fail count on a node",
             usage: ["RESOURCE show NODE", "RESOURCE set NODE VALUE [OPERATION [SECONDS]]", "RESOURCE delete NODE"],
             words: [.resource, .choice(["show", "set", "delete"]), .node], run: manageFailCount),
         Command(
-            "operations", "Show which operations ran last, where, and how they ended", usage: ["[RESOURCE] [NODE]"],
+            "operations", "Show the most recent operations and their results", usage: ["[RESOURCE] [NODE]"],
             words: [.resource, .node], run: listOperations),
         Command(
-            "log", "Show what the agent of a resource printed last on this node", usage: ["RESOURCE"],
+            "log", "Show recent output of a resource's agent on this node", usage: ["RESOURCE"],
             words: [.resource], run: showAgentLog),
-        Command("scores", "Show what each node is worth to each resource, as crm_simulate does") { session, _ in
+        Command("scores", "Show allocation scores, as crm_simulate does") { session, _ in
             try session.simulate(["--show-scores", "--show-utilization"])
         },
         Command(
-            "trace", "Let the agent of a resource write down all that it does",
-            usage: ["RESOURCE [OPERATION [INTERVAL] [FOLDER]]"],
+            "trace", "Enable tracing of a resource's agent",
+            usage: ["RESOURCE [OPERATION [INTERVAL] [DIRECTORY]]"],
             details: """
-                Without an operation all are traced. "probe" is the monitor that looks whether a resource runs.
+                Without OPERATION, all operations are traced. A "probe" is the one-time monitor that checks whether a
+                resource is running.
                   resource trace web monitor 10s
                   resource untrace web
                 """, words: [.resource, .choice(["start", "stop", "monitor", "probe"])], run: traceResource),
         Command(
-            "untrace", "End the tracing of a resource", usage: ["RESOURCE [OPERATION [INTERVAL]]"],
+            "untrace", "Disable tracing of a resource's agent", usage: ["RESOURCE [OPERATION [INTERVAL]]"],
             words: [.resource, .choice(["start", "stop", "monitor", "probe"])], run: untraceResource),
         valueCommand("meta", "meta_attributes", "meta attributes"),
         valueCommand("param", "instance_attributes", "parameters"),
         valueCommand("utilization", "utilization", "utilization values"),
         Command(
-            "secret", "Keep the value of a parameter out of the CIB",
+            "secret", "Store a parameter value outside the CIB",
             usage: ["RESOURCE set PARAMETER [VALUE]", "RESOURCE show|check|stash|unstash|delete PARAMETER"],
             details: """
-                The nodes keep the value, and the CIB says lrm:// in its place. "stash" makes a secret of the value that the CIB has now,
-                "unstash" brings it back. Without VALUE it is asked for. A service that runs learns of a changed value at its next start.
+                The value is stored on the nodes, and the CIB contains lrm:// instead. "stash" converts the current CIB
+                value to a secret, and "unstash" moves it back. If VALUE is omitted, you are prompted for it. A running
+                resource picks up a changed value the next time it starts.
                   resource secret fence-beta stash password
                 """,
             words: [.resource, .choice(["set", "show", "check", "stash", "unstash", "delete"])], takesRawWords: true
@@ -116,8 +122,8 @@ let resourceLevel = CommandLevel(
     ])
 
 private let targetDetails = """
-    Sets the meta attribute target-role. For a clone or group the members' own settings are removed; what is cloned
-    stands for its clone.
+    Sets the target-role meta attribute, and removes it from the members of a group or clone. Naming a cloned resource
+    applies the command to its clone.
       resource stop web --wait
     """
 
@@ -159,13 +165,13 @@ private func requireRunning(_ ids: [String], _ session: Session) throws(CommandF
             + (explanation?.subjects.first?.brief ?? [])
         throw CommandFailure(
             .failure, "\(id) was not started" + (reasons.first.map { ": \($0)" } ?? ""),
-            advice: "More: \(session.programName) explain \(id)")
+            advice: "For details, run: \(session.programName) explain \(id)")
     }
 }
 
 /// Sets a meta attribute of the resources that are meant, and removes it from what is inside them.
 private func setMeta(_ name: String, _ value: String, _ session: Session, _ ids: [String]) throws {
-    guard !ids.isEmpty else { throw CommandFailure.usage("which resource?") }
+    guard !ids.isEmpty else { throw CommandFailure.usage("no resource specified") }
     let resources = try session.currentDraft().meantResources(ids)
     // Who gives a resource a role knows what happens to it. Managing it again may do anything.
     let consequences: Announcement = name == "target-role" ? .toldOfOthers(resources) : .told
@@ -181,7 +187,7 @@ private func setMeta(_ name: String, _ value: String, _ session: Session, _ ids:
 private func requireWords(_ arguments: Arguments, _ session: Session, _ expected: String) throws(CommandFailure) {
     if arguments.words.isEmpty {
         throw .usage(
-            "which resource? expected \(expected)",
+            "no resource specified, expected \(expected)",
             advice: "Resources: " + (try session.currentDraft().resourceIDs.joined(separator: ", ")))
     }
 }
@@ -190,7 +196,7 @@ private func setMaintenance(_ session: Session, _ arguments: Arguments) throws {
     try requireWords(arguments, session, "RESOURCE [on|off]")
     let word = arguments.word(1) ?? "on"
     guard let isOn = Bool(flagText: word) else {
-        throw CommandFailure.usage("resource maintenance: \"\(word)\", expected on or off")
+        throw CommandFailure.usage("resource maintenance: invalid value \"\(word)\", expected on or off")
     }
     try setMeta("maintenance", isOn ? "true" : "false", session, [arguments.words[0]])
 }
@@ -207,7 +213,7 @@ private func restartResources(_ session: Session, _ arguments: Arguments) throws
 func restartResources(_ ids: [String], _ session: Session, wantedAsBefore: Bool) throws {
     let before = session.options.waits
     guard try session.connection().isLive else {
-        throw CommandFailure(.unavailable, "a restart needs a running cluster, and this is a file")
+        throw CommandFailure(.unavailable, "restarting a resource requires a running cluster, not a CIB file")
     }
     if let obstacle = try session.unmanaged(ids, for: "restarted") { throw obstacle }
     let roles = wantedAsBefore ? try session.currentDraft().targetRoles(of: ids) : nil
@@ -287,11 +293,12 @@ private func startAgain(
         guard failure.code != .noSuchObject, failure.code != .insufficientPrivileges else { return failure }
         var failure = failure
         failure.advice =
-            "\(names) may be left stopped. As soon as the cluster answers: "
+            "\(names) may remain stopped. When the cluster responds again, run: "
             + "\(session.programName) resource start \(ids.joined(separator: " "))"
         return failure
     }
-    session.console.note("\(names) \(ids.count == 1 ? "is" : "are") wanted started again")
+    session.console.note(
+        "the restart did not complete, so \(names) \(ids.count == 1 ? "was" : "were") set to start again")
     return failure
 }
 

@@ -60,7 +60,7 @@ extension ClusterStatus {
 }
 
 func showConstraints(_ session: Session, _ arguments: Arguments) throws {
-    guard let id = arguments.word(0) else { throw CommandFailure.usage("resource constraints: of which resource?") }
+    guard let id = arguments.word(0) else { throw CommandFailure.usage("resource constraints: no resource specified") }
     let draft = try session.currentDraft()
     _ = try draft.requireResource(id)
     let text = session.configurationText(of: draft.configuration)
@@ -140,7 +140,7 @@ func runValueCommand(
     set: (inout ConfigurationDraft, String, String, String?) throws(CommandFailure) -> Void
 ) throws {
     let words = arguments.words
-    let expected = "\(subject): expected NAME-OF-OBJECT set NAME VALUE, … show [NAME] or … delete NAME"
+    let expected = "\(subject): expected ID set NAME VALUE, ID show [NAME] or ID delete NAME"
     guard words.count >= 2 else { throw CommandFailure.usage(expected) }
     switch (words[1], words.count) {
     case ("set", 4):

@@ -14,12 +14,12 @@ private struct MoveRequest {
     var isPromoted: Bool
 
     /// Until when it holds; the command that ends it follows.
-    var end: String { lifetime.map { "for \($0), or until" } ?? "until" }
+    var end: String { lifetime.map { "for \($0), or until you run" } ?? "until you run" }
 
     init(_ session: Session, _ arguments: Arguments) throws(CommandFailure) {
         let draft = try session.currentDraft()
         var words = arguments.words.filter { $0 != "force" }
-        guard !words.isEmpty else { throw .usage("which resource? expected RESOURCE [NODE] [LIFETIME] [force]") }
+        guard !words.isEmpty else { throw .usage("no resource specified, expected RESOURCE [NODE] [LIFETIME] [force]") }
         forces = session.options.forces || arguments.words.contains("force")
         isPromoted = arguments.has("promoted")
         resource = words.removeFirst()
@@ -31,7 +31,7 @@ private struct MoveRequest {
         }
         lifetime = words.first
         guard words.count <= 1 else {
-            throw .usage("unexpected word \"\(words[1])\", expected RESOURCE [NODE] [LIFETIME] [force]")
+            throw .usage("unexpected argument \"\(words[1])\", expected RESOURCE [NODE] [LIFETIME] [force]")
         }
     }
 }
@@ -42,7 +42,7 @@ func moveResource(_ session: Session, _ arguments: Arguments) throws {
     let status = try session.status(of: session.currentDraft().base)
     let seats = status.seats(of: request.resource, isPromoted: request.isPromoted)
     if seats == [node], !request.forces {
-        session.console.note("resource \(request.resource) runs on \(node) already")
+        session.console.note("resource \(request.resource) is already running on \(node)")
     }
     try session.edit(checks: false, consequences: .told) { draft throws(CommandFailure) in
         draft.removeMoves(of: request.resource, onNode: nil, preferencesOnly: true)
@@ -55,9 +55,9 @@ func moveResource(_ session: Session, _ arguments: Arguments) throws {
     }
     let clear = "\(session.programName) resource clear \(request.resource)"
     if let obstacle = status.nodes.first(where: { $0.name == node })?.obstacle {
-        session.console.note("\(node) \(obstacle); \(request.resource) prefers it \(request.end): \(clear)")
+        session.console.note("\(node) \(obstacle); \(request.resource) will prefer it \(request.end): \(clear)")
     } else {
-        session.console.note("\(request.resource) stays on \(node) \(request.end): \(clear)")
+        session.console.note("a location constraint keeps \(request.resource) on \(node) \(request.end): \(clear)")
     }
 }
 
@@ -82,8 +82,9 @@ private func ban(_ request: MoveRequest, _ session: Session) throws {
         throw CommandFailure(
             .usage,
             nodes.isEmpty
-                ? "resource \(request.resource) runs nowhere, so say which node it shall leave"
-                : "resource \(request.resource) runs on \(list(nodes, last: "and")), so say which node it shall leave")
+                ? "resource \(request.resource) is not running; specify the node to ban it from"
+                : "resource \(request.resource) is running on \(list(nodes, last: "and")); specify the node to ban it from"
+        )
     }
     try session.edit(checks: false, consequences: .told) { draft throws(CommandFailure) in
         try draft.addMove(request, node: node, isBan: true, session)
@@ -92,17 +93,18 @@ private func ban(_ request: MoveRequest, _ session: Session) throws {
         guard try !draft.leavesNode(for: request.resource, present, session) else { return }
         let resource = "\(session.programName) resource"
         throw CommandFailure(
-            .unsafe, "nothing was changed: without \(node) there is no node left for \(request.resource)",
-            advice: "To lift earlier bans: \(resource) clear \(request.resource). "
-                + "To stop it: \(resource) stop \(request.resource). To ban it all the same, repeat with --force.")
+            .unsafe,
+            "nothing was changed: banning \(request.resource) from \(node) would leave it with no node to run on",
+            advice: "To remove earlier bans, run: \(resource) clear \(request.resource). To stop it, run: "
+                + "\(resource) stop \(request.resource). To ban it anyway, use --force.")
     }
     session.console.note(
-        "\(request.resource) keeps off \(node) \(request.end): \(session.programName) resource clear \(request.resource)"
+        "\(request.resource) is banned from \(node) \(request.end): \(session.programName) resource clear \(request.resource)"
     )
 }
 
 func clearResource(_ session: Session, _ arguments: Arguments) throws {
-    guard let id = arguments.word(0) else { throw CommandFailure.usage("resource clear: which resource?") }
+    guard let id = arguments.word(0) else { throw CommandFailure.usage("resource clear: no resource specified") }
     _ = try session.currentDraft().requireResource(id)
     let node = arguments.word(1)
     var isInForce = false
@@ -114,7 +116,7 @@ func clearResource(_ session: Session, _ arguments: Arguments) throws {
         isInForce = draft.isChanged
     }
     session.console.note(
-        isInForce ? "Removed migration constraints for \(id)" : "no move or ban of \(id) was in force")
+        isInForce ? "Removed migration constraints for \(id)" : "\(id) has no move or ban constraints to remove")
 }
 
 /// Restarts what a clone or bundle has on one node: kept off it for a moment, it stops there, and elsewhere it runs on.
@@ -168,7 +170,8 @@ extension ConfigurationDraft {
         var element = XMLElement("rsc_location", ["id": id, "rsc": resource, "role": role])
         if let lifetime = request.lifetime {
             guard let duration = CivilDuration(lifetime) else {
-                throw .usage("\"\(lifetime)\" is no lifetime, expected a duration as in ISO 8601: PT30M, PT1H, P1D, …")
+                throw .usage(
+                    "invalid lifetime \"\(lifetime)\", expected an ISO 8601 duration such as PT30M, PT1H or P1D")
             }
             let end = CivilTime(epoch: session.facilities.now().seconds).adding(duration).text()
             // Pacemaker's names, by which other tools find the parts.

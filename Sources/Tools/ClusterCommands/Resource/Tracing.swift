@@ -20,7 +20,7 @@ struct TraceRequest {
         if operation == "probe" { (operation, interval) = ("monitor", .zero) }
         if let word = rest.first, !word.hasPrefix("/") {
             guard let time = Duration(intervalText: word) else {
-                throw .usage("the interval is \"\(word)\", expected a time such as 10s")
+                throw .usage("invalid interval \"\(word)\", expected a time such as 10s")
             }
             interval = time
             rest.removeFirst()
@@ -36,13 +36,13 @@ struct TraceRequest {
 }
 
 func traceResource(_ session: Session, _ arguments: Arguments) throws {
-    let request = try TraceRequest(arguments.words, usage: "RESOURCE [OPERATION [INTERVAL] [FOLDER]]")
+    let request = try TraceRequest(arguments.words, usage: "RESOURCE [OPERATION [INTERVAL] [DIRECTORY]]")
     let draft = try session.currentDraft()
     let agent = draft.agent(of: try draft.requirePrimitive(request.resource))
     if let agent, !session.options.forces, session.agents.writesTraces(agent) == false {
         throw CommandFailure(
-            .unavailable, "\(agent) writes no traces: only agents of the class ocf that use ocf-shellfuncs do",
-            advice: "Nothing was changed. To set it in spite of this, repeat with --force.")
+            .unavailable, "\(agent) does not support tracing, which requires an OCF agent that uses ocf-shellfuncs",
+            advice: "Nothing was changed. To enable tracing anyway, use --force.")
     }
     // Services that are restarted for it are named here.
     try session.edit(checks: false, consequences: .told) { draft throws(CommandFailure) in try draft.trace(request) }

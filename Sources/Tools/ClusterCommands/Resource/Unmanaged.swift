@@ -15,7 +15,7 @@ extension Session {
             let running = status.resources(named: id).flatMap(\.instances).filter(\.isPartlyActive)
             guard let instance = running.first(where: { !$0.isManaged }) else { continue }
             let (reason, remedy) = abstention(from: instance, id, status)
-            return CommandFailure(.failure, "\(id) is not \(what): \(reason)", advice: remedy)
+            return CommandFailure(.failure, "\(id) cannot be \(what): \(reason)", advice: remedy)
         }
         return nil
     }
@@ -26,28 +26,36 @@ extension Session {
     ) -> (reason: String, remedy: String) {
         let resource = "\(programName) resource"
         if instance.isBlocked {
-            return ("it is blocked after a failure", "Put right what failed, then: \(resource) cleanup \(id)")
+            return (
+                "it is blocked after a failure", "Fix the cause of the failure, then run: \(resource) cleanup \(id)"
+            )
         }
         if status.summary.options.isInMaintenance {
-            return ("it is unmanaged while maintenance-mode is on", "To end that: \(programName) maintenance off")
+            return (
+                "it is unmanaged while maintenance-mode is on",
+                "To end maintenance mode, run: \(programName) maintenance off"
+            )
         }
         let nodes = status.nodes.filter { node in instance.places.contains { $0.node == node.name } }
         if let node = nodes.first(where: \.isInMaintenance) {
             return (
-                "it is unmanaged while \(node.name) is in maintenance",
-                "To end that: \(programName) node ready \(node.name)"
+                "it is unmanaged while \(node.name) is in maintenance mode",
+                "To end maintenance mode, run: \(programName) node ready \(node.name)"
             )
         }
         if Bool(flagText: instance.meta["maintenance"] ?? "") == true {
-            return ("it is unmanaged, in maintenance", "To end that: \(resource) maintenance \(id) off")
+            return (
+                "it is unmanaged because it has maintenance=true",
+                "To end maintenance mode, run: \(resource) maintenance \(id) off"
+            )
         }
         if Bool(flagText: instance.meta["is-managed"] ?? "") == false {
-            return ("it is unmanaged", "To let the cluster manage it again: \(resource) manage \(id)")
+            return ("it is unmanaged (is-managed=false)", "To manage it again, run: \(resource) manage \(id)")
         }
         return (
-            "nothing is managed without a fence device",
-            "To set one up: \(programName) fencing setup. For a cluster without shared data: \(programName) configure property "
-                + "stonith-enabled=false"
+            "all resources are unmanaged because fencing is enabled but no fence device is configured",
+            "To set up fencing, run: \(programName) fencing setup. If the cluster has no shared data, "
+                + "you can instead run: \(programName) configure property stonith-enabled=false"
         )
     }
 }

@@ -5,14 +5,14 @@ internal import XMLTree
 
 /// `script …`: services that many people want, by one line.
 let scriptLevel = CommandLevel(
-    "script", [], "Services by one line: a web server, a database, an address",
+    "script", [], "Set up common services, such as a web server or database",
     [
         Command("list", "List the scripts") { session, _ in
             for script in ServiceScript.all {
                 session.console.printLines("\(script.name.padded(to: 11)) \(script.summary)", hanging: 12)
             }
         },
-        Command("show", ["describe"], "Say what a script sets up", usage: ["SCRIPT"], words: scriptWords) {
+        Command("show", ["describe"], "Describe a script and its parameters", usage: ["SCRIPT"], words: scriptWords) {
             session, arguments in
             let script = try chosen(arguments)
             let console = session.console
@@ -27,8 +27,8 @@ let scriptLevel = CommandLevel(
                 let required = session.agents.metadata(of: agent)?.parameters.filter(\.isRequired).map(\.name) ?? []
                 let names = (["id"] + required).map { part.name + $0 }
                 console.printLines(
-                    "\(part.isOptional ? "If wanted: " : "")\(part.script.summary): \(names.joined(separator: ", ")). "
-                        + "More: \(session.programName) ra info \(part.script.agent)", hanging: 4)
+                    "\(part.isOptional ? "Optional: " : "")\(part.script.summary): \(names.joined(separator: ", ")). "
+                        + "For more parameters, run: \(session.programName) ra info \(part.script.agent)", hanging: 4)
             }
         },
         Command(
@@ -42,18 +42,19 @@ let scriptLevel = CommandLevel(
         Command(
             "run", "Set up a service", usage: ["SCRIPT NAME=VALUE …"],
             details: """
-                The service gets a group with what it needs. From then on the cluster alone starts it: where systemd does so with the
-                machine, that ends, here and on machines that join later.
+                Creates the resource, in a group with the resources that it depends on. From then on only the cluster
+                starts the service: its systemd unit is disabled on the cluster nodes, including those that join later.
                   script run apache id=web virtual-ip:ip=10.0.0.10
                 """, words: scriptWords, run: runServiceScript),
     ],
-    elsewhere: ["json": "crm script list and crm script show SCRIPT tell the same to people."])
+    elsewhere: ["json": "Use \"crm script list\" and \"crm script show SCRIPT\" instead."])
 
 private let scriptWords: [WordKind] = [.choice(ServiceScript.all.map(\.name)), .anything]
 
 private func chosen(_ arguments: Arguments) throws(CommandFailure) -> ServiceScript {
     guard let name = arguments.word(0) else {
-        throw .usage("which script?", advice: "These are there: \(list(ServiceScript.all.map(\.name), last: "and"))")
+        throw .usage(
+            "no script specified", advice: "Available scripts: \(list(ServiceScript.all.map(\.name), last: "and"))")
     }
     return try .named(name)
 }
@@ -83,8 +84,8 @@ private func requireSoftware(of resource: XMLElement, _ session: Session) throws
     else { return }
     throw CommandFailure(
         .notInstalled,
-        "\(resource.id ?? agent.type) cannot run here: \(answer.exitReason ?? "\(agent.type) is not installed")",
+        "\(resource.id ?? agent.type) cannot run on this node: \(answer.exitReason ?? "\(agent.type) is not installed")",
         advice:
-            "Install it on every machine, and type the line again. If it is on a file system that is not mounted now: --force"
+            "Install the software on every node and try again. If it is on a file system that is not mounted yet, use --force."
     )
 }

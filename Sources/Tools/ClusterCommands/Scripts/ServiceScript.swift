@@ -23,11 +23,11 @@ struct ServiceScript: Sendable {
 
     static let all = [
         ServiceScript(
-            name: "apache", summary: "Apache web server behind a virtual address", agent: "ocf:heartbeat:apache",
+            name: "apache", summary: "Apache web server with a virtual IP address", agent: "ocf:heartbeat:apache",
             settings: "op start timeout=40 op stop timeout=60 op monitor interval=10 timeout=20", needs: webNeeds,
             example: "id=web virtual-ip:ip=10.0.0.10"),
         ServiceScript(
-            name: "nginx", summary: "Nginx web server behind a virtual address", agent: "ocf:heartbeat:nginx",
+            name: "nginx", summary: "Nginx web server with a virtual IP address", agent: "ocf:heartbeat:nginx",
             settings: "op start timeout=40 op stop timeout=60 op monitor interval=10 timeout=30", needs: webNeeds,
             example: "id=web virtual-ip:ip=10.0.0.10"),
         ServiceScript(
@@ -38,13 +38,13 @@ struct ServiceScript: Sendable {
             settings: "op start timeout=120s op stop timeout=120s op monitor interval=20s timeout=30s",
             example: "id=db"),
         ServiceScript(
-            name: "filesystem", summary: "A file system that is mounted where it is needed",
+            name: "filesystem", summary: "File system mounted by the cluster",
             agent: "ocf:heartbeat:Filesystem",
             settings: "meta target-role=Stopped op start timeout=60s op stop timeout=60s "
                 + "op monitor interval=20s timeout=40s",
             example: "id=data device=/dev/sdb1 directory=/srv fstype=ext4"),
         ServiceScript(
-            name: "virtual-ip", summary: "An address that moves with its services", agent: "ocf:heartbeat:IPaddr2",
+            name: "virtual-ip", summary: "Virtual IP address", agent: "ocf:heartbeat:IPaddr2",
             settings: "op start timeout=20 op stop timeout=20 op monitor interval=10 timeout=20",
             example: "id=vip ip=10.0.0.10"),
     ]
@@ -57,9 +57,10 @@ struct ServiceScript: Sendable {
     static func named(_ name: String) throws(CommandFailure) -> ServiceScript {
         if let script = all.first(where: { $0.name == name }) { return script }
         throw .noSuchObject(
-            "there is no script \"\(name)\"",
+            "script \"\(name)\" does not exist",
             advice: suggestion(for: name, among: all.map(\.name))
-                ?? "There are \(list(all.map(\.name), last: "and")). Anything else: crm configure primitive")
+                ?? "Available scripts: \(list(all.map(\.name), last: "and")). For other services, use: crm configure primitive"
+        )
     }
 
     /// The configuration lines, for answers such as `id=web` and `virtual-ip:ip=10.0.0.10`.
@@ -68,20 +69,22 @@ struct ServiceScript: Sendable {
         var ids: [String: String] = [:]
         for answer in answers {
             guard let pair = splitPair(answer) else {
-                throw .usage("script \(name): \"\(answer)\", expected NAME=VALUE", advice: "As in: \(example)")
+                throw .usage(
+                    "script \(name): unexpected argument \"\(answer)\", expected NAME=VALUE",
+                    advice: "For example: \(example)")
             }
             let colon = pair.name.firstIndex(of: ":")
             let script = colon.map { String(pair.name[..<$0]) } ?? name
             let parameter = colon.map { String(pair.name[pair.name.index(after: $0)...]) } ?? pair.name
             guard script == name || needs.contains(where: { $0.script == script }) else {
                 throw .usage(
-                    "script \(name): \"\(pair.name)\" is for no part of it",
+                    "script \(name): \"\(pair.name)\" does not refer to a component of this script",
                     advice: suggestion(for: script, among: needs.map(\.script)))
             }
             if parameter == "install" {
                 throw .usage(
-                    "script \(name) installs nothing",
-                    advice: "Install the packages on every machine, then leave out \(answer)")
+                    "script \(name) does not install packages",
+                    advice: "Install the packages on every node, and omit \(answer).")
             }
             if parameter == "id" {
                 ids[script] = pair.value
@@ -90,7 +93,7 @@ struct ServiceScript: Sendable {
             }
         }
         guard let id = ids[name] else {
-            throw .usage("script \(name): what is it to be called?", advice: "As in: \(example)")
+            throw .usage("script \(name): the id parameter is required", advice: "For example: \(example)")
         }
         var lines: [[String]] = []
         var members: [String] = []

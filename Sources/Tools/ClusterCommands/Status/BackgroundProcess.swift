@@ -19,7 +19,7 @@ enum BackgroundProcess {
     /// - Throws: `.cannotCreate` when it cannot be started or the file cannot be written, `.failure` when one runs already.
     static func start(_ commandLine: [String], pidFile: String) throws(CommandFailure) {
         if let text = try? readFile(pidFile), let known = number(in: text), kill(known, 0) == 0 {
-            throw CommandFailure(.failure, "already running as process \(known), says \(pidFile)")
+            throw CommandFailure(.failure, "already running as process \(known), according to \(pidFile)")
         }
         let child = try start(commandLine, secret: "1")
         do throws(CommandFailure) { try writeFile(pidFile, Array("\(child)\n".utf8), mode: 0o644) } catch {
@@ -55,7 +55,8 @@ enum BackgroundProcess {
         var child: pid_t = 0
         let error = posix_spawn(&child, program, &actions, &attributes, words, environ)
         guard error == 0 else {
-            throw CommandFailure(.cannotCreate, "no process in the background: \(String(cString: strerror(error)))")
+            throw CommandFailure(
+                .cannotCreate, "cannot start a background process: \(String(cString: strerror(error)))")
         }
         return child
     }

@@ -18,8 +18,8 @@ struct LinkCondition: Equatable {
     func warning(on node: String, programName: String) -> String? {
         if let missingAddress {
             return
-                "Link \(number) is down: no interface of \(node) has the address \(missingAddress). The link will be used as "
-                + "soon as one has. To check, run: ip address"
+                "Link \(number) is down: no interface of \(node) has the address \(missingAddress). "
+                + "The link will come up when the address is configured. To check, run: ip address"
         }
         guard !unreachable.isEmpty else { return nil }
         return

@@ -35,7 +35,7 @@ extension Session {
             let reason = failure.exitReason.flatMap { $0.isEmpty ? nil : " (\($0))" } ?? ""
             let id = failure.name.resource.prefix { $0 != ":" }
             return
-                "The \(failure.name.task) of \(failure.name.resource) failed on \(failure.node)\(reason). Once that is mended: "
+                "The \(failure.name.task) of \(failure.name.resource) failed on \(failure.node)\(reason). After fixing the cause, run: "
                 + "\(programName) resource cleanup \(id)"
         }
     }
@@ -53,8 +53,9 @@ extension Session {
             return (separations.isEmpty ? lostQuorum(status, activity) : separations) + vainFencings(status.nodes)
         }
         return [
-            "Nothing is started or stopped: there is no fence device. To set one up: \(programName) fencing setup. For a cluster "
-                + "without shared data: \(programName) configure property stonith-enabled=false"
+            "Resources cannot be started or stopped because no fence device is configured. To set up fencing, "
+                + "run: \(programName) fencing setup. If the cluster has no shared data, you can instead run: "
+                + "\(programName) configure property stonith-enabled=false"
         ] + obstacles(among: status.nodes, activity)
     }
 
@@ -71,19 +72,19 @@ extension Session {
             let commands = missing.map { "\(programName) node clearstate \($0)" }.joined(separator: "; ")
             // The wait begins with the daemon, as its socket does.
             let time = DurableFile.time(of: NodeDirectory(root: root).socket).map {
-                " (\(roughly(facilities.now().seconds - Int64($0))) so far)"
+                "; waiting for \(roughly(facilities.now().seconds - Int64($0))) so far"
             }
             obstacles.append(
-                "\(list(activity.members, last: "and")) \(activity.members.count == 1 ? "waits" : "wait") to see "
-                    + "\(list(missing, last: "and")) once, and \(activity.members.count == 1 ? "starts" : "start") "
-                    + "nothing before\(time ?? ""). Only if \(list(missing, last: "and")) \(missing.count == 1 ? "is" : "are") "
-                    + "surely off: \(commands)")
+                "\(list(activity.members, last: "and")) will not start resources until \(list(missing, last: "and")) "
+                    + "\(missing.count == 1 ? "has" : "have") joined (wait_for_all\(time ?? "")). If you have confirmed that "
+                    + "\(list(missing, last: "and")) \(missing.count == 1 ? "is" : "are") powered off, run: \(commands)"
+            )
         }
         if activity.lacksDeviceVotes {
             obstacles.append(
-                "The quorum device does not vote for \(list(activity.members, last: "and")): "
-                    + "\(activity.isQuorate ? "its votes will be missing when a node fails" : "there is no quorum"). Look there "
-                    + "for the reason: systemctl status corosync-qdevice; corosync-qdevice-tool -s")
+                "The quorum device is not voting for \(list(activity.members, last: "and")), so "
+                    + "\(activity.isQuorate ? "quorum may be lost if a node fails" : "there is no quorum"). To find the "
+                    + "cause, run: systemctl status corosync-qdevice; corosync-qdevice-tool -s")
         }
         return obstacles
     }
@@ -101,8 +102,8 @@ extension Session {
         let clocks = activity.wrongClocks
         guard !clocks.isEmpty else { return nil }
         return
-            "Clocks differ: \(list(clocks, last: "and")). Logs do not fit together, and rules may mistake the time. Where the "
-            + "clock is wrong, type: apt install chrony; chronyc makestep"
+            "Clocks differ: \(list(clocks, last: "and")). Log timestamps will not match, "
+            + "and time-based rules may misfire. On each node with a wrong clock, run: apt install chrony; chronyc makestep"
     }
 
     /// That too few are together, where nothing else says why.
@@ -110,8 +111,8 @@ extension Session {
         let missing = status.nodes.filter { $0.kind == .member && !activity.members.contains($0.name) }.map(\.name)
         guard !activity.isQuorate, status.summary.options.quorumPolicy != "ignore", !missing.isEmpty else { return [] }
         return [
-            "There is no quorum without \(list(missing, last: "and")), so nothing is started. Start \(missing.count == 1 ? "it" : "them"), or "
-                + "look at the network: \(programName) corosync status"
+            "The cluster has no quorum without \(list(missing, last: "and")), so no resources are started. Start "
+                + "\(missing.count == 1 ? "that node" : "those nodes"), or check the network with: \(programName) corosync status"
         ]
     }
 
@@ -127,11 +128,12 @@ extension Session {
             if case .failed(let reason) = last.state {
                 let remedy =
                     fencing.ways(toFence: name).isEmpty
-                    ? "To give it a device: \(programName) fencing setup"
-                    : "Mend the device: \(programName) fencing test \(name)"
+                    ? "To configure a fence device, run: \(programName) fencing setup"
+                    : "Fix the fence device, and check it with: \(programName) fencing test \(name)"
                 obstacles.append(
-                    "\(name) is lost and cannot be fenced (\(reason)), so what ran there is started nowhere. \(remedy). Only if "
-                        + "\(name) is surely off: \(programName) node clearstate \(name)")
+                    "\(name) is unclean and could not be fenced (\(reason)), so its resources cannot be recovered. "
+                        + "\(remedy). If you have confirmed that \(name) is powered off, run: \(programName) node clearstate \(name)"
+                )
             }
         }
         return obstacles
@@ -140,8 +142,8 @@ extension Session {
     /// Who cannot be understood, and what mends that.
     func otherKeys(_ activity: ClusterActivity) -> [String] {
         activity.unreadableNodes.map { name in
-            "\(name) sends, but with another key: \(NodeDirectory(root: root).authKey) must be the same on all nodes. Copy it from "
-                + "one to the others, and type there: \(programName) corosync reload"
+            "\(name) is using a different cluster key. \(NodeDirectory(root: root).authKey) must be identical on "
+                + "all nodes. Copy it from one node to the others, then run on those: \(programName) corosync reload"
         }
     }
 }
@@ -157,7 +159,7 @@ extension ClusterActivity {
         if leads.count > 1, leads.count == members.count - 1, let usual = leads.first?.seconds,
             leads.allSatisfy({ abs($0.seconds - usual) <= 2 })
         {
-            return [sentence(node, -usual, "the others")]
+            return [sentence(node, -usual, "the other nodes")]
         }
         return leads.map { sentence($0.node, $0.seconds, node) }
     }

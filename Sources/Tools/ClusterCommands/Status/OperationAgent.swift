@@ -42,7 +42,7 @@ struct OperationAgent {
             notices += new.map { event in
                 Notice(
                     node: event.target, task: event.action,
-                    words: "Operation \(event.action) of \(event.target) by \(event.executor ?? "nobody") "
+                    words: "Operation \(event.action) of \(event.target) by \(event.executor ?? "no node") "
                         + "for \(event.client)@\(event.origin): \(event.state == .succeeded ? "OK" : "failed")",
                     code: event.state == .succeeded ? 0 : 1)
             }

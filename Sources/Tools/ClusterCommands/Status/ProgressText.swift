@@ -15,7 +15,7 @@ extension ClusterActivity {
         case .joining: return "\(node) is joining the cluster"
         case .leaving: return "\(node) is leaving the cluster" + (doing.isEmpty ? "" : ", " + doing)
         case .idle: return pendingActions.isEmpty ? "settled" : doing
-        case .computing: return "deciding what to do" + (doing.isEmpty ? "" : ", " + doing)
+        case .computing: return "calculating the next transition" + (doing.isEmpty ? "" : ", " + doing)
         case .transition(_, let completed, let actions):
             return "\(completed) of \(actions) actions done" + (doing.isEmpty ? "" : ", " + doing)
         }
@@ -26,7 +26,7 @@ extension ClusterActivity {
         var groups: [(verb: String, node: String, resources: [String])] = []
         for action in pendingActions {
             let name = OperationName(action.operation)
-            let verb = name.map { Self.verbs[$0.task] ?? "doing \($0.task) of" } ?? "doing"
+            let verb = name.map { Self.verbs[$0.task] ?? "running \($0.task) for" } ?? "running"
             let resource = name?.resource ?? action.operation
             if let index = groups.firstIndex(where: { $0.verb == verb && $0.node == action.node }) {
                 groups[index].resources.append(resource)
@@ -44,6 +44,6 @@ extension ClusterActivity {
 
     private static let verbs = [
         "start": "starting", "stop": "stopping", "promote": "promoting", "demote": "demoting", "monitor": "checking",
-        "reload": "reloading", "reload-agent": "reloading", "migrate_to": "sending off", "migrate_from": "receiving",
+        "reload": "reloading", "reload-agent": "reloading", "migrate_to": "migrating", "migrate_from": "receiving",
     ]
 }

@@ -5,16 +5,17 @@ let statusCommand = Command(
     "status", ["st"], "Show the state of nodes and resources", usage: ["[SECTION …]"],
     details: """
         Shows nodes, resources and failed actions as crm_mon does, and what the
-        cluster is doing. Words choose more, as options do: bynode, ops, timing,
-        failcounts, tickets, bans, attributes, detail, brief, noheaders, full.
-        "status xml" is short for --output-as xml.
+        cluster is currently doing. SECTION selects more output, like the options:
+        bynode, ops, timing, failcounts, tickets, bans, attributes, detail, brief,
+        noheaders, full. "status xml" is short for --output-as xml.
         """,
     options: [
-        CommandOption("watch", "W", "Show it again whenever something changes"),
+        CommandOption("watch", "W", "Update the display whenever the status changes"),
         CommandOption(
-            "output-as", value: "FORMAT", choices: ["text", "json", "xml", "html"], "text, json, xml or html"),
-        CommandOption("one-shot", "1", "Show it once (the default)"),
-        CommandOption("active", "Only resources that run"),
+            "output-as", value: "FORMAT", choices: ["text", "json", "xml", "html"],
+            "Output format: text, json, xml or html"),
+        CommandOption("one-shot", "1", "Show the status once and exit (default)"),
+        CommandOption("active", "Show only active resources"),
     ] + statusViewOptions,
     words: [.choice(Array(statusWords.keys).sorted())]
 ) { session, arguments in
@@ -59,6 +60,6 @@ private func watchStatus(_ session: Session, _ request: StatusRequest) throws {
 }
 
 /// `verify`: what is wrong with the configuration.
-let verifyCommand = Command("verify", "Check the configuration") { session, _ in
+let verifyCommand = Command("verify", "Check the configuration for errors") { session, _ in
     try verify(session, try session.currentDraft())
 }

@@ -4,24 +4,24 @@ internal import ToolReports
 ///
 /// - Source: crm_mon(8).
 let statusViewOptions: [CommandOption] = [
-    CommandOption("include", "I", value: "SECTIONS", "Show these sections, too; \"list\" names them"),
-    CommandOption("exclude", "U", value: "SECTIONS", "Leave these sections out"),
-    CommandOption("node", value: "NODE", "Of nodes only this one, or those with this tag"),
-    CommandOption("resource", value: "RESOURCE", "Of resources only this one, or those with this tag"),
-    CommandOption("group-by-node", "n", "Resources under their node"),
-    CommandOption("inactive", "r", "Resources that run nowhere, too"),
-    CommandOption("failcounts", "f", "How often resources failed"),
-    CommandOption("operations", "o", "Which operations ran"),
-    CommandOption("timing-details", "t", "Which operations ran, when and how long"),
-    CommandOption("tickets", "c", "Tickets"),
-    CommandOption("fence-history", "m", value: "LEVEL", "Fencing: 0 none, 1 failed and pending, 2 or 3 all")
+    CommandOption("include", "I", value: "SECTIONS", "Also show these sections (\"list\" lists them)"),
+    CommandOption("exclude", "U", value: "SECTIONS", "Hide these sections"),
+    CommandOption("node", value: "NODE", "Show only this node, or nodes with this tag"),
+    CommandOption("resource", value: "RESOURCE", "Show only this resource, or those with this tag"),
+    CommandOption("group-by-node", "n", "Group resources by node"),
+    CommandOption("inactive", "r", "Also show inactive resources"),
+    CommandOption("failcounts", "f", "Show resource fail counts"),
+    CommandOption("operations", "o", "Show the operation history"),
+    CommandOption("timing-details", "t", "Show the operation history with timing details"),
+    CommandOption("tickets", "c", "Show tickets"),
+    CommandOption("fence-history", "m", value: "LEVEL", "Fencing history: 0 none, 1 failed and pending, 2 or 3 all")
         .withOptionalValue,
-    CommandOption("neg-locations", "L", value: "PREFIX", "Constraints that keep resources off nodes")
+    CommandOption("neg-locations", "L", value: "PREFIX", "Show negative location constraints (bans)")
         .withOptionalValue,
-    CommandOption("show-node-attributes", "A", "Node attributes"),
-    CommandOption("hide-headers", "D", "No summary"),
-    CommandOption("show-detail", "R", "Ids of nodes, instances one by one, failures in technical terms"),
-    CommandOption("brief", "b", "Counts of resources"),
+    CommandOption("show-node-attributes", "A", "Show node attributes"),
+    CommandOption("hide-headers", "D", "Hide the cluster summary"),
+    CommandOption("show-detail", "R", "Show node IDs, clone instances and failure details"),
+    CommandOption("brief", "b", "Show only resource counts"),
 ]
 
 extension StatusView {

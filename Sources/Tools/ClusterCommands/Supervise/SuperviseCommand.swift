@@ -7,37 +7,39 @@ package import Supervision
 
 /// `supervise -- COMMAND`: what the library sam gives to programs written for it, for any command.
 let superviseCommand = Command(
-    "supervise", "Run a command, check its health, start it again when it fails",
+    "supervise", "Run a command, monitor it, and restart it if it fails",
     usage: ["[OPTIONS] -- COMMAND [ARGUMENT …]"],
     details: """
-        COMMAND keeps this terminal, its directory and its environment. While it runs, the configuration map of this node says
-        how it is (corosync-cmapctl resources.process), as for programs that use corosync's library sam. A command that ends
-        with status 0 is done; any other end is a failure, and so is a failed health check. SIGTERM and SIGINT end command and
-        supervisor, a second one at once; SIGHUP, SIGUSR1 and SIGUSR2 go to the command. What the command leaves running when
-        it ends is ended too. The exit status is the command's, or 1 where it was ended for its health and gave 0.
+        COMMAND inherits the terminal, working directory and environment. Its state is published in this node's
+        configuration map (corosync-cmapctl resources.process), as for programs that use Corosync's SAM library. Exit
+        status 0 means that the command has finished; any other exit, or a failed health check, is a failure. SIGTERM or
+        SIGINT stops the command and the supervisor, and a second signal stops them immediately. SIGHUP, SIGUSR1 and
+        SIGUSR2 are forwarded to the command. Any processes that it leaves behind are killed. The exit status is that of
+        the command, or 1 if it was stopped as unhealthy and exited with 0.
 
-        Health: --check runs a shell command (LOCKSTEP_PID is the command's process); with --heartbeat the command itself writes
-        anything to the descriptor in LOCKSTEP_HEARTBEAT_FD, at least every LOCKSTEP_HEARTBEAT_MS.
+        Health checks: --check runs a shell command, with the PID of COMMAND in LOCKSTEP_PID. With --heartbeat, COMMAND
+        must write to the file descriptor in LOCKSTEP_HEARTBEAT_FD at least every LOCKSTEP_HEARTBEAT_MS milliseconds.
 
         lockstep supervise -- ./server --port 80
         lockstep supervise --check 'curl -fs localhost:80 >/dev/null' --interval 5s -- ./server --port 80
         lockstep supervise --quorum --recovery quit -- ./only-in-the-majority
         """,
     options: [
-        CommandOption("check", "c", value: "COMMAND", "Healthy is when this succeeds, every interval"),
-        CommandOption("heartbeat", "b", "Healthy is who writes to descriptor 3, every interval"),
-        CommandOption("interval", "i", value: "TIME", "Between checks, and for each (10s; for example 500ms, 2min)"),
-        CommandOption("startup", value: "TIME", "A new instance may be unwell for so long (0s)"),
+        CommandOption("check", "c", value: "COMMAND", "Health check to run at every interval"),
+        CommandOption("heartbeat", "b", "Expect a write to descriptor 3 in every interval"),
+        CommandOption(
+            "interval", "i", value: "TIME", "Check interval and timeout, such as 500ms or 2min (default: 10s)"),
+        CommandOption("startup", value: "TIME", "Ignore failed checks for this long after a start (default: 0s)"),
         CommandOption(
             "recovery", "r", value: "POLICY", choices: SupervisionSettings.Recovery.allCases.map(\.rawValue),
-            "After a failure: restart (the default) or quit"),
-        CommandOption("quorum", "q", "Run only while this node is quorate: wait, end, and start again accordingly"),
-        CommandOption("always", "Start again after status 0, too"),
-        CommandOption("restarts", value: "COUNT", "Give up after so many restarts within the window (5), or unlimited"),
-        CommandOption("window", value: "TIME", "For --restarts (60s)"),
-        CommandOption("pause", value: "TIME", "Before a restart (100ms)"),
-        CommandOption("signal", "s", value: "SIGNAL", "Asks an unhealthy command to end (TERM)"),
-        CommandOption("grace", value: "TIME", "From that signal to SIGKILL (10s)"),
+            "Action on failure: restart (default) or quit"),
+        CommandOption("quorum", "q", "Run the command only while this node has quorum"),
+        CommandOption("always", "Restart even after exit status 0"),
+        CommandOption("restarts", value: "COUNT", "Maximum restarts per window, or \"unlimited\" (default: 5)"),
+        CommandOption("window", value: "TIME", "Time window for --restarts (default: 60s)"),
+        CommandOption("pause", value: "TIME", "Delay before a restart (default: 100ms)"),
+        CommandOption("signal", "s", value: "SIGNAL", "Signal that stops an unhealthy command (default: TERM)"),
+        CommandOption("grace", value: "TIME", "Delay between that signal and SIGKILL (default: 10s)"),
     ], words: [.file]
 ) { session, arguments in
     let order = SupervisionOrder(
@@ -66,16 +68,16 @@ func superviseOnThisMachine(_ order: SupervisionOrder, _ environment: [String: S
 
 func supervisionSettings(_ arguments: Arguments) throws(CommandFailure) -> SupervisionSettings {
     guard !arguments.words.isEmpty else {
-        throw .usage("supervise: which command?", advice: "As in: lockstep supervise -- sleep 60")
+        throw .usage("supervise: no command specified", advice: "For example: lockstep supervise -- sleep 60")
     }
     var settings = SupervisionSettings(warningSignal: SIGTERM)
     switch (arguments.value("check"), arguments.has("heartbeat")) {
-    case (.some, true): throw .usage("supervise: --check and --heartbeat exclude each other")
+    case (.some, true): throw .usage("supervise: --check and --heartbeat are mutually exclusive")
     case (.some(let check), false): settings.healthCheck = .command(check)
     case (nil, true): settings.healthCheck = .heartbeat
     case (nil, false):
         for option in ["interval", "startup"] where arguments.has(option) {
-            throw .usage("supervise: --\(option) needs --check or --heartbeat")
+            throw .usage("supervise: --\(option) requires --check or --heartbeat")
         }
     }
     settings.recovery = arguments.value("recovery").flatMap { .init(rawValue: $0) } ?? .restart
@@ -96,7 +98,8 @@ private func time(
     guard let text = arguments.value(option) else { return nil }
     guard let time = Duration(timeText: text), time >= least else {
         let limit = least > .zero ? ", at least \(least.timeText)" : ""
-        throw .usage("supervise: --\(option) is \"\(text)\", expected a time such as 10s, 500ms or 2min\(limit)")
+        throw .usage(
+            "supervise: invalid value \"\(text)\" for --\(option), expected a time such as 10s, 500ms or 2min\(limit)")
     }
     return time
 }
@@ -110,7 +113,7 @@ private func restartLimit(
     case "unlimited": return nil
     case .some(let text):
         guard let count = Int(text), (0...1_000_000).contains(count) else {
-            throw .usage("supervise: --restarts is \"\(text)\", expected a number or unlimited")
+            throw .usage("supervise: invalid value \"\(text)\" for --restarts, expected a number or unlimited")
         }
         return RestartLimit(count: count, window: window)
     }
@@ -128,5 +131,6 @@ private func signalNumber(_ text: String) throws(CommandFailure) -> Int32 {
     if let number = names[name] { return number }
     if let number = Int32(text), (1...64).contains(number) { return number }
     throw .usage(
-        "supervise: --signal is \"\(text)\", expected \(list(names.keys.sorted(), last: "or")), or a number")
+        "supervise: invalid value \"\(text)\" for --signal, expected \(list(names.keys.sorted(), last: "or")), or a number"
+    )
 }

@@ -15,9 +15,10 @@ func drawConfiguration(_ session: Session, _ arguments: Arguments) throws {
     defer { unlink(source) }
     guard runShellLine("dot -T\"$1\" -o \"$2\" \"$3\"", format, path, source) else {
         throw CommandFailure(
-            .notInstalled, "dot (of Graphviz) did not draw \(path)",
+            .notInstalled, "could not create \(path): the Graphviz program \"dot\" failed or is not installed",
             advice:
-                "Without it: \(session.programName) configure graph dot \(path).dot, or lockstep picture \(path).svg")
+                "To write a DOT file, run: \(session.programName) configure graph dot \(path).dot. "
+                + "To draw the next transition without Graphviz, run: lockstep picture \(path).svg")
     }
 }
 

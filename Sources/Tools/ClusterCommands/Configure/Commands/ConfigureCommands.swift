@@ -6,27 +6,27 @@ internal import XMLTree
 
 /// `configure …`: the cluster's configuration in the crm shell's language.
 let configureLevel = CommandLevel(
-    "configure", ["cfg"], "The configuration: resources, constraints, options",
+    "configure", ["cfg"], "Configure resources, constraints and cluster options",
     objectCommands + [
         Command(
-            "show", "Show the configuration, or some of its objects",
+            "show", "Show the configuration or selected objects",
             usage: ["[xml] [ID … | type:KEYWORD | tag:TAG | related:ID | related:AGENT | changed | obscure:PATTERN …]"],
             details: """
-                Shows configuration lines that can be typed again. With "xml", shows XML. What matches a PATTERN such as
-                passw* is shown without its value, so that the text can be passed on.
+                Prints the configuration in crmsh syntax, or as XML with "xml". obscure:PATTERN hides the values of
+                attributes whose names match PATTERN (such as passw*), so that the output is safe to share.
                   configure show vip web
                   configure show xml g
                   configure show type:primitive
                 """,
             words: [.object], run: showConfiguration),
         Command(
-            "delete", ["del", "rm"], "Remove objects and what refers to them", usage: ["ID …"],
+            "delete", ["del", "rm"], "Delete objects and references to them", usage: ["ID …"],
             details: """
-                The members of a deleted group or clone become resources of their own.
-                A resource that runs is removed only with --force: it is then stopped as an orphan.
+                The members of a deleted group or clone become standalone resources. Deleting a running resource
+                requires --force; the cluster then stops it as an orphan.
                 """,
             words: [.object], run: deleteObjects),
-        Command("rename", "Give an object another id", usage: ["ID NEW-ID"], words: [.object]) { session, arguments in
+        Command("rename", "Change the ID of an object", usage: ["ID NEW-ID"], words: [.object]) { session, arguments in
             guard let old = arguments.word(0), let new = arguments.word(1) else {
                 throw CommandFailure.usage("configure rename: expected ID NEW-ID")
             }
@@ -42,40 +42,42 @@ let configureLevel = CommandLevel(
             words: [.resource, .choice(["add", "remove"]), .resource],
             run: modifyGroup),
         Command(
-            "load", "Take over a configuration from a file", usage: ["[xml] {update|replace|push} FILE"],
+            "load", "Load configuration from a file", usage: ["[xml] {update|replace|push} FILE"],
             details: """
-                update adds what is in the file, and replaces objects of the same id; replace empties the configuration
-                first; push updates, and removes the objects that the file does not name. FILE is configuration lines, or XML; - is standard input.
+                "update" adds the objects in FILE and replaces those with the same ID. "replace" erases the
+                configuration first. "push" updates, and also deletes the objects that are not in FILE. FILE contains
+                crmsh syntax or XML; use - for standard input.
                 """,
             words: [.choice(["update", "replace", "push", "xml"]), .file], run: loadConfiguration),
         Command(
-            "save", "Write the configuration, or some of its objects, to a file", usage: ["[xml] [ID …] FILE"],
+            "save", "Save the configuration or selected objects to a file", usage: ["[xml] [ID …] FILE"],
             words: [.file], run: saveConfiguration),
         Command("edit", "Edit objects in $EDITOR", usage: ["[xml] [ID …]"], words: [.object], run: editConfiguration),
         Command(
-            "filter", "Change objects with a program that reads and writes lines", usage: ["PROGRAM [xml] [ID …]"],
+            "filter", "Edit objects by piping them through a program", usage: ["PROGRAM [xml] [ID …]"],
             details: """
-                Each object is one line. What comes out takes the place of what went in; objects that are missing are deleted.
+                PROGRAM reads one object per line. Its output replaces those objects, and any that it omits are deleted.
                   configure filter "sed '/^primitive/s/timeout=20s/timeout=60s/'"
                 """, words: [.anything, .object], run: filterConfiguration),
         Command(
-            "set", "Change a value that is set", usage: ["OBJECT.[OPERATION.][INTERVAL.]NAME VALUE"],
+            "set", "Change the value of an existing attribute", usage: ["OBJECT.[OPERATION.][INTERVAL.]NAME VALUE"],
             details: """
                   configure set vip.ip 10.0.0.11
                   configure set web.monitor.10s.timeout 40s
                 """, words: [.object, .anything], takesRawWords: true, run: setConfiguredValue),
         Command(
-            "default-timeouts", ["default_timeouts"], "Give operations the timeouts that their agents advise",
+            "default-timeouts", ["default_timeouts"], "Set operation timeouts to the agent's advised values",
             usage: ["RESOURCE …"], words: [.resource], run: takeDefaultTimeouts),
         Command(
-            "validate-all", ["validate_all"], "Let the agent of a resource check its parameters", usage: ["RESOURCE"],
+            "validate-all", ["validate_all"], "Validate a resource's parameters with its agent", usage: ["RESOURCE"],
             words: [.resource], run: validateParameters),
         Command(
-            "graph", "Draw the configuration: what starts before what, and where", usage: ["[dot [FILE [FORMAT]]]"],
+            "graph", "Draw resources and constraints as a graph", usage: ["[dot [FILE [FORMAT]]]"],
             details: """
-                Without FILE the graph is printed, for Graphviz. With FORMAT (svg, png, …) Graphviz draws it.
+                Without FILE, prints the graph in Graphviz DOT format. With FORMAT (svg, png, …), runs Graphviz to
+                render it.
                   configure graph dot cluster.dot
-                lockstep picture draws what the cluster is about to do, without Graphviz.
+                To draw the next transition without Graphviz, use "lockstep picture".
                 """, words: [.choice(["dot"]), .file], run: drawConfiguration),
         Command(
             "ptest", ["simulate"], "Show what the cluster would do with this configuration", usage: ["[scores]"],
@@ -85,33 +87,37 @@ let configureLevel = CommandLevel(
             try session.simulate(["--simulate"] + scores)
         },
         Command(
-            "get_property", ["get-property"], "Show what holds for a cluster option, or the names of all",
-            usage: ["[-t] [NAME …]"], options: [CommandOption("true", "t", "As true or false")], run: showProperties),
-        Command("verify", "Check the configuration") { session, _ in try verify(session, try session.currentDraft()) },
-        Command("erase", "Remove all resources, constraints and options (not nodes)", run: eraseConfiguration),
-        Command("commit", "Bring the changes of this batch to the cluster", usage: ["[force]"]) { session, arguments in
+            "get_property", ["get-property"], "Show the value of a cluster option, or list all options",
+            usage: ["[-t] [NAME …]"], options: [CommandOption("true", "t", "Print the value as true or false")],
+            run: showProperties),
+        Command("verify", "Check the configuration for errors") { session, _ in
+            try verify(session, try session.currentDraft())
+        },
+        Command("erase", "Delete all resources, constraints and options (not nodes)", run: eraseConfiguration),
+        Command("commit", "Apply the pending changes to the cluster", usage: ["[force]"]) { session, arguments in
             if arguments.word(0) == "force" { session.options.forces = true }
             if let draft = session.draft { try session.commit(draft, consequences: .asked) }
             session.draft = nil
         },
-        Command("refresh", ["revert"], "Drop the changes of this batch") { session, _ in session.draft = nil },
-        Command("schema", "Show the schema that the configuration is written in") { session, _ in
+        Command("refresh", ["revert"], "Discard the pending changes") { session, _ in session.draft = nil },
+        Command("schema", "Show the schema version of the configuration") { session, _ in
             session.console.print(try session.currentDraft().base.schemaName ?? "none")
         },
         Command(
-            "upgrade", "Bring the configuration to a newer schema", usage: ["[SCHEMA]"],
+            "upgrade", "Upgrade the configuration to a newer schema", usage: ["[SCHEMA]"],
             details:
-                "Without SCHEMA: to the one that a new CIB is written in. What the new schema lacks is rewritten or dropped."
+                "SCHEMA defaults to the schema used for new CIBs. Settings that it does not support are converted or dropped."
         ) { session, arguments in
             _ = try session.connection().change([.upgrade(to: arguments.words.first { $0 != "force" })], expecting: nil)
         },
     ],
     elsewhere: [
         "rsctest":
-            "crm configure validate-all RESOURCE lets its agent check the parameters; crm resource start RESOURCE --wait tries it.",
+            "To validate the parameters, run: crm configure validate-all RESOURCE. To test a start, run: "
+            + "crm resource start RESOURCE --wait",
         "assist":
-            "crm configure rsc_template defines what several resources have in common; colocation with a finite score a weak bond.",
-        "template": "crm configure rsc_template defines what several resources have in common.",
+            "For shared settings, use \"crm configure rsc_template\". For a weak bond, use a colocation with a finite score.",
+        "template": "To share settings between resources, use \"crm configure rsc_template\".",
     ])
 
 /// One command a kind of object; each hands its words to the parser.
@@ -123,80 +129,84 @@ private let objectCommands: [Command] = [
             "  configure primitive vip IPaddr2 params ip=10.0.0.10 cidr_netmask=24 op monitor interval=10s timeout=20s",
         [.anything, .agent, .statement]),
     objectCommand(
-        "rsc_template", "Define a template for resources", "ID [CLASS:[PROVIDER:]]TYPE [params …] [meta …] [op …]",
+        "rsc_template", "Define a resource template", "ID [CLASS:[PROVIDER:]]TYPE [params …] [meta …] [op …]",
         [.anything, .agent, .statement]),
     objectCommand(
-        "group", "Define a group of resources", "ID RESOURCE … [meta NAME=VALUE …]",
+        "group", "Define a resource group", "ID RESOURCE … [meta NAME=VALUE …]",
         details: "  configure group g vip web", [.anything, .statement]),
     objectCommand(
-        "bundle", "Run containers, with a resource in them or without",
-        "ID {docker|podman|rkt} image=IMAGE [NAME=VALUE …] [network [NAME=VALUE …] [port-mapping port=PORT …] …] [storage storage-mapping source-dir=FOLDER target-dir=FOLDER …] [meta NAME=VALUE …] [primitive RESOURCE]",
+        "bundle", "Run containers, optionally with a resource inside",
+        "ID {docker|podman|rkt} image=IMAGE [NAME=VALUE …] [network [NAME=VALUE …] [port-mapping port=PORT "
+            + "…] …] [storage storage-mapping source-dir=DIR target-dir=DIR …] [meta NAME=VALUE …] [primitive RESOURCE]",
         details: """
               configure bundle web docker image=nginx replicas=2 network ip-range-start=10.0.0.20 port-mapping port=80
-            A resource runs inside with an image that has pacemaker_remoted and the agent.
+            To run a resource inside the container, the image must include pacemaker_remoted and the resource agent.
             """, [.anything, .statement]),
     objectCommand(
         "clone", "Run a resource on several nodes", "ID RESOURCE [meta NAME=VALUE …]",
         details: "  configure clone c web meta interleave=true", [.anything, .statement]),
     objectCommand(
-        "ms", also: ["master"], "Run a resource on several nodes, promoted on some", "ID RESOURCE [meta NAME=VALUE …]",
+        "ms", also: ["master"], "Define a promotable clone (deprecated syntax)", "ID RESOURCE [meta NAME=VALUE …]",
         [.anything, .statement]),
     objectCommand(
-        "location", "Prefer or avoid nodes for a resource",
+        "location", "Make a resource prefer or avoid nodes",
         "ID RESOURCE {SCORE: NODE | rule [$role=ROLE] [SCORE:] EXPRESSION …}",
         details: """
               configure location l g 100: n1
               configure location l2 g rule -inf: not_defined pingd or pingd lte 0
             """, [.anything, .resource, .anything, .node]),
     objectCommand(
-        "colocation", also: ["collocation"], "Keep resources together, or apart",
+        "colocation", also: ["collocation"], "Keep resources together or apart",
         "ID SCORE: RESOURCE[:ROLE] WITH[:ROLE] …", details: "  configure colocation c inf: web vip",
         [.anything, .anything, .resource]),
     objectCommand(
-        "order", "Start resources in an order",
+        "order", "Start and stop resources in a given order",
         "ID [Mandatory:|Optional:|Serialize:] FIRST[:ACTION] THEN[:ACTION] … [symmetrical=BOOLEAN]",
         details: "  configure order o Mandatory: vip web", [.anything, .anything, .resource]),
     objectCommand(
-        "rsc_ticket", "Tie resources to a ticket", "ID TICKET: RESOURCE[:ROLE] … [loss-policy=POLICY]",
+        "rsc_ticket", "Make resources depend on a ticket", "ID TICKET: RESOURCE[:ROLE] … [loss-policy=POLICY]",
         [.anything, .anything, .resource]),
     optionCommand(
-        "property", .clusterOptions, "Set options of the cluster", "  configure property stonith-enabled=false"),
+        "property", .clusterOptions, "Set cluster options", "  configure property stonith-enabled=false"),
     optionCommand(
-        "rsc_defaults", .resourceDefaults, "Set defaults of resources",
+        "rsc_defaults", .resourceDefaults, "Set resource defaults",
         "  configure rsc_defaults resource-stickiness=100"),
     optionCommand(
-        "op_defaults", .operationDefaults, "Set defaults of operations", "  configure op_defaults timeout=30s"),
+        "op_defaults", .operationDefaults, "Set operation defaults", "  configure op_defaults timeout=30s"),
     objectCommand(
-        "fencing_topology", also: ["fencing-topology"], "Define in which order fence devices are tried",
+        "fencing_topology", also: ["fencing-topology"], "Define the order in which fence devices are tried",
         "[NODE:] DEVICE[,DEVICE] …", [.node]),
-    objectCommand("tag", "Name a set of objects", "ID: OBJECT …", [.anything, .object]),
+    objectCommand("tag", "Define a tag for a set of objects", "ID: OBJECT …", [.anything, .object]),
     objectCommand(
-        "alert", "Call a program when something happens",
+        "alert", "Run an alert agent on cluster events",
         "ID PATH [attributes NAME=VALUE …] [meta NAME=VALUE …] [select {nodes|fencing|resources|attributes { [NAME …] }} …] [to RECIPIENT [attributes …] [meta …]] …",
         details: """
               configure alert mail /usr/local/bin/mail.sh select nodes fencing to admin@example.com to /var/log/alerts
-            What follows a recipient counts for it alone; with braces its part ends: to { RECIPIENT meta timeout=9s }.
+            Settings after a recipient apply to that recipient only. To end them, use braces: to { RECIPIENT meta
+            timeout=9s }.
             """,
         [.anything, .file]),
     objectCommand(
-        "node", "Describe a node", "[ID:] NAME [attributes NAME=VALUE …] [utilization NAME=VALUE …]", [.node]),
-    objectCommand("monitor", "Add a monitor to a resource", "RESOURCE[:ROLE] INTERVAL[:TIMEOUT]", [.resource]),
+        "node", "Define a node and its attributes", "[ID:] NAME [attributes NAME=VALUE …] [utilization NAME=VALUE …]",
+        [.node]),
     objectCommand(
-        "role", "Say what may be read and written",
+        "monitor", "Add a monitor operation to a resource", "RESOURCE[:ROLE] INTERVAL[:TIMEOUT]", [.resource]),
+    objectCommand(
+        "role", "Define an ACL role",
         "ID [description=TEXT] {read|write|deny} {xpath:EXPRESSION | ref:ID | type:ELEMENT [attr:ATTRIBUTE] | SHORTCUT} …",
         details: """
               configure role operator read cib write meta:web:target-role deny params:web:password
-            Shortcuts: \(AccessShortcut.all.map(\.word).joined(separator: ", ")); what they are for follows after colons.
-            Roles count while the cluster option enable-acl is true.
+            Shortcuts: \(AccessShortcut.all.map(\.word).joined(separator: ", ")). Their arguments follow after colons.
+            Roles take effect only if the cluster option enable-acl is true.
             """, [.anything, .choice(["read", "write", "deny"])]),
     objectCommand(
-        "acl_target", "Give roles to a user", "USER ROLE …", details: "  configure acl_target alice operator",
+        "acl_target", "Assign ACL roles to a user", "USER ROLE …", details: "  configure acl_target alice operator",
         [.anything, .object]),
-    objectCommand("acl_group", "Give roles to the members of a group", "GROUP ROLE …", [.anything, .object]),
+    objectCommand("acl_group", "Assign ACL roles to a user group", "GROUP ROLE …", [.anything, .object]),
     objectCommand(
-        "user", "Give rights to a user in a configuration older than pacemaker-2",
+        "user", "Define an ACL user (schemas before pacemaker-2 only)",
         "NAME {role:ROLE … | {read|write|deny} WHAT …}", [.anything]),
-    objectCommand("xml", "Define an object by its XML", "ELEMENT", [.anything]),
+    objectCommand("xml", "Define an object in raw XML", "ELEMENT", [.anything]),
 ]
 
 private func objectCommand(
@@ -232,7 +242,7 @@ extension Session {
         if words.first == "ms" || words.first == "master" {
             let rest = words.dropFirst().joined(separator: " ")
             console.warning(
-                "\"ms\" is deprecated, write: clone \(rest)\(rest.contains(" meta ") ? "" : " meta") promotable=true")
+                "\"ms\" is deprecated; use: clone \(rest)\(rest.contains(" meta ") ? "" : " meta") promotable=true")
         }
         // One more resource takes nothing from those that run; scripts add them by the hundred.
         let isHarmless = ["primitive", "rsc_template", "tag"].contains(words.first)
@@ -248,20 +258,22 @@ extension Session {
             guard !active.isEmpty else { continue }
             guard !active.contains(where: { $0.any(\.isBlocked) }) else {
                 throw CommandFailure(
-                    .unsafe, "stopping \"\(id)\" failed, so it may still run and is not \(what)",
-                    advice: "\(programName) resource cleanup \(id) tries again. Or repeat with --force.")
+                    .unsafe, "resource \"\(id)\" cannot be \(what): it failed to stop and may still be running",
+                    advice:
+                        "To retry the stop, run: \(programName) resource cleanup \(id). To proceed anyway, use --force."
+                )
             }
             // What the cluster leaves alone goes on as it is.
             guard active.contains(where: { $0.any(\.isManaged) }) else { continue }
             throw CommandFailure(
-                .unsafe, "resource \"\(id)\" runs, so it is not \(what)",
-                advice: "Stop it first: \(programName) resource stop \(id) --wait. Or repeat with --force.")
+                .unsafe, "resource \"\(id)\" cannot be \(what) while it is running",
+                advice: "To stop it, run: \(programName) resource stop \(id) --wait. To proceed anyway, use --force.")
         }
     }
 }
 
 private func deleteObjects(_ session: Session, _ arguments: Arguments) throws {
-    guard !arguments.words.isEmpty else { throw CommandFailure.usage("configure delete: which objects?") }
+    guard !arguments.words.isEmpty else { throw CommandFailure.usage("configure delete: no objects specified") }
     // What is made from a template goes with it.
     let draft = try session.currentDraft()
     let users = draft.resourceIDs.filter { draft.resource($0)?["template"].map(arguments.words.contains) == true }
@@ -273,14 +285,14 @@ private func deleteObjects(_ session: Session, _ arguments: Arguments) throws {
             // What went with an object deleted before needs no second deletion.
             if draft.object(id) == nil, ConfigurationDraft(draft.base).object(id) != nil { continue }
             for gone in try draft.delete(id) {
-                session.once("\(gone) is deleted too: it depended on \(id)", session.console.note)
+                session.once("also deleting \(gone), which depends on \(id)", session.console.note)
             }
         }
         // To take it out would be worse: the other devices of the level may not be enough to switch a node off.
         for level in draft.configuration.child("fencing-topology")?.children ?? [] {
             for id in arguments.words where level["devices"]?.split(separator: ",").contains(id[...]) == true {
                 session.once(
-                    "a fencing level still names \(id), and fails without it; to change that: \(session.programName) configure edit",
+                    "a fencing level still refers to \(id) and will fail without it. To fix it, run: \(session.programName) configure edit",
                     session.console.warning)
             }
         }
@@ -307,8 +319,10 @@ private func modifyGroup(_ session: Session, _ arguments: Arguments) throws {
 private func eraseConfiguration(_ session: Session, _ arguments: Arguments) throws {
     guard arguments.words.isEmpty else {
         throw CommandFailure.usage(
-            "configure erase: unexpected word \"\(arguments.words[0])\"",
-            advice: "It leaves the nodes. \(session.programName) node delete NODE forgets one that is gone for good.")
+            "configure erase: unexpected argument \"\(arguments.words[0])\"",
+            advice:
+                "This command keeps the nodes. To delete a node permanently, run: \(session.programName) node delete NODE"
+        )
     }
     let ids = try session.currentDraft().resourceIDs
     try session.requireStopped(ids, for: "erased")

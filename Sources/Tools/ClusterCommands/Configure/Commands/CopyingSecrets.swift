@@ -15,7 +15,8 @@ extension Session {
         {
             guard try connection().isLive, let value = folder.value(of: pair.name, ofResource: old) else {
                 console.warning(
-                    "\(new) will not start without its secret. As root: \(programName) resource secret \(new) set \(pair.name)"
+                    "could not copy the secret \"\(pair.name)\", which \(new) needs to start. As root, run: "
+                        + "\(programName) resource secret \(new) set \(pair.name)"
                 )
                 continue
             }

@@ -30,7 +30,7 @@ func editConfiguration(_ session: Session, _ arguments: Arguments) throws {
     let editor = session.environment["VISUAL"] ?? session.environment["EDITOR"] ?? "vi"
     while true {
         guard runEditor(editor, path) else {
-            throw CommandFailure(.failure, "the editor \"\(editor)\" failed, nothing was changed")
+            throw CommandFailure(.failure, "the editor \"\(editor)\" failed; nothing was changed")
         }
         do { return try present.replace(by: try readFile(path), from: "the edited text", session) } catch let failure
             as CommandFailure where session.console.isTerminal && failure.code != .failure
@@ -58,9 +58,9 @@ func filterConfiguration(_ session: Session, _ arguments: Arguments) throws {
     try writeFile(output, [], mode: 0o600)
     defer { for path in [input, output] { unlink(path) } }
     guard runShellLine("{ \(program)\n} <\"$1\" >\"$2\"", input, output) else {
-        throw CommandFailure(.failure, "the filter \"\(program)\" failed, nothing was changed")
+        throw CommandFailure(.failure, "the filter \"\(program)\" failed; nothing was changed")
     }
-    try present.replace(by: try readFile(output), from: "what the filter made", session)
+    try present.replace(by: try readFile(output), from: "the filter output", session)
 }
 
 private func temporaryFile(_ purpose: String, _ ending: String, _ session: Session) -> String {
@@ -92,8 +92,8 @@ private struct ObjectText {
         if edited == Array(text.utf8) { return session.console.note("nothing was changed") }
         guard edited.contains(where: { $0 > 0x20 }) else {
             throw CommandFailure(
-                .dataError, "\(source) is empty, nothing was changed",
-                advice: "To remove everything: \(session.programName) configure erase")
+                .dataError, "\(source) is empty; nothing was changed",
+                advice: "To delete everything, run: \(session.programName) configure erase")
         }
         try session.edit(consequences: .asked) { draft throws(CommandFailure) in
             // Options are merged into their sets, so that those that are missing now must go first.

@@ -92,8 +92,8 @@ extension ConfigurationDraft {
             guard CIBSection(rawValue: section.name) != nil else {
                 throw CommandFailure(
                     .dataError,
-                    "\(source): \(section.name) stands outside a section, expected a cib, a configuration, or a section such as "
-                        + "resources around it")
+                    "\(source): element \(section.name) is outside a CIB section; enclose it in a section such as <resources>"
+                )
             }
             mergeSection(section)
         }

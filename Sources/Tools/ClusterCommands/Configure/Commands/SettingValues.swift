@@ -17,7 +17,7 @@ extension ConfigurationDraft {
         // Ids may have dots of their own: the longest that there is counts.
         let lengths = (1..<max(2, parts.count)).reversed()
         guard parts.count > 1, parts.allSatisfy({ !$0.isEmpty }) else {
-            throw .usage("\"\(path)\" is no path, expected OBJECT.[OPERATION.][INTERVAL.]NAME, such as vip.ip")
+            throw .usage("invalid path \"\(path)\", expected OBJECT.[OPERATION.][INTERVAL.]NAME, such as vip.ip")
         }
         guard let length = lengths.first(where: { object(parts[..<$0].joined(separator: ".")) != nil }),
             let object = object(parts[..<length].joined(separator: "."))
@@ -33,7 +33,7 @@ extension ConfigurationDraft {
         } else {
             guard rest.count <= 3, let interval = rest.count == 3 ? Duration(intervalText: rest[1]) : .zero else {
                 throw .usage(
-                    "\"\(path)\" is no path, expected OBJECT.[OPERATION.][INTERVAL.]NAME, such as vip.monitor.10s.timeout"
+                    "invalid path \"\(path)\", expected OBJECT.[OPERATION.][INTERVAL.]NAME, such as vip.monitor.10s.timeout"
                 )
             }
             isWanted = {
@@ -46,15 +46,15 @@ extension ConfigurationDraft {
             var names: [String] = []
             object.element.forEachDescendant { if $0.name == "nvpair", let name = $0["name"] { names.append(name) } }
             throw .noSuchObject(
-                "\(object.id) has no \(rest.dropLast().last ?? rest[0]) that could be changed",
+                "\(object.id) has no attribute or operation named \(rest.dropLast().last ?? rest[0])",
                 advice: suggestion(for: rest[0], among: names))
         }
         guard found.count == 1, let id = element.id else {
             throw .usage(
                 rest.count == 2
-                    ? "\(object.id) has \(found.count) operations \(rest[0]), so say which by its interval: "
+                    ? "\(object.id) has \(found.count) \(rest[0]) operations; specify the interval, for example: "
                         + "\(object.id).\(rest[0]).\(element["interval"] ?? "10s").\(rest[1])"
-                    : "\(object.id) has \(found.count) values called \(rest[0]); configure edit \(object.id) changes them"
+                    : "\(object.id) has \(found.count) attributes named \(rest[0]); to change them, use: configure edit \(object.id)"
             )
         }
         var identifiers = IdentifierMaker(configuration)
@@ -98,12 +98,15 @@ extension ConfigurationDraft {
 
 /// `configure default-timeouts ID …`.
 func takeDefaultTimeouts(_ session: Session, _ arguments: Arguments) throws {
-    guard !arguments.words.isEmpty else { throw CommandFailure.usage("configure default-timeouts: which resources?") }
+    guard !arguments.words.isEmpty else {
+        throw CommandFailure.usage("configure default-timeouts: no resources specified")
+    }
     let draft = try session.currentDraft()
     let metadata = try arguments.words.map { (id) throws(CommandFailure) in
         let element = try draft.requirePrimitive(id)
         guard let agent = draft.agent(of: element), let known = session.agents.metadata(of: agent) else {
-            throw CommandFailure(.notInstalled, "\(id): its agent is not installed here, or advises no timeouts")
+            throw CommandFailure(
+                .notInstalled, "\(id): the agent is not installed on this node, or advises no timeouts")
         }
         return known
     }
@@ -114,12 +117,14 @@ func takeDefaultTimeouts(_ session: Session, _ arguments: Arguments) throws {
 
 /// `configure validate-all RESOURCE`: the agent checks the parameters that the resource has.
 func validateParameters(_ session: Session, _ arguments: Arguments) throws {
-    guard let id = arguments.word(0) else { throw CommandFailure.usage("configure validate-all: which resource?") }
+    guard let id = arguments.word(0) else {
+        throw CommandFailure.usage("configure validate-all: no resource specified")
+    }
     let draft = try session.currentDraft()
     let element = try draft.requirePrimitive(id)
     let template = try element["template"].map { (name) throws(CommandFailure) in try draft.requireResource(name) }
     guard let agent = AgentReference(of: template ?? element) else {
-        throw CommandFailure(.configuration, "\(id): it has no agent")
+        throw CommandFailure(.configuration, "resource \(id) has no agent")
     }
     let own = element.values(in: "instance_attributes")
     let inherited = template?.values(in: "instance_attributes") ?? []
@@ -131,12 +136,13 @@ func validateParameters(_ session: Session, _ arguments: Arguments) throws {
 func validate(_ agent: AgentReference, _ values: [NameValue], _ subject: String, _ session: Session) throws {
     let parameters = values.map { ($0.name, $0.value) }
     guard let answer = session.agents.ask(agent, "validate-all", parameters: parameters) else {
-        throw CommandFailure(.notInstalled, "\(subject): \(agent) is not installed here, or checks nothing")
+        throw CommandFailure(
+            .notInstalled, "\(subject): \(agent) is not installed on this node, or does not support validation")
     }
     session.console.write(String(decoding: answer.text, as: UTF8.self))
     guard answer.status == 0 else {
         throw CommandFailure(
-            .configuration, "\(subject): \(agent) refuses its parameters: \(ResultCode(rawValue: answer.status))")
+            .configuration, "\(subject): \(agent) rejected the parameters: \(ResultCode(rawValue: answer.status))")
     }
 }
 

@@ -24,8 +24,10 @@ extension ConfigurationDraft {
         case .fencingTopology:
             guard collision == .replace || configuration.child("fencing-topology")?.children.isEmpty ?? true else {
                 throw CommandFailure(
-                    .exists, "there is a fencing topology already",
-                    advice: "configure edit fencing_topology changes it, configure delete fencing_topology removes it.")
+                    .exists, "a fencing topology already exists",
+                    advice:
+                        "Change it with \"configure edit fencing_topology\", or remove it with \"configure delete fencing_topology\"."
+                )
             }
             setTopology(statement.element)
         case .operation(let resource): try addOperation(statement.element, to: resource)
@@ -42,8 +44,8 @@ extension ConfigurationDraft {
             // A node is created by the cluster itself, so a line that names it is an edit in any case.
             guard element.name == "node" || !IdentifierMaker(configuration).isUsed(id) else {
                 throw CommandFailure(
-                    .exists, "an object with the id \"\(id)\" exists already",
-                    advice: "configure edit \(id), or choose another id.")
+                    .exists, "an object with the ID \"\(id)\" already exists",
+                    advice: "Choose another ID, or change the object with: configure edit \(id)")
             }
         }
         resolveReferences(in: &element)
@@ -66,8 +68,8 @@ extension ConfigurationDraft {
         for (index, operation) in resource.children[place].children.enumerated() {
             guard let value = operation["requires"] else { continue }
             notes.append(
-                "\(resource.id ?? resource.name): requires=\(value) of an operation has no effect since Pacemaker 2; for the "
-                    + "resource it is: meta requires=\(value)")
+                "\(resource.id ?? resource.name): requires=\(value) on an operation has had no effect since "
+                    + "Pacemaker 2; set it on the resource instead: meta requires=\(value)")
             resource.children[place].children[index]["requires"] = nil
             resource.children[place].children[index].withChild("instance_attributes") {
                 $0.children.append(XMLElement("nvpair", ["name": "requires", "value": value]))
@@ -115,8 +117,9 @@ extension ConfigurationDraft {
         if isFormer { return rule.withFormerPermissions }
         guard rule.name == "acl_user" else { return rule }
         throw CommandFailure(
-            .configuration, "user \(rule.id ?? ""): the schema \(base.schemaName ?? "") has no such element",
-            advice: "Define a role, and then: acl_target \(rule.id ?? "") ROLE")
+            .configuration,
+            "user \(rule.id ?? ""): schema \(base.schemaName ?? "") does not support the acl_user element",
+            advice: "Define a role, then assign it with: acl_target \(rule.id ?? "") ROLE")
     }
 
     /// The id of the element. A node gets the one that the cluster has recorded for its name.
@@ -168,7 +171,7 @@ extension ConfigurationDraft {
         if let holder = container(of: id), holder.id != old?.id {
             throw CommandFailure(
                 .configuration,
-                "\(element.name) \(element.id ?? ""): \"\(id)\" is in \(holder.name) \"\(holder.id ?? "")\" already")
+                "\(element.name) \(element.id ?? ""): \"\(id)\" is already in \(holder.name) \"\(holder.id ?? "")\"")
         }
     }
 

@@ -17,7 +17,7 @@ extension ConfigurationDraft {
             let redirected = constraint.constraint(on: isGone && hasSets ? nil : new, insteadOf: old)
             if let redirected { constraints.append(redirected) } else { gone.append(constraint.id ?? "") }
             if let new, !(isGone && hasSets), redirected.map({ $0 != constraint }) == true {
-                notes.append("\(constraint.id ?? "") is a constraint on \(new) now, and not on \(old)")
+                notes.append("constraint \(constraint.id ?? "") now refers to \(new) instead of \(old)")
             }
         }
         let rest = constraints

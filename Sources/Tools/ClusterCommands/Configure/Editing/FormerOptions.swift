@@ -16,17 +16,17 @@ extension ConfigurationDraft {
             switch pair.name == "nvpair" ? OptionsBefore3.fate(of: name, value: pair["value"]) : nil {
             case nil: break
             case .renamed(let new):
-                notes.append("\(name) is called \(new) today")
+                notes.append("the legacy option \(name) was renamed to \(new)")
                 pair["name"] = new
             case .moved(let section, let new, let value):
-                notes.append("\(name) is \(new) in \(section) today")
+                notes.append("the legacy option \(name) was converted to \(new) in \(section)")
                 let moved = XMLElement("nvpair", ["name": new, "value": value ?? pair["value"]])
                 if let section = CIBSection(rawValue: section) {
                     try mergeOptions(XMLElement("meta_attributes", children: [moved]), into: section)
                 }
                 continue
             case .dropped(let reason):
-                notes.append("\(name) is left out: \(reason)")
+                notes.append("the legacy option \(name) was dropped: \(reason)")
                 continue
             }
             present.children.append(pair)

@@ -11,7 +11,8 @@ extension ConfigurationDraft {
         guard member.name == "primitive", container(of: id) == nil else {
             throw CommandFailure(
                 .configuration,
-                "group \(group): \"\(id)\" cannot join, expected a primitive that is in no group or clone")
+                "cannot add \"\(id)\" to group \(group): it must be a primitive that is not already in a group or clone"
+            )
         }
         var index = holder.children.endIndex
         if let place {

@@ -44,7 +44,7 @@ extension ConfigurationDraft {
                 else { continue }
                 section.children[place].children[index]["value"] = new["value"]
                 changed.append(
-                    "\(name) is another name for \(new["name"] ?? ""), so it is now \(new["value"] ?? "") too")
+                    "\(name) is an alias of \(new["name"] ?? ""), so it was also set to \(new["value"] ?? "")")
             }
         }
         notes += changed

@@ -67,10 +67,10 @@ extension ConfigurationDraft {
                 advice: suggestion(for: old, among: orderedObjects(of: configuration).map(\.id)))
         }
         guard isIdentifier(new) else {
-            throw .usage("\"\(new)\" cannot be an id, expected a letter, then letters, digits, _, - or .")
+            throw .usage("\"\(new)\" is not a valid ID, expected a letter followed by letters, digits, _, - or .")
         }
         guard !IdentifierMaker(configuration).isUsed(new) else {
-            throw CommandFailure(.exists, "an object with the id \"\(new)\" exists already")
+            throw CommandFailure(.exists, "an object with the ID \"\(new)\" already exists")
         }
         configuration.rename(old, to: new)
     }

@@ -3,7 +3,7 @@ internal import XMLTree
 
 /// Reads `role ID [description=TEXT] {read|write|deny} WHAT …`.
 func parseRole(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
-    var role = XMLElement("acl_role", ["id": try reader.takeIdentifier("the id of the new role")])
+    var role = XMLElement("acl_role", ["id": try reader.takeIdentifier("the ID of the new role")])
     if let description = reader.take(attribute: "description") { role["description"] = description.value }
     repeat { role.children += try parsePermissions(&reader) } while !reader.isAtEnd
     return ConfigurationStatement(.object(.accessRules), role)
@@ -11,10 +11,10 @@ func parseRole(_ reader: inout WordReader) throws(CommandFailure) -> Configurati
 
 /// Reads `acl_target USER ROLE …` and `acl_group GROUP ROLE …`.
 func parseRoleHolder(_ reader: inout WordReader, elementName: String) throws(CommandFailure) -> ConfigurationStatement {
-    let name = try reader.take(elementName == "acl_group" ? "the name of a group" : "the name of a user")
+    let name = try reader.take(elementName == "acl_group" ? "a group name" : "a user name")
     reader.subject += " " + name
     let roles = reader.takeRest()
-    if roles.isEmpty { throw reader.failure("no role", expected: "the ids of roles") }
+    if roles.isEmpty { throw reader.failure("no roles specified", expected: "one or more role IDs") }
     return ConfigurationStatement(
         .object(.accessRules),
         XMLElement(elementName, ["id": name], children: roles.map { XMLElement("role", ["id": $0]) }))
@@ -22,7 +22,7 @@ func parseRoleHolder(_ reader: inout WordReader, elementName: String) throws(Com
 
 /// Reads `user NAME {role:ROLE … | {read|write|deny} WHAT …}`: a user as configurations before pacemaker-2 have it.
 func parseFormerUser(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
-    var user = XMLElement("acl_user", ["id": try reader.takeIdentifier("the name of a user")])
+    var user = XMLElement("acl_user", ["id": try reader.takeIdentifier("a user name")])
     repeat {
         if let word = reader.next, word.hasPrefix("role:") {
             _ = reader.take()
@@ -37,21 +37,21 @@ func parseFormerUser(_ reader: inout WordReader) throws(CommandFailure) -> Confi
 /// What may be done to one or more things; each is a permission of its own.
 private func parsePermissions(_ reader: inout WordReader) throws(CommandFailure) -> [XMLElement] {
     guard let kind = reader.next?.lowercased(), ["read", "write", "deny"].contains(kind) else {
-        throw reader.failure("a permission begins otherwise", expected: "read, write or deny")
+        throw reader.failure("invalid permission", expected: "read, write or deny")
     }
     _ = reader.take()
     var permission = XMLElement("acl_permission", ["kind": kind])
     if let id = reader.take(attribute: "id") { permission["id"] = id.value }
     if let description = reader.take(attribute: "description") { permission["description"] = description.value }
     while let word = reader.next, let (name, value) = try selection(word, reader) {
-        guard permission[name] == nil else { throw reader.failure("a permission has one \(name)") }
+        guard permission[name] == nil else { throw reader.failure("\(name) is specified twice in one permission") }
         permission[name] = value
         _ = reader.take()
     }
     let places = ["xpath", "reference", "object-type"].filter { permission[$0] != nil }
     guard !places.isEmpty, permission["attribute"] == nil || permission["object-type"] != nil else {
         throw reader.failure(
-            "\(kind) what?",
+            "missing or invalid target for \(kind)",
             expected: "one of xpath:EXPRESSION, ref:ID, type:ELEMENT [attr:ATTRIBUTE], "
                 + AccessShortcut.all.map(\.word).joined(separator: ", "))
     }
@@ -76,11 +76,11 @@ private func selection(_ word: String, _ reader: WordReader) throws(CommandFailu
         guard let shortcut = AccessShortcut.all.first(where: { $0.word == keyword }) else { return nil }
         let arguments = parts.count < 2 ? [] : parts[1].split(separator: ":", omittingEmptySubsequences: false)
         guard let expression = shortcut.expression(arguments.map(String.init)) else {
-            throw reader.failure("\(keyword) with other arguments than it takes", expected: "\(keyword):ID, or more")
+            throw reader.failure("invalid arguments for the shortcut \(keyword)", expected: "\(keyword):ID[:…]")
         }
         return ("xpath", expression)
     }
-    guard parts.count == 2, !parts[1].isEmpty else { throw reader.failure("nothing behind \(parts[0]):") }
+    guard parts.count == 2, !parts[1].isEmpty else { throw reader.failure("missing value after \"\(parts[0]):\"") }
     return (name, parts[1])
 }
 

@@ -6,8 +6,8 @@ private let alertKeywords: Set<String> = ["attributes", "meta", "select", "to", 
 
 /// Reads `alert ID PATH [description=TEXT] [attributes …] [meta …] [select EVENTS] [to [{] RECIPIENT [attributes …] [meta …] [}]] …`.
 func parseAlert(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
-    var alert = XMLElement("alert", ["id": try reader.takeIdentifier("the id of the new alert")])
-    alert["path"] = try reader.take("the path of the program to call")
+    var alert = XMLElement("alert", ["id": try reader.takeIdentifier("the ID of the new alert")])
+    alert["path"] = try reader.take("the path of the alert agent")
     if let description = reader.take(attribute: "description") { alert["description"] = description.value }
     while let word = reader.next?.lowercased() {
         switch word {
@@ -32,18 +32,18 @@ private func parseAlertSet(_ reader: inout WordReader) throws(CommandFailure) ->
     return try parseAttributeSet(&reader, elementName: name, before: alertKeywords)
 }
 
-private let recipientAdvice = "Each recipient has a \"to\" of its own: to A to B"
+private let recipientAdvice = "Each recipient needs its own \"to\" keyword: to A to B"
 
 private func parseRecipient(_ reader: inout WordReader) throws(CommandFailure) -> XMLElement {
     _ = reader.take(keyword: "to")
     let isInBraces = reader.take(keyword: "{")
-    var recipient = XMLElement("recipient", ["value": try reader.take("a recipient, as the program expects it")])
+    var recipient = XMLElement("recipient", ["value": try reader.take("a recipient")])
     if let description = reader.take(attribute: "description") { recipient["description"] = description.value }
     while let word = reader.next?.lowercased(), word == "attributes" || word == "meta" {
         recipient.children.append(try parseAlertSet(&reader))
     }
     if isInBraces, !reader.take(keyword: "}") {
-        throw reader.failure("the recipient does not end", expected: "attributes, meta or }", advice: recipientAdvice)
+        throw reader.failure("unterminated recipient", expected: "attributes, meta or }", advice: recipientAdvice)
     }
     return recipient
 }

@@ -103,7 +103,7 @@ func parseOperation(_ reader: inout WordReader) throws(CommandFailure) -> XMLEle
     let name = try reader.take("the name of an operation, such as monitor")
     guard splitPair(name) == nil else {
         throw CommandFailure(
-            .usage, "\(reader.subject): after op comes \"\(name)\", expected the name of an operation, such as monitor")
+            .usage, "\(reader.subject): unexpected \"\(name)\" after op, expected an operation name such as monitor")
     }
     var operation = XMLElement("op", ["name": name])
     var parameters = XMLElement("instance_attributes")
@@ -114,15 +114,17 @@ func parseOperation(_ reader: inout WordReader) throws(CommandFailure) -> XMLEle
         }
         guard let value = pair["value"] else {
             throw CommandFailure(
-                .usage, "\(reader.subject): op \(name) has \"\(attribute)\", expected NAME=VALUE, such as interval=10s")
+                .usage,
+                "\(reader.subject): op \(name): \"\(attribute)\" has no value, expected NAME=VALUE, such as interval=10s"
+            )
         }
         if operationAttributes.contains(attribute) {
             operation[attribute] = value
         } else if let meant = operationAttributes.sorted().first(where: { editDistance(attribute, $0, upTo: 1) != nil })
         {
             throw CommandFailure(
-                .usage, "\(reader.subject): op \(name) has \(attribute)=\(value): did you mean \(meant)?",
-                advice: "To give the agent a parameter of that name: op_params \(attribute)=\(value)")
+                .usage, "\(reader.subject): op \(name): unknown attribute \"\(attribute)\"; did you mean \(meant)?",
+                advice: "To pass it to the agent as a parameter, use: op_params \(attribute)=\(value)")
         } else {
             parameters.children.append(pair)
         }

@@ -10,7 +10,7 @@ let bundleParts = containers + ["network", "port-mapping", "storage", "storage-m
 /// Reads `bundle ID [description=TEXT] {docker|podman|rkt} NAME=VALUE … [network NAME=VALUE … [port-mapping NAME=VALUE …] …]
 /// [storage storage-mapping NAME=VALUE … …] [meta …] [primitive ID]`, the parts in any order.
 func parseBundle(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
-    var bundle = XMLElement("bundle", ["id": try reader.takeIdentifier("the id of the new bundle")])
+    var bundle = XMLElement("bundle", ["id": try reader.takeIdentifier("the ID of the new bundle")])
     if let description = reader.take(attribute: "description") { bundle["description"] = description.value }
     var members: [String] = []
     while let word = reader.next?.lowercased() {
@@ -21,7 +21,7 @@ func parseBundle(_ reader: inout WordReader) throws(CommandFailure) -> Configura
         }
         _ = reader.take()
         switch word {
-        case "primitive": members.append(try reader.take("the id of the resource that runs inside"))
+        case "primitive": members.append(try reader.take("the ID of the resource to run in the container"))
         case "meta":
             bundle.children.append(
                 try parseAttributeSet(&reader, elementName: "meta_attributes", before: Set(bundleParts)))
@@ -40,7 +40,7 @@ func parseBundle(_ reader: inout WordReader) throws(CommandFailure) -> Configura
     }
     guard bundle.children.count(where: { containers.contains($0.name) }) == 1, members.count < 2 else {
         throw reader.failure(
-            "a bundle has one kind of container and at most one resource in it",
+            "a bundle needs exactly one container type and at most one primitive",
             expected: list(containers, last: "or"))
     }
     var statement = ConfigurationStatement(.object(.resources), bundle)

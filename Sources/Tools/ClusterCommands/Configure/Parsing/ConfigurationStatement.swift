@@ -70,7 +70,7 @@ package func parseStatement(_ words: [String]) throws(CommandFailure) -> Configu
     case "xml": return try parseXMLStatement(&reader)
     default:
         throw .usage(
-            "\"\(keyword)\" is no configuration keyword",
+            "unknown configuration keyword \"\(keyword)\"",
             advice: suggestion(for: keyword, among: statementKeywords)
                 ?? "Expected one of: " + statementKeywords.joined(separator: ", "))
     }
@@ -79,10 +79,10 @@ package func parseStatement(_ words: [String]) throws(CommandFailure) -> Configu
 extension WordReader {
     /// Takes the id of an object: a letter or `_` first, then letters, digits, `_`, `-`, `.`; as XML wants ids.
     mutating func takeIdentifier(_ what: String) throws(CommandFailure) -> String {
-        guard let word = next else { throw failure("something is missing at the end", expected: what) }
+        guard let word = next else { throw failure("unexpected end of line", expected: what) }
         guard isIdentifier(word) else {
             throw failure(
-                "\"\(word)\" cannot be an id", expected: "a letter or _, then letters, digits, _, - or .")
+                "\"\(word)\" is not a valid ID", expected: "a letter or _ followed by letters, digits, _, - or .")
         }
         _ = take()
         subject += " " + word
@@ -105,7 +105,7 @@ private func parseXMLStatement(_ reader: inout WordReader) throws(CommandFailure
         throw CommandFailure(.dataError, "xml: \(error)")
     }
     guard let kind = ConfigurationStatement.Kind(elementName: element.name) else {
-        throw .usage("xml: <\(element.name)> cannot stand alone in a configuration")
+        throw .usage("xml: <\(element.name)> is not a top-level configuration object")
     }
     return ConfigurationStatement(kind, element)
 }

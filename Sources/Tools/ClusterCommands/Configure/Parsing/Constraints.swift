@@ -8,7 +8,7 @@ internal import XMLTree
 /// RESOURCES is an id, `/pattern/`, or `{ id … }`.
 func parseLocation(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
     var element = XMLElement("rsc_location")
-    element["id"] = try reader.takeIdentifier("the id of the new constraint")
+    element["id"] = try reader.takeIdentifier("the ID of the new constraint")
     let resource = try reader.take("a resource, /pattern/ or { resource … }")
     if resource == "{" {
         var words: [String] = []
@@ -29,7 +29,7 @@ func parseLocation(_ reader: inout WordReader) throws(CommandFailure) -> Configu
     } else {
         while reader.next?.lowercased() == "rule" { element.children.append(try parseRule(&reader)) }
         guard element.child("rule") != nil else {
-            throw reader.failure("neither a score with a node nor a rule", expected: "\"100: n1\" or \"rule 100: …\"")
+            throw reader.failure("missing score or rule", expected: "\"100: n1\" or \"rule 100: …\"")
         }
     }
     try reader.requireEnd(expected: "the end of the line, or another rule")
@@ -46,9 +46,9 @@ private func takeLocationAttributes(_ reader: inout WordReader, into element: in
 /// Reads `colocation ID SCORE: A[:ROLE] B[:ROLE] … [node-attribute=NAME]`.
 func parseColocation(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
     var element = XMLElement("rsc_colocation")
-    element["id"] = try reader.takeIdentifier("the id of the new constraint")
+    element["id"] = try reader.takeIdentifier("the ID of the new constraint")
     guard let word = reader.next, word.hasSuffix(":"), word.utf8.count > 1 else {
-        throw reader.failure("no score", expected: "a score with a colon, such as \"inf:\"")
+        throw reader.failure("missing score", expected: "a score followed by a colon, such as \"inf:\"")
     }
     _ = reader.take()
     let (name, value) = scoreAttribute(String(word.dropLast()))
@@ -68,7 +68,7 @@ func parseColocation(_ reader: inout WordReader) throws(CommandFailure) -> Confi
 /// Mandatory (any other).
 func parseOrder(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
     var element = XMLElement("rsc_order")
-    element["id"] = try reader.takeIdentifier("the id of the new constraint")
+    element["id"] = try reader.takeIdentifier("the ID of the new constraint")
     // Tutorials write both "Mandatory:" and "Mandatory".
     let kinds = ["Optional", "Mandatory", "Serialize"]
     if let word = reader.next {
@@ -79,7 +79,7 @@ func parseOrder(_ reader: inout WordReader) throws(CommandFailure) -> Configurat
         } else if word.hasSuffix(":") {
             guard let score = canonicalScore(plain) else {
                 throw reader.failure(
-                    "unexpected kind", expected: "Mandatory:, Optional:, Serialize: or a score such as \"inf:\"")
+                    "invalid ordering kind", expected: "Mandatory:, Optional:, Serialize: or a score such as \"inf:\"")
             }
             _ = reader.take()
             element["kind"] = Int(score) == 0 ? "Optional" : "Mandatory"
@@ -89,7 +89,7 @@ func parseOrder(_ reader: inout WordReader) throws(CommandFailure) -> Configurat
     takeAttribute("symmetrical", from: &words, into: &element)
     if let text = element["symmetrical"] {
         guard let value = Bool(flagText: text) else {
-            throw reader.failure("symmetrical is \"\(text)\"", expected: "true or false")
+            throw reader.failure("invalid value \"\(text)\" for symmetrical", expected: "true or false")
         }
         element["symmetrical"] = value ? "true" : "false"
     }
@@ -105,10 +105,10 @@ func parseOrder(_ reader: inout WordReader) throws(CommandFailure) -> Configurat
 /// Reads `rsc_ticket ID TICKET: A[:ROLE] … [loss-policy=POLICY]`.
 func parseTicket(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
     var element = XMLElement("rsc_ticket")
-    element["id"] = try reader.takeIdentifier("the id of the new constraint")
-    let ticket = try reader.take("a ticket with a colon")
+    element["id"] = try reader.takeIdentifier("the ID of the new constraint")
+    let ticket = try reader.take("a ticket name followed by a colon")
     guard ticket.hasSuffix(":"), ticket.utf8.count > 1 else {
-        throw CommandFailure(.usage, "\(reader.subject): \"\(ticket)\" has no colon, expected a ticket with a colon")
+        throw CommandFailure(.usage, "\(reader.subject): missing colon after the ticket name \"\(ticket)\"")
     }
     element["ticket"] = String(ticket.dropLast())
     var words = reader.takeRest()

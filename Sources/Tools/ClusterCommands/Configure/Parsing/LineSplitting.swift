@@ -97,7 +97,7 @@ private struct LineSplitter {
     }
 
     mutating func finish() throws(CommandFailure) -> [(line: Int, words: [String], comments: [String])] {
-        if let quote { throw CommandFailure(.dataError, "line \(startLine): a \(quote) quote is not closed") }
+        if let quote { throw CommandFailure(.dataError, "line \(startLine): unterminated \(quote) quote") }
         endLine()
         return lines
     }

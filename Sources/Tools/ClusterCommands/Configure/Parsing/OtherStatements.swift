@@ -21,7 +21,7 @@ func parseOptions(
         if pair["value"] == "" {
             throw CommandFailure(
                 .usage, "\(reader.subject): the value of \(pair["name"] ?? "") is empty",
-                advice: "To remove an option: configure \(reader.subject) --delete NAME")
+                advice: "To remove an option, use: configure \(reader.subject) --delete NAME")
         }
         set.children.append(pair)
     }
@@ -43,7 +43,8 @@ func parseNode(_ reader: inout WordReader) throws(CommandFailure) -> Configurati
     reader.subject += " " + (name.first ?? "")
     if name.count > 1 {
         guard ["normal", "member", "ping", "remote"].contains(name[1]) else {
-            throw CommandFailure(.usage, "\(reader.subject): type \"\(name[1])\", expected member or remote")
+            throw CommandFailure(
+                .usage, "\(reader.subject): invalid node type \"\(name[1])\", expected member or remote")
         }
         element["type"] = name[1]
     }
@@ -57,15 +58,15 @@ func parseNode(_ reader: inout WordReader) throws(CommandFailure) -> Configurati
 
 /// Reads `tag ID[:] OBJECT …`.
 func parseTag(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
-    var word = try reader.take("the id of the new tag")
+    var word = try reader.take("the ID of the new tag")
     if word.hasSuffix(":") { word.removeLast() }
     guard isIdentifier(word) else {
         throw CommandFailure(
-            .usage, "tag: \"\(word)\" cannot be an id, expected a letter, then letters, digits, _, - or .")
+            .usage, "tag: \"\(word)\" is not a valid ID, expected a letter followed by letters, digits, _, - or .")
     }
     reader.subject += " " + word
     let objects = reader.takeRest()
-    if objects.isEmpty { throw reader.failure("a tag without objects", expected: "the ids of what it stands for") }
+    if objects.isEmpty { throw reader.failure("the tag is empty", expected: "one or more object IDs") }
     return ConfigurationStatement(
         .object(.tags), XMLElement("tag", ["id": word], children: objects.map { XMLElement("obj_ref", ["id": $0]) }))
 }

@@ -36,7 +36,7 @@ func setResource(
     } else {
         throw CommandFailure(
             .usage,
-            "\(reader.subject): \"\(suffix)\" in \"\(word)\" is no \(qualifier.rawValue), expected \(qualifier.expected)"
+            "\(reader.subject): invalid \(qualifier.rawValue) \"\(suffix)\" in \"\(word)\", expected \(qualifier.expected)"
         )
     }
 }
@@ -44,7 +44,7 @@ func setResource(
 private func splitQualified(_ word: String, _ reader: WordReader) throws(CommandFailure) -> (String, String?) {
     let parts = word.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
     guard parts.count <= 2, parts.allSatisfy({ !$0.isEmpty }), splitPair(word) == nil else {
-        throw CommandFailure(.usage, "\(reader.subject): \"\(word)\" is no resource, expected ID or ID:QUALIFIER")
+        throw CommandFailure(.usage, "\(reader.subject): invalid resource \"\(word)\", expected ID or ID:QUALIFIER")
     }
     return (parts[0], parts.count > 1 ? parts[1] : nil)
 }
@@ -62,12 +62,12 @@ func parseResourceSets(
     for word in words.flatMap(separateBrackets) where word != "_rsc_set_" {
         switch word {
         case "(", "[":
-            guard current.bracket == nil else { throw setFailure(reader, "resource sets are nested") }
+            guard current.bracket == nil else { throw setFailure(reader, "resource sets cannot be nested") }
             current.finish(into: &sets, qualifier)
             current = OpenSet(bracket: word)
         case ")", "]":
             guard current.bracket == (word == ")" ? "(" : "[") else {
-                throw setFailure(reader, "\"\(word)\" closes no bracket")
+                throw setFailure(reader, "\"\(word)\" has no matching opening bracket")
             }
             guard !current.resources.isEmpty else { throw setFailure(reader, "a resource set is empty") }
             current.finish(into: &sets, qualifier)
@@ -81,7 +81,7 @@ func parseResourceSets(
                     guard let value = qualifier.canonical(text) else {
                         throw setFailure(
                             reader,
-                            "\"\(text)\" in \"\(word)\" is no \(qualifier.rawValue), expected \(qualifier.expected)")
+                            "invalid \(qualifier.rawValue) \"\(text)\" in \"\(word)\", expected \(qualifier.expected)")
                     }
                     return value
                 }
@@ -94,12 +94,12 @@ func parseResourceSets(
             }
         }
     }
-    guard current.bracket == nil else { throw setFailure(reader, "a bracket is not closed") }
+    guard current.bracket == nil else { throw setFailure(reader, "missing closing bracket") }
     current.finish(into: &sets, qualifier)
     // A relation has two sides; only text that was made from XML may say otherwise.
     let count = sets.reduce(0) { $0 + $1.children.count }
     guard count >= minimum || (count == 1 && words.contains("_rsc_set_")) else {
-        throw setFailure(reader, "resources are missing, expected two resources, or sets such as ( a b ) c")
+        throw setFailure(reader, "too few resources, expected two resources or resource sets such as ( a b ) c")
     }
     return sets
 }
@@ -136,14 +136,14 @@ private struct OpenSet {
 
     mutating func take(_ pair: (name: String, value: String), _ reader: WordReader) throws(CommandFailure) {
         guard let value = Bool(flagText: pair.value) else {
-            throw setFailure(reader, "\(pair.name) is \"\(pair.value)\", expected true or false")
+            throw setFailure(reader, "invalid value \"\(pair.value)\" for \(pair.name), expected true or false")
         }
         switch pair.name {
         case "sequential": sequential = value
         case "require-all": requiresAll = value
         default:
             throw setFailure(
-                reader, "\"\(pair.name)\" is unknown in a resource set, expected sequential or require-all")
+                reader, "unknown resource set option \"\(pair.name)\", expected sequential or require-all")
         }
     }
 

@@ -5,7 +5,7 @@ internal import XMLTree
 /// Reads `primitive ID {[CLASS:[PROVIDER:]]TYPE | @TEMPLATE} [description=TEXT] [params …] [meta …] [utilization …] [op …]`.
 func parsePrimitive(_ reader: inout WordReader, isTemplate: Bool) throws(CommandFailure) -> ConfigurationStatement {
     var element = XMLElement(isTemplate ? "template" : "primitive")
-    element["id"] = try reader.takeIdentifier("the id of the new resource")
+    element["id"] = try reader.takeIdentifier("the ID of the new resource")
     var unresolved: String?
     let agent = try reader.take("an agent, such as ocf:heartbeat:IPaddr2, IPaddr2 or systemd:nginx")
     if agent.hasPrefix("@"), agent.utf8.count > 1, !isTemplate {
@@ -32,7 +32,7 @@ private func setAgent(
     let parts = text.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false).map(String.init)
     let expected = "CLASS:PROVIDER:TYPE (ocf), CLASS:TYPE (systemd, lsb, stonith, …) or TYPE"
     guard parts.allSatisfy({ !$0.isEmpty && !$0.contains("=") }) else {
-        throw CommandFailure(.usage, "\(reader.subject): \"\(text)\" is no agent, expected \(expected)")
+        throw CommandFailure(.usage, "\(reader.subject): invalid agent \"\(text)\", expected \(expected)")
     }
     if parts.count == 1 || (parts.count == 2 && parts[0] == "ocf") { return text }
     // Instances of systemd templates have colons nowhere, but everything after the class is the unit's name.
@@ -40,7 +40,7 @@ private func setAgent(
     guard agentClasses.contains(parts[0]) else {
         throw CommandFailure(
             .usage,
-            "\(reader.subject): \"\(parts[0])\" is no class of agents, expected \(list(agentClasses, last: "or"))",
+            "\(reader.subject): unknown agent class \"\(parts[0])\", expected \(list(agentClasses, last: "or"))",
             advice: suggestion(for: parts[0], among: agentClasses))
     }
     element["class"] = parts[0]
@@ -52,14 +52,14 @@ private func setAgent(
 /// Reads `group ID MEMBER … [description=TEXT] [params …] [meta …]`.
 func parseGroup(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
     var element = XMLElement("group")
-    element["id"] = try reader.takeIdentifier("the id of the new group")
+    element["id"] = try reader.takeIdentifier("the ID of the new group")
     var members: [String] = []
     while let word = reader.next, !word.contains("="), word.lowercased() != "params", word.lowercased() != "meta" {
-        if members.contains(word) { throw reader.failure("the member is named twice") }
+        if members.contains(word) { throw reader.failure("duplicate group member") }
         _ = reader.take()
         members.append(word)
     }
-    if members.isEmpty { throw reader.failure("a group has no member", expected: "the ids of its resources") }
+    if members.isEmpty { throw reader.failure("the group has no members", expected: "one or more resource IDs") }
     if let description = reader.take(attribute: "description") { element["description"] = description.value }
     try parseParts(
         &reader, into: &element, parts: ["params": "instance_attributes", "meta": "meta_attributes"],
@@ -72,8 +72,8 @@ func parseGroup(_ reader: inout WordReader) throws(CommandFailure) -> Configurat
 /// Reads `clone ID RESOURCE [description=TEXT] [params …] [meta …]`, and the same for `ms`.
 func parseClone(_ reader: inout WordReader, elementName: String) throws(CommandFailure) -> ConfigurationStatement {
     var element = XMLElement(elementName)
-    element["id"] = try reader.takeIdentifier("the id of the new clone")
-    let member = try reader.take("the id of the resource to clone")
+    element["id"] = try reader.takeIdentifier("the ID of the new clone")
+    let member = try reader.take("the ID of the resource to clone")
     if let description = reader.take(attribute: "description") { element["description"] = description.value }
     try parseParts(
         &reader, into: &element, parts: ["params": "instance_attributes", "meta": "meta_attributes"],
@@ -90,12 +90,12 @@ func parseMonitor(_ reader: inout WordReader) throws(CommandFailure) -> Configur
     guard let resource = target.first, let interval = times.first else {
         throw CommandFailure(.usage, "monitor: expected RESOURCE[:ROLE] INTERVAL[:TIMEOUT]")
     }
-    try reader.requireEnd(expected: "nothing more")
+    try reader.requireEnd(expected: "the end of the line")
     var operation = XMLElement("op", ["name": "monitor"])
     if target.count > 1 {
         guard let role = canonicalRole(target[1]) else {
             throw CommandFailure(
-                .usage, "monitor \(resource): \"\(target[1])\" is no role, expected \(list(roleNames, last: "or"))")
+                .usage, "monitor \(resource): invalid role \"\(target[1])\", expected \(list(roleNames, last: "or"))")
         }
         operation["role"] = role
     }

@@ -18,13 +18,13 @@ func parseRule(_ reader: inout WordReader) throws(CommandFailure) -> XMLElement 
     if reader.isAtEnd {
         throw reader.failure(
             "the rule has no expression", expected: "one such as \"#uname eq n1\" or \"defined NAME\"",
-            advice: "On a command line the shell takes # for the beginning of a comment: write '#uname'.")
+            advice: "The shell treats # as the start of a comment, so quote it: '#uname'.")
     }
     rule.children.append(try parseExpression(&reader))
     var operation: String?
     while let word = reader.next?.lowercased(), word == "and" || word == "or" {
         if let operation, operation != word {
-            throw reader.failure("\"and\" and \"or\" are mixed in one rule", advice: "Write two rules instead.")
+            throw reader.failure("cannot mix \"and\" and \"or\" in one rule", advice: "Write two rules instead.")
         }
         operation = word
         _ = reader.take()
@@ -46,7 +46,7 @@ private func parseExpression(_ reader: inout WordReader) throws(CommandFailure) 
     }
     let attribute = try reader.take("an expression such as \"#uname eq n1\" or \"defined NAME\"")
     let expected = "a comparison: lt, gt, lte, gte, eq or ne, such as \"eq\" or \"number:lt\""
-    guard let word = reader.next else { throw reader.failure("something is missing at the end", expected: expected) }
+    guard let word = reader.next else { throw reader.failure("unexpected end of line", expected: expected) }
     let parts = word.lowercased().split(separator: ":", maxSplits: 1).map(String.init)
     guard let comparison = parts.last, comparisons.contains(comparison),
         parts.count == 1 || valueTypes.contains(parts[0])
@@ -94,7 +94,7 @@ private func parseDateExpression(_ reader: inout WordReader) throws(CommandFailu
         if !duration.attributes.isEmpty { expression.children.append(duration) }
         guard expression["start"] != nil || expression["end"] != nil else {
             throw reader.failure(
-                "a date range without bounds", expected: "start=TIME, end=TIME, or start and a duration")
+                "the date range has no start or end", expected: "start=TIME, end=TIME, or start and a duration")
         }
     case "spec", "date_spec":
         expression["operation"] = "date_spec"
@@ -104,11 +104,11 @@ private func parseDateExpression(_ reader: inout WordReader) throws(CommandFailu
             specification[pair.name] = pair.value
         }
         guard !specification.attributes.isEmpty else {
-            throw reader.failure("a date specification without parts", expected: "hours=9-16, weekdays=1-5, …")
+            throw reader.failure("empty date specification", expected: "hours=9-16, weekdays=1-5, …")
         }
         expression.children.append(specification)
     default:
-        throw CommandFailure(.usage, "\(reader.subject): after date comes \"\(word)\", expected \(expected)")
+        throw CommandFailure(.usage, "\(reader.subject): unexpected \"\(word)\" after date, expected \(expected)")
     }
     return expression
 }

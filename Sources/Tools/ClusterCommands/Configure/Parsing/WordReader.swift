@@ -31,7 +31,7 @@ struct WordReader {
 
     /// Takes the next word, or fails saying what is missing.
     mutating func take(_ expected: String) throws(CommandFailure) -> String {
-        guard let word = take() else { throw failure("something is missing at the end", expected: expected) }
+        guard let word = take() else { throw failure("unexpected end of line", expected: expected) }
         return word
     }
 
