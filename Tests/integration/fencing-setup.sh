@@ -74,7 +74,7 @@ says() {
 on n1 configure primitive d ocf:lockstep:Dummy 2>/dev/null
 says "Resources cannot be started or stopped because no fence device is configured" on n1 status
 says "missing parameters for fence_board: n2:ip" on n1 fencing setup fence_board username=admin password=x n1:ip=10.0.9.1
-says "could not query the fence device of n2: Unable to connect/login to fencing device" \
+says "could not query the fence device of n1: Unable to connect/login to fencing device" \
     on n1 fencing setup fence_board password=x n1:ip=10.0.9.1 n2:ip=10.0.9.2
 on n1 configure show | grep -q fence- && fail "a device that does not answer was written"
 on n1 fencing setup fence_board username=admin password=- n1:ip=10.0.9.1 n2:ip=10.0.9.2 <<<swordfish 2>"$scratch/said" ||

@@ -52,7 +52,7 @@ import ToolReports
     @Test func nothingIsWrittenThatDoesNotWork() throws {
         let cluster = try TestCluster()
         let missing = try run("fencing setup fence_test username=admin n1:ip=10.0.9.1", on: cluster)
-        #expect(missing.errors.contains("fence_test needs n2:ip"))
+        #expect(missing.errors.contains("missing parameters for fence_test: n2:ip"))
         let broken = try run("fencing setup fence_test n1:ip=10.0.9.1 n2:ip=nowhere", on: cluster)
         #expect(broken.errors.contains("could not query the fence device of n2: Connection refused"))
         #expect(broken.errors.contains("To try again, run: crm fencing setup fence_test n1:ip=10.0.9.1 n2:ip=nowhere"))

@@ -64,7 +64,7 @@ import XMLTree
         activity.clockDifferences = ["n2": 90, "n3": 90]
         #expect(
             try attention(["property stonith-enabled=false"], activity).contains(
-                "differ: n1 is 90 s behind the others."))
+                "differ: n1 is 90 s behind the other nodes."))
         // One has said nothing yet: who is wrong is not known.
         activity.clockDifferences = ["n2": 90]
         #expect(try attention(["property stonith-enabled=false"], activity).contains("differ: n2 is 90 s ahead of n1."))
@@ -156,7 +156,7 @@ import XMLTree
     @Test func helpBreaksBetweenWords() throws {
         let text = try run("resource move --help", on: TestCluster(), isTerminal: true).output
         #expect(text.split(separator: "\n").allSatisfy { $0.count <= 80 })
-        #expect(text.contains("that forbids the\npresent node. It stays until \"resource clear RESOURCE\""))
+        #expect(text.contains("the constraint bans\nthe resource from its current node. The constraint remains"))
         #expect(text.contains("\n  crm resource move web n2 --wait\n"))
     }
 
