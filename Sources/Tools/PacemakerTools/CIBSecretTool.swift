@@ -19,9 +19,9 @@ let cibsecretProgram = Command(
         "sync",
     ],
     details: """
-        The CIB says lrm:// for such a parameter. All members get a changed value at once, and nodes that come later get it then. With
-        -C the CIB is neither read nor changed. Without VALUE it is asked for, or read from standard input. Only a secret is deleted: a
-        parameter that the CIB has in plain text stays.
+        The value is stored in a file on each node, and the CIB contains lrm:// instead. Changes reach online nodes
+        immediately, and other nodes when they join. With -C, the CIB is neither read nor changed. If VALUE is omitted,
+        it is prompted for or read from standard input. "delete" removes only secrets, never plain-text parameters.
         """,
     options: [CommandOption("version", "$", "Show the version")],
     words: [

@@ -21,7 +21,7 @@ let optionDocumentPrograms: [Command] = daemonOptions.map { daemon in
         }
         guard arguments.word(0) == "metadata" else {
             throw CommandFailure.usage(
-                "lockstepd does the work of this daemon; only \"metadata\" and \"version\" are answered here")
+                "lockstepd replaces this daemon; only \"metadata\" and \"version\" are supported")
         }
         session.console.write("<?xml version=\"1.0\"?>\n" + daemon.document.formatted())
     }

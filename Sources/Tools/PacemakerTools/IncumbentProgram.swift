@@ -97,7 +97,7 @@ private func readArguments(
         if name == "output-as" {
             throw CommandFailure(.failure, "Error creating output format \(value): Unknown output format")
         }
-        throw .usage("--\(name) is \"\(value)\", expected \(list(choices, last: "or"))")
+        throw .usage("invalid value \"\(value)\" for --\(name), expected \(list(choices, last: "or"))")
     }
     arguments.words = found.words
     return (arguments, found.helpTopic)

@@ -41,7 +41,7 @@ extension Session {
     package func doubleStarts(_ units: [String]) -> [String] {
         guard !units.isEmpty, hasServiceManager(self), place == .cluster else { return [] }
         return units.filter(startsWithMachine).map {
-            "systemd starts \($0) with this machine, and so does the cluster. On every node: systemctl disable \($0)"
+            "\($0) is started both by systemd at boot and by the cluster. On every node, run: systemctl disable \($0)"
         }
     }
 
@@ -57,10 +57,10 @@ extension Session {
         let found = units.filter(startsWithMachine)
         for unit in found {
             guard runShellLine("systemctl disable --quiet \(endsThem ? "--now " : "")\"$1\" 2>/dev/null", unit) else {
-                console.warning("\(unit) still starts with this machine; to end that: systemctl disable --now \(unit)")
+                console.warning("\(unit) still starts at boot. To disable it, run: systemctl disable --now \(unit)")
                 continue
             }
-            console.note("\(unit) does not start with this machine any more: the cluster starts it")
+            console.note("disabled \(unit) in systemd because the cluster now starts it")
         }
         return found
     }

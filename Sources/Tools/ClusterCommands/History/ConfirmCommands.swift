@@ -7,21 +7,21 @@ internal import Glibc
 internal import ToolReports
 
 let confirmCommand = Command(
-    "confirm", "Keep what was changed with --confirm-within",
+    "confirm", "Confirm changes made with --confirm-within",
     details: """
           configure property no-quorum-policy=freeze --confirm-within 5m
           history confirm
-        Without the second line the first is taken back after five minutes, also when your connection is gone.
+        Without the second command, the change is rolled back after five minutes, even if you are disconnected.
         """
 ) { session, _ in
     let count = Trials(root: session.root).confirmAll()
-    guard count > 0 else { throw CommandFailure.noSuchObject("no change waits for a confirmation on this node") }
-    session.console.note(count == 1 ? "the change stays" : "\(count) changes stay")
+    guard count > 0 else { throw CommandFailure.noSuchObject("no change is waiting for confirmation on this node") }
+    session.console.note(count == 1 ? "confirmed the change" : "confirmed \(count) changes")
 }
 
 /// What the waiting process does.
 package let takeBackCommand = Command(
-    Trials.revertCommandName, "Take a change back after some seconds", usage: ["ADMIN-EPOCH EPOCH SECONDS"]
+    Trials.revertCommandName, "Roll a change back after a delay", usage: ["ADMIN-EPOCH EPOCH SECONDS"]
 ) {
     session, arguments in
     let numbers = arguments.words.compactMap { UInt32($0) }
@@ -39,13 +39,13 @@ package let takeBackCommand = Command(
         do throws(CommandFailure) {
             let changes = try ConfigurationChange.all(root: session.root)
             guard let change = changes.last(where: { $0.new.version.sameConfiguration(as: version) }) else {
-                throw CommandFailure(.noSuchObject, "this node does not know the change any more")
+                throw CommandFailure(.noSuchObject, "the change is no longer in this node's history")
             }
             try takeBack(change, session)
-            return logToSystem("the change of the configuration to \(version) was taken back: nobody confirmed it")
+            return logToSystem("rolled back configuration change \(version) because it was not confirmed in time")
         } catch {
             guard attempt < 60, trials.isOpen(version) else {
-                return logToSystem("the change to \(version) could not be taken back: \(error.message)")
+                return logToSystem("could not roll back configuration change \(version): \(error.message)")
             }
             session.facilities.pause(.seconds(2))
         }

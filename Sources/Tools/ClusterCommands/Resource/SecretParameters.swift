@@ -14,7 +14,7 @@ package func workOnSecret(_ words: [String], usesCIB: Bool = true, _ session: Se
         throw CommandFailure.usage(
             "expected set, get, check, stash, unstash or delete with RESOURCE PARAMETER, or sync")
     }
-    if verb != "get", verb != "check" { try session.refuseTrial(of: "the change of a secret") }
+    if verb != "get", verb != "check" { try session.refuseTrial(of: "changes to secrets") }
     let parameter = SecretParameter(session: session, resource: words[1], name: words[2], usesCIB: usesCIB)
     switch verb {
     case "set": try parameter.set(words.count == 4 ? words[3] : session.console.readSecret(prompt: "Secret: ") ?? "")
@@ -23,7 +23,7 @@ package func workOnSecret(_ words: [String], usesCIB: Bool = true, _ session: Se
     case "stash": try parameter.stash()
     case "unstash": try parameter.unstash()
     case "delete": try parameter.delete()
-    default: throw CommandFailure.usage("\"\(verb)\" is no command of cibsecret")
+    default: throw CommandFailure.usage("unknown secret command \"\(verb)\"")
     }
 }
 
@@ -68,7 +68,8 @@ private struct SecretParameter {
     private func localValue() throws(CommandFailure) -> String {
         if let kept { return kept }
         throw CommandFailure(
-            .osFile, "this node has no secret for \(name) of \(resource), or one that does not fit its MD5 digest")
+            .osFile,
+            "the secret for parameter \(name) of \(resource) is missing on this node or does not match its MD5 digest")
     }
 
     func set(_ value: String) throws(CommandFailure) {
@@ -76,8 +77,8 @@ private struct SecretParameter {
             let program = session.commandLine.isEmpty ? "\(session.programName) resource secret" : "cibsecret"
             let words = session.commandLine.isEmpty ? "\(resource) stash" : "stash \(resource)"
             throw CommandFailure(
-                .configuration, "the CIB has another value for \(name) of \(resource), in plain text",
-                advice: "This makes that one the secret, which can then be set anew: \(program) \(words) \(name)")
+                .configuration, "parameter \(name) of \(resource) already has a different plain-text value in the CIB",
+                advice: "Convert it to a secret before setting a new value. Run: \(program) \(words) \(name)")
         }
         guard !value.isEmpty else { throw .usage("a secret cannot be empty") }
         try session.connection().perform(.setSecret(resource: resource, parameter: name, value: value))
@@ -90,7 +91,7 @@ private struct SecretParameter {
             throw .noSuchObject("nothing to stash for parameter \(name) of \(resource)")
         }
         guard present != Secret.placeholder else {
-            throw CommandFailure(.exists, "parameter \(name) of \(resource) is a secret already")
+            throw CommandFailure(.exists, "parameter \(name) of \(resource) is already a secret")
         }
         try set(present)
         session.console.warning(
@@ -116,6 +117,6 @@ private struct SecretParameter {
     }
 
     private func requireCIB(_ verb: String) throws(CommandFailure) {
-        if !usesCIB { throw .usage("\(verb) moves a value in the CIB, which -C forbids") }
+        if !usesCIB { throw .usage("\(verb) changes the CIB, so it cannot be used with -C") }
     }
 }

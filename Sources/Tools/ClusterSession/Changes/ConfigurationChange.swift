@@ -31,8 +31,8 @@ package struct ConfigurationChange {
         }
         guard last != nil else {
             throw CommandFailure(
-                .noInput, "\(folder): no copy of the configuration can be read there",
-                advice: "Only root may read them.")
+                .noInput, "cannot read any saved CIB version in \(folder)",
+                advice: "Only root can read them.")
         }
         return changes
     }

@@ -24,7 +24,7 @@ package struct Trials {
         try makeFolder(folder)
         guard access(folder, W_OK) == 0 else {
             throw CommandFailure(
-                .insufficientPrivileges, "--confirm-within is for root alone: nothing was changed")
+                .insufficientPrivileges, "--confirm-within requires root privileges; nothing was changed")
         }
         _ = try ConfigurationChange.all(root: root)
     }
@@ -69,20 +69,20 @@ extension Session {
             ["lockstep"] + place + [Trials.revertCommandName, "\(version.adminEpoch)", "\(version.epoch)", "\(limit)"]
         _ = try BackgroundProcess.start(words)
         console.note(
-            "this change takes itself back at \(TimeText.local.local(end)), unless you type: \(programName) history confirm"
+            "this change will be rolled back at \(TimeText.local.local(end)) unless you run: \(programName) history confirm"
         )
     }
 
     /// Refuses `--confirm-within` before something is changed beside the configuration, where nothing takes it back.
     package func refuseTrial(of what: String) throws(CommandFailure) {
         guard options.trialLimit != nil else { return }
-        throw .usage("--confirm-within cannot take back \(what): nothing was changed")
+        throw .usage("--confirm-within cannot roll back \(what); nothing was changed")
     }
 
     /// That a change is on trial on this node; `nil` when none is.
     package var trialReminder: String? {
         Trials(root: root).nextEnd.map { end in
-            "A change of the configuration takes itself back at \(TimeText.local.local(end)), unless you type here: "
+            "A configuration change will be rolled back at \(TimeText.local.local(end)) unless you run on this node: "
                 + "\(programName) history confirm"
         }
     }

@@ -37,5 +37,5 @@ package func report(_ session: Session, _ body: () throws -> Void) -> Int32 {
 /// Asks on a terminal, unless forced; elsewhere goes on.
 package func confirm(_ session: Session, _ warning: String) throws {
     guard session.console.isTerminal, !session.options.forces else { return }
-    guard session.console.confirms(warning + " Go on?") else { throw CommandFailure(.failure, "nothing was done") }
+    guard session.console.confirms(warning + " Continue?") else { throw CommandFailure(.failure, "nothing was done") }
 }

@@ -3,15 +3,15 @@ package import ToolReports
 
 /// The options of programs whose answers have forms.
 package let formOptions = [
-    CommandOption("output-as", value: "FORMAT", choices: ["text", "xml", "none"], "text or xml"),
+    CommandOption("output-as", value: "FORMAT", choices: ["text", "xml", "none"], "Output format: text, xml or none"),
     CommandOption("output-to", value: "FILE", "Write to a file; \"-\" is standard output"),
-    CommandOption("text-fancy", "Lists with titles, with --output-as=text"),
+    CommandOption("text-fancy", "With --output-as=text: add list titles"),
 ]
 
 /// Of those that also write pages for browsers.
 package let pageOptions = [
-    CommandOption("html-title", value: "TITLE", "With --output-as=html: the page's title"),
-    CommandOption("html-stylesheet", value: "URI", "With --output-as=html: the address of the page's stylesheet"),
+    CommandOption("html-title", value: "TITLE", "With --output-as=html: the page title"),
+    CommandOption("html-stylesheet", value: "URI", "With --output-as=html: the stylesheet URI"),
 ]
 
 extension Session {
@@ -44,6 +44,7 @@ extension Session {
 
 /// Options that all of them have.
 package let commonIncumbentOptions = [
-    CommandOption("quiet", "Q", "Say less"), CommandOption("verbose", "V", "Accepted, has no effect"),
+    CommandOption("quiet", "Q", "Print less output"),
+    CommandOption("verbose", "V", "Ignored (accepted for compatibility)"),
     CommandOption("version", "$", "Show the version"),
 ]

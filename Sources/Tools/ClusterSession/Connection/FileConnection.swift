@@ -72,12 +72,13 @@ package final class FileConnection: ClusterConnection {
     package func perform(_ request: ClientRequest) throws(CommandFailure) {
         switch request {
         case .setAttribute(let change): try setAttribute(change)
-        case .cleanup: throw notRunning("a resource cleanup")
-        case .refresh: throw notRunning("a resource refresh")
-        case .fence, .checkDevice, .registerFencing, .confirmFenced: throw notRunning("fencing")
+        case .cleanup: throw notRunning("resource cleanup")
+        case .refresh: throw notRunning("resource refresh")
+        case .fence, .checkDevice, .registerFencing: throw notRunning("fencing")
+        case .confirmFenced: throw notRunning("confirming that a node is down")
         case .forgetFencing: throw notRunning("clearing the fencing history")
-        case .setSecret, .shareSecrets: throw notRunning("storing a secret")
-        case .shutDown: throw notRunning("a shutdown")
+        case .setSecret, .shareSecrets: throw notRunning("managing secrets")
+        case .shutDown: throw notRunning("stopping a node")
         default: throw notRunning("this command")
         }
     }
@@ -85,7 +86,7 @@ package final class FileConnection: ClusterConnection {
     private func setAttribute(_ attribute: NodeAttributeChange) throws(CommandFailure) {
         // A CIB stores neither private attributes nor dampening.
         if attribute.isPrivate || [.delay, .refresh].contains(attribute.part) { return }
-        if attribute.isUtilization { throw notRunning("transient utilization") }
+        if attribute.isUtilization { throw notRunning("setting transient utilization") }
         let node = attribute.node
         let state = try query(xpath: "/cib/status/node_state").first {
             NodeName(node).matches($0["uname"]) || $0.id == node
@@ -104,7 +105,9 @@ package final class FileConnection: ClusterConnection {
             ], expecting: nil)
     }
 
-    package func followEvents(_ receive: (String) -> Bool) throws(CommandFailure) { throw notRunning("a timeline") }
+    package func followEvents(_ receive: (String) -> Bool) throws(CommandFailure) {
+        throw notRunning("following events")
+    }
 
     private func notRunning(_ what: String) -> CommandFailure { .notRunning(what, path) }
 }
@@ -113,8 +116,8 @@ extension CommandFailure {
     /// What only a cluster that runs can do was asked of a file.
     fileprivate static func notRunning(_ what: String, _ path: String) -> CommandFailure {
         CommandFailure(
-            .unavailable, "\(what) needs a running cluster, and this is the file \(path)",
-            advice: "Leave out --file, or unset CIB_file and CIB_shadow, to talk to the cluster.")
+            .unavailable, "\(what) requires a running cluster, but the CIB file \(path) is in use",
+            advice: "To use the live cluster, omit --file and unset CIB_file and CIB_shadow.")
     }
 }
 

@@ -41,7 +41,7 @@ package final class LiveConnection: ClusterConnection {
 
     private func elements(in text: [UInt8]) throws(CommandFailure) -> [XMLElement] {
         do { return try XMLElement(parsing: text).children } catch {
-            throw CommandFailure(.protocolError, "the answer to a query cannot be read: \(error)")
+            throw CommandFailure(.protocolError, "cannot parse the daemon's reply to a query: \(error)")
         }
     }
 
@@ -54,7 +54,8 @@ package final class LiveConnection: ClusterConnection {
         }
         if !isLasting, diskFailures.isEmpty {
             warn(
-                "the change is in effect, but not for certain: nodes that are missing are not known to be off, and it is lost if the cluster goes on from their CIB"
+                "the change is in effect but may be lost: some nodes are unreachable and not confirmed down, "
+                    + "and the cluster could later continue from their CIB"
             )
         }
         return version

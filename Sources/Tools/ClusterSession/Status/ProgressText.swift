@@ -18,7 +18,7 @@ extension NodeStatus {
         case _ where phase == .joining: return "\(node) is joining the cluster"
         case _ where phase == .leaving: return "\(node) is leaving the cluster" + (doing.isEmpty ? "" : ", " + doing)
         case .idle: return pendingActions.isEmpty ? "settled" : doing
-        case .computing: return "deciding what to do" + (doing.isEmpty ? "" : ", " + doing)
+        case .computing: return "calculating the next transition" + (doing.isEmpty ? "" : ", " + doing)
         case .transition(_, let completed, let actions):
             return "\(completed) of \(actions) actions done" + (doing.isEmpty ? "" : ", " + doing)
         }
@@ -29,7 +29,7 @@ extension NodeStatus {
         var groups: [(verb: String, node: String, resources: [String])] = []
         for action in pendingActions {
             let name = OperationName(action.operation)
-            let verb = name.map { Self.verbs[$0.task] ?? "doing \($0.task) of" } ?? "doing"
+            let verb = name.map { Self.verbs[$0.task] ?? "running \($0.task) for" } ?? "running"
             let resource = name?.resource ?? action.operation
             if let index = groups.firstIndex(where: { $0.verb == verb && $0.node == action.node }) {
                 groups[index].resources.append(resource)
@@ -47,7 +47,7 @@ extension NodeStatus {
 
     private static let verbs = [
         "start": "starting", "stop": "stopping", "promote": "promoting", "demote": "demoting", "monitor": "checking",
-        "reload": "reloading", "reload-agent": "reloading", "migrate_to": "sending off", "migrate_from": "receiving",
+        "reload": "reloading", "reload-agent": "reloading", "migrate_to": "migrating", "migrate_from": "receiving",
     ]
 }
 
@@ -61,10 +61,10 @@ extension FencingProgress {
         let text =
             switch state {
             case .calling(let device, let node):
-                "\(target) is being \(what) with \(device) by \(node), \(time.components.seconds) s"
+                "\(target) is being \(what) with \(device) by \(node), for \(time.components.seconds) s so far"
             case .waiting(let wait): "\(target) could not be \(what); next attempt in \(wait.components.seconds + 1) s"
             }
         guard failures > 0 else { return text }
-        return text + " (\(failures) failed\(lastFailure.map { ": \($0)" } ?? ""))"
+        return text + " (\(failures) failed attempt\(failures == 1 ? "" : "s")\(lastFailure.map { ": \($0)" } ?? ""))"
     }
 }
