@@ -70,11 +70,13 @@ let package = Package(
                 library("LibraryLoading"),
                 library("LineEditing", ["LibraryLoading"]),
                 library("PasswordChecking", ["LibraryLoading"]),
-                library("EventLoop", ["CLinux", "ClusterTypes"]),
+                library("SystemAccess", ["CLinux"]),
+                tests("SystemAccess"),
+                library("EventLoop", ["CLinux", "ClusterTypes", "SystemAccess"]),
                 tests("EventLoop"),
                 library("NetworkAddresses", ["CLinux"]),
                 library("TLSSessions", ["EventLoop", "LibraryLoading"]),
-                library("LocalIPC", ["CLinux", "ClusterTypes", "EventLoop"]),
+                library("LocalIPC", ["CLinux", "ClusterTypes", "EventLoop", "SystemAccess"]),
                 tests("LocalIPC", ["ClusterTypes", "EventLoop"]),
                 .target(name: "CLinux"),
                 .target(name: "CLateLibraries", dependencies: ["CBZip2", "CLibXML2", "CMessageDigest"]),
@@ -102,7 +104,10 @@ let package = Package(
                 tests("PacketCryptography", ["ClusterConfiguration"]),
                 library(
                     "KronosnetTransport",
-                    ["CLinux", "ClusterConfiguration", "ClusterTypes", "EventLoop", "Kronosnet", "PacketCryptography"]),
+                    [
+                        "CLinux", "ClusterConfiguration", "ClusterTypes", "EventLoop", "Kronosnet",
+                        "PacketCryptography", "SystemAccess",
+                    ]),
                 tests(
                     "KronosnetTransport",
                     ["ClusterConfiguration", "ClusterTypes", "EventLoop", "Kronosnet", "LibknetTransport"]),
@@ -110,7 +115,7 @@ let package = Package(
                     "LibknetTransport",
                     [
                         "CKronosnet", "CLinux", "ClusterConfiguration", "ClusterTypes", "EventLoop",
-                        "KronosnetTransport",
+                        "KronosnetTransport", "SystemAccess",
                     ]),
                 tests("LibknetTransport"),
                 library("CorosyncMessaging", ["CCorosync", "ClusterTypes", "EventLoop", "LibraryLoading"]),
@@ -146,7 +151,8 @@ let package = Package(
                 library(
                     "RemoteTransport",
                     [
-                        "BZip2", "ClusterTypes", "EventLoop", "NetworkAddresses", "RemoteExecution", "TLSSessions",
+                        "BZip2", "ClusterTypes", "EventLoop", "NetworkAddresses", "RemoteExecution", "SystemAccess",
+                        "TLSSessions",
                         "XMLTree",
                     ]),
                 library("Fencing", ["Agents", "ClusterTypes", "RegularExpressions", "XMLTree"]),
@@ -160,11 +166,11 @@ let package = Package(
                 tests(
                     "ResourceManager", ["PacemakerServices", "RemoteExecution", "Scheduler"],
                     resources: ["Language/Documents", "Samples"]),
-                library("AgentRunner", ["Agents", "CLinux", "ClusterTypes", "EventLoop"]),
+                library("AgentRunner", ["Agents", "CLinux", "ClusterTypes", "EventLoop", "SystemAccess"]),
                 tests(
                     "AgentRunner", ["Agents", "CLinux", "ClusterTypes", "EventLoop", "Executor", "Fencing", "XMLTree"]),
-                library("ClusterStore", ["Agents", "CIB", "CLinux", "ClusterTypes", "XMLTree"]),
-                tests("ClusterStore", ["Agents"]),
+                library("ClusterStore", ["Agents", "CIB", "ClusterTypes", "SystemAccess", "XMLTree"]),
+                tests("ClusterStore", ["Agents", "SystemAccess"]),
                 library("ClientRights", ["Accounts", "CIB", "ResourceManager"]),
                 library(
                     "PacemakerServices",
@@ -180,14 +186,14 @@ let package = Package(
                     [
                         "BZip2", "ClientRights", "ClusterTypes", "EventLoop", "Executor", "Fencing", "LocalIPC",
                         "PacemakerServices",
-                        "ResourceManager", "XMLTree",
+                        "ResourceManager", "SystemAccess", "XMLTree",
                     ]),
                 tests("PacemakerIPC", ["BZip2", "ClusterTypes", "PacemakerServices", "XMLTree"]),
                 library(
                     "LocalAPI",
                     [
                         "CIB", "ClientRights", "CLinux", "ClusterTypes", "EventLoop", "Fencing", "HTTPMessages",
-                        "JSONText", "LocalIPC", "ResourceManager", "XMLTree",
+                        "JSONText", "LocalIPC", "ResourceManager", "SystemAccess", "XMLTree",
                     ]),
                 tests(
                     "LocalAPI",
@@ -209,14 +215,14 @@ let package = Package(
                         "KronosnetTransport", "LibknetTransport", "LocalAPI", "LocalIPC", "LocalServices", "Messaging",
                         "NetworkAddresses", "PacemakerIPC", "PacemakerServices", "RemoteExecution", "RemoteTransport",
                         "Replication", "ResourceManager",
-                        "Scheduler", "TLSSessions", "Totem", "TransitionGraph", "XMLTree",
+                        "Scheduler", "SystemAccess", "TLSSessions", "Totem", "TransitionGraph", "XMLTree",
                     ]),
                 tests(
                     "NodeRuntime",
                     [
                         "Agents", "CLinux", "ClusterConfiguration", "ClusterStore", "EventLoop", "LocalIPC",
                         "Messaging",
-                        "Totem",
+                        "SystemAccess", "Totem",
                     ]),
                 .executableTarget(name: "lockstepd", dependencies: ["NodeRuntime"], swiftSettings: strict),
             ]),
@@ -226,19 +232,22 @@ let package = Package(
             [
                 library("ToolReports", ["Agents", "ClusterTypes", "JSONText", "Scheduler", "XMLTree"]),
                 tests("ToolReports", ["XMLTree"]),
-                library("CheckCommands", ["BZip2", "CIB", "ClusterTypes", "Scheduler", "ToolReports", "XMLTree"]),
+                library(
+                    "CheckCommands",
+                    ["BZip2", "CIB", "ClusterTypes", "Scheduler", "SystemAccess", "ToolReports", "XMLTree"]),
                 tests("CheckCommands", ["ClusterTypes"]),
                 library(
                     "SimulateCommand",
                     [
                         "Agents", "BZip2", "CIB", "ClusterClient", "ClusterConfiguration", "ClusterTypes", "Scheduler",
-                        "ToolReports", "TransitionGraph", "XMLTree",
+                        "SystemAccess", "ToolReports", "TransitionGraph", "XMLTree",
                     ]),
                 tests("SimulateCommand", ["ToolReports", "TransitionGraph", "XMLTree"], resources: ["Scenarios"]),
                 library(
                     "CorosyncTools",
                     [
-                        "ClusterConfiguration", "CorosyncClient", "CorosyncIPC", "LocalServices", "ToolReports",
+                        "ClusterConfiguration", "CorosyncClient", "CorosyncIPC", "LocalServices", "SystemAccess",
+                        "ToolReports",
                         "VoteSimulation",
                     ]),
                 tests("CorosyncTools", ["ClusterConfiguration"]),
@@ -248,7 +257,7 @@ let package = Package(
                     "ProcessSupervision",
                     [
                         "AgentRunner", "Agents", "CLinux", "ClusterConfiguration", "ClusterTypes", "CorosyncClient",
-                        "CorosyncIPC", "EventLoop", "LocalServices", "Supervision",
+                        "CorosyncIPC", "EventLoop", "LocalServices", "Supervision", "SystemAccess",
                     ]),
                 .target(
                     name: "WebServer",
@@ -265,7 +274,8 @@ let package = Package(
                         "ClusterTypes", "CorosyncClient", "CorosyncIPC", "EventLoop", "Explanation", "Fencing",
                         "JSONText", "LibraryLoading", "LineEditing", "LocalIPC",
                         "LocalServices", "NetworkAddresses", "PasswordChecking", "ProcessSupervision",
-                        "RegularExpressions", "Scheduler", "SimulateCommand", "Supervision", "TLSSessions",
+                        "RegularExpressions", "Scheduler", "SimulateCommand", "Supervision", "SystemAccess",
+                        "TLSSessions",
                         "ToolReports",
                         "VoteSimulation", "WebServer", "XMLTree",
                     ]),
@@ -276,11 +286,11 @@ let package = Package(
                         "JSONText", "NetworkAddresses", "Scheduler", "Supervision", "ToolReports", "XMLTree",
                     ],
                     resources: ["Golden"]),
-                library("ConfigurationConversion", ["ClusterConfiguration", "XMLTree"]),
+                library("ConfigurationConversion", ["ClusterConfiguration", "SystemAccess", "XMLTree"]),
                 tests("ConfigurationConversion", ["ClusterConfiguration", "ClusterTypes"]),
                 library(
                     "Demonstration",
-                    ["AgentRunner", "ClusterClient", "ClusterConfiguration", "ClusterTypes", "JSONText"]),
+                    ["ClusterClient", "ClusterConfiguration", "ClusterTypes", "JSONText", "SystemAccess"]),
                 tests("Demonstration", ["ClusterClient", "JSONText"]),
                 .executableTarget(
                     name: "lockstep",
@@ -302,7 +312,7 @@ let package = Package(
                         "Fencing",
                         "Kronosnet", "LocalServices", "Messaging", "PacketCryptography", "RemoteExecution",
                         "Replication", "ResourceManager",
-                        "Scheduler", "Totem", "TransitionGraph", "XMLTree",
+                        "Scheduler", "SystemAccess", "Totem", "TransitionGraph", "XMLTree",
                     ]),
                 tests("Simulation", ["ClusterTypes"]),
                 library("CIBGenerator", ["ClusterTypes", "Scheduler", "XMLTree"]),
@@ -310,7 +320,7 @@ let package = Package(
                     "SchedulerComparison",
                     [
                         "Agents", "CIB", "CIBGenerator", "ClusterTypes", "Executor", "Scheduler", "SimulateCommand",
-                        "ToolReports",
+                        "SystemAccess", "ToolReports",
                         "TransitionGraph", "XMLTree",
                     ]),
                 tests(

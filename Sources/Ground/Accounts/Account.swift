@@ -1,15 +1,15 @@
 internal import Glibc
 
-/// A user of this machine, as its account database tells.
+/// A local user account.
 ///
-/// Every question may block: the database can be on another machine.
+/// Every lookup may block, because the account database can be remote (LDAP, NIS).
 package struct Account: Sendable, Equatable {
     package var name: String
     package var number: UInt32
-    /// The group that a login of the user begins with.
+    /// The user's primary group ID.
     package var primaryGroup: UInt32
 
-    /// The account of a user's number, `nil` when there is none.
+    /// Looks up a user by ID. Returns `nil` if there is no such user.
     package init?(number: UInt32) {
         guard let account = withRecord(passwd(), { getpwuid_r(number, $0, $1, $2, $3) }, Account.init) else {
             return nil
@@ -17,7 +17,7 @@ package struct Account: Sendable, Equatable {
         self = account
     }
 
-    /// The account of that name, `nil` when there is none.
+    /// Looks up a user by name. Returns `nil` if there is no such user.
     package init?(name: String) {
         guard let account = withRecord(passwd(), { getpwnam_r(name, $0, $1, $2, $3) }, Account.init) else { return nil }
         self = account
@@ -29,7 +29,7 @@ package struct Account: Sendable, Equatable {
         primaryGroup = record.pw_gid
     }
 
-    /// The numbers of the user's groups, the primary one included.
+    /// The IDs of the user's groups, including the primary group.
     package var groups: [UInt32] {
         var count: Int32 = 64
         while count <= 65536 {
@@ -43,7 +43,8 @@ package struct Account: Sendable, Equatable {
         return [primaryGroup]
     }
 
-    /// The names of the groups that list the user as a member; the primary one only if it does.
+    /// The names of the groups that list the user as a member. The primary group is included only if it lists the user
+    /// too.
     package var memberships: [String] {
         groups.compactMap { number in
             withRecord(group(), { getgrgid_r(number, $0, $1, $2, $3) }) { record in
@@ -52,7 +53,7 @@ package struct Account: Sendable, Equatable {
         }
     }
 
-    /// The number of a group, `nil` when there is none of that name.
+    /// Returns the ID of a group, or `nil` if there is no such group.
     package static func groupNumber(named name: String) -> UInt32? {
         withRecord(group(), { getgrnam_r(name, $0, $1, $2, $3) }, \.gr_gid)
     }
@@ -67,7 +68,7 @@ private func lists(_ record: group, _ user: String) -> Bool {
     return false
 }
 
-/// Looks a record up and lends it; `nil` when there is none, or one of more than 4 MiB.
+/// Looks up a record and passes it to `read`. Returns `nil` if the record does not exist or is larger than 4 MiB.
 private func withRecord<Record, Value>(
     _ empty: Record,
     _ find: (
@@ -91,6 +92,7 @@ private func withRecord<Record, Value>(
 }
 
 extension Account {
-    /// The number of `hacluster`, as whom the cluster's unprivileged processes run; `nil` where there is no such user.
+    /// The user ID of `hacluster`, which the cluster's unprivileged processes run as, or `nil` if that user does not
+    /// exist.
     package static var clusterUser: UInt32? { Account(name: "hacluster")?.number }
 }

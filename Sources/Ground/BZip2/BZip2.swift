@@ -1,31 +1,31 @@
 internal import CBZip2
 
-/// What is wrong with compressed data.
+/// An error while decompressing.
 package enum BZip2Failure: Error, Sendable, Equatable, CustomStringConvertible {
     case notCompressed
     case damaged
     case truncated
-    /// It would be longer than this many bytes.
+    /// The output would exceed this many bytes.
     case tooLong(Int)
     case noMemory
 
     package var description: String {
         switch self {
-        case .notCompressed: "not in bzip2's format"
+        case .notCompressed: "not in bzip2 format"
         case .damaged: "the compressed data is damaged"
-        case .truncated: "the compressed data ends too early"
+        case .truncated: "the compressed data is truncated"
         case .tooLong(let limit): "more than \(limit) bytes long when decompressed"
-        case .noMemory: "no memory to decompress it"
+        case .noMemory: "not enough memory to decompress the data"
         }
     }
 }
 
-/// Whether data begins as bzip2's format does.
+/// Returns whether the data starts with the bzip2 signature.
 package func isBZip2(_ data: [UInt8]) -> Bool { data.starts(with: [0x42, 0x5A, 0x68]) }
 
-/// Decompresses one bzip2 stream; what follows it is ignored.
+/// Decompresses one bzip2 stream and ignores any data after it.
 ///
-/// - Parameter limit: the greatest length accepted, in bytes, so that little data cannot fill the memory.
+/// - Parameter limit: the maximum output size in bytes, so that a small input cannot exhaust memory.
 package func decompressBZip2(_ data: [UInt8], limit: Int) throws(BZip2Failure) -> [UInt8] {
     guard isBZip2(data) else { throw .notCompressed }
     guard let length = UInt32(exactly: data.count) else { throw .tooLong(limit) }
@@ -38,17 +38,17 @@ package func decompressBZip2(_ data: [UInt8], limit: Int) throws(BZip2Failure) -
     return try outcome.get()
 }
 
-/// Compresses data as one bzip2 stream.
+/// Compresses data into one bzip2 stream.
 ///
-/// - Parameter limit: the greatest length of the result, in bytes.
-/// - Returns: `nil` when it would be longer, or when there is no memory.
+/// - Parameter limit: the maximum output size in bytes.
+/// - Returns: `nil` if the output would be larger, or if memory runs out.
 package func compressBZip2(_ data: [UInt8], limit: Int) -> [UInt8]? {
     guard let count = UInt32(exactly: data.count), var length = UInt32(exactly: limit), limit > 0 else { return nil }
     var input = data
     var isDone = false
     let result = [UInt8](unsafeUninitializedCapacity: limit) { output, initialised in
         isDone = input.withUnsafeMutableBytes { bytes in
-            // Blocks of 400 kB: larger ones take longer, and save little.
+            // Uses 400 kB blocks. Larger blocks are slower and save little space.
             BZ2_bzBuffToBuffCompress(
                 UnsafeMutableRawPointer(output.baseAddress)?.assumingMemoryBound(to: CChar.self), &length,
                 bytes.assumingMemoryBound(to: CChar.self).baseAddress, count, 4, 0, 0) == BZ_OK

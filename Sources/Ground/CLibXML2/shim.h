@@ -1,4 +1,4 @@
-// What Swift cannot name by itself: libxml2's macros and mutable globals, as inline functions.
+// Inline functions that expose libxml2's macros and mutable globals, which Swift cannot import.
 #pragma once
 #include <stdio.h>
 #include <libxml/parser.h>
@@ -7,7 +7,7 @@
 #include <libxml/xmlerror.h>
 #include <libxml/xmlsave.h>
 
-// libxml2 2.12 made the error of a handler constant.
+// libxml2 2.12 made the error handler's argument const.
 #if LIBXML_VERSION >= 21200
 typedef const xmlError *lockstep_xml_error_ptr;
 #else

@@ -9,7 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
-// Newer than some C libraries' headers.
+// Older C library headers lack these options.
 #ifndef UDP_SEGMENT
 #define UDP_SEGMENT 103
 #endif
@@ -17,7 +17,7 @@
 #define UDP_GRO 104
 #endif
 
-/// Datagrams that are sent with one call where the kernel does not cut them.
+/// The number of datagrams per sendmmsg(2) call when UDP segmentation offload is not used.
 #define BATCH 64
 
 static int set(int socket, int level, int option, int value) {

@@ -12,7 +12,7 @@
 
 enum { guard_limit = 32768 };
 
-// Written by one thread at a time, read by a signal handler on any: a start of 0 is a free place.
+// Written by one thread at a time and read by the signal handler on any thread. A start of 0 marks a free slot.
 static struct {
     uintptr_t start, end;
 } guards[guard_limit];
@@ -30,7 +30,7 @@ static void replace_page(int number, siginfo_t *information, void *context) {
         void *page = (void *)(address & ~(page_size - 1));
         if (mmap(page, page_size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED, -1, 0) == page) return;
     }
-    // Somebody else's fault: it happens again with the default action.
+    // The fault is not in a guarded range, so let it recur with the default action.
     signal(number, SIG_DFL);
 }
 

@@ -15,17 +15,36 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-// What the child of vfork(2) does until execve(2): system calls only, since it shares our memory.
-static int become(
-    const char *path, char *const *arguments, char *const *environment, int input, int output, int error,
-    const struct lockstep_account *account, pid_t parent) {
-    // The kernel's call, since glibc's refuses the two signals that it keeps for threads. All zero is the default.
+// The next four functions run in the child of vfork(2), which shares the parent's memory: they may only make system calls.
+
+// Restores the default action of every signal that has a handler, and of ignored signals as the options require.
+static void reset_signal_actions(const struct lockstep_spawn_options *options) {
+    // Uses the raw system call, because glibc refuses the two signals that it reserves for threads. All zeros is SIG_DFL.
     unsigned long default_action[8] = {0};
-    for (int signal_number = 1; signal_number < NSIG; signal_number++) {
-        syscall(SYS_rt_sigaction, signal_number, default_action, NULL, 8ul);
+    for (int number = 1; number < NSIG; number++) {
+        struct sigaction current;
+        bool keeps_ignored = !options->isolated && !(options->supervised && number == SIGPIPE);
+        if (keeps_ignored && sigaction(number, NULL, &current) == 0 && current.sa_handler == SIG_IGN) continue;
+        syscall(SYS_rt_sigaction, number, default_action, NULL, 8ul);
     }
-    setsid();
-    if (dup2(input, 0) < 0 || dup2(output, 1) < 0 || dup2(error, 2) < 0) return errno;
+}
+
+static int connect_descriptors(const struct lockstep_spawn_options *options) {
+    // A source that is itself one of the targets is copied first, so that an earlier dup2(2) cannot overwrite it.
+    int sources[LOCKSTEP_SPAWN_DESCRIPTORS];
+    for (int target = 0; target < LOCKSTEP_SPAWN_DESCRIPTORS; target++) {
+        int source = sources[target] = options->descriptors[target];
+        if (source < 0 || source >= LOCKSTEP_SPAWN_DESCRIPTORS) continue;
+        if ((sources[target] = fcntl(source, F_DUPFD_CLOEXEC, LOCKSTEP_SPAWN_DESCRIPTORS)) < 0) return -1;
+    }
+    for (int target = 0; target < LOCKSTEP_SPAWN_DESCRIPTORS; target++) {
+        if (sources[target] >= 0 && dup2(sources[target], target) < 0) return -1;
+    }
+    return 0;
+}
+
+// Drops the daemon's descriptors, priority, OOM protection, umask and working directory.
+static int isolate(void) {
 #ifdef SYS_close_range
     syscall(SYS_close_range, 3u, ~0u, 0u);
 #endif
@@ -35,33 +54,46 @@ static int become(
     if (getpriority(PRIO_PROCESS, 0) < 0 && errno == 0) setpriority(PRIO_PROCESS, 0, 0);
     int adjustment = open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC);
     if (adjustment >= 0) {
-        ssize_t ignored = write(adjustment, "0", 1);  // Refused when it was raised for us: then it stays.
+        ssize_t ignored = write(adjustment, "0", 1);  // Fails if the daemon was given a higher value, which then stays.
         (void)ignored;
         close(adjustment);
     }
-    umask(026);  // As under Pacemaker: traces of agents hold passwords, and are not for everybody.
-    if (chdir("/") != 0) return errno;
-    // The kernel's calls: glibc's would change every thread of the daemon.
-    if (account && (syscall(SYS_setgroups, 0, NULL) != 0
-                    || syscall(SYS_setresgid, account->group, account->group, account->group) != 0
-                    || syscall(SYS_setresuid, account->user, account->user, account->user) != 0)) {
+    umask(026);  // As in Pacemaker: agent traces contain passwords and must not be world-readable.
+    return chdir("/");
+}
+
+static int execute(
+    const char *path, char *const *arguments, char *const *environment, const struct lockstep_spawn_options *options,
+    pid_t parent, sigset_t mask) {
+    reset_signal_actions(options);
+    if (options->new_session) setsid();
+    if (connect_descriptors(options) != 0 || (options->isolated && isolate() != 0)) return errno;
+    // Uses raw system calls, because glibc's wrappers would change the account of every thread in the daemon.
+    if (options->changes_account && (syscall(SYS_setgroups, 0, NULL) != 0
+                                     || syscall(SYS_setresgid, options->group, options->group, options->group) != 0
+                                     || syscall(SYS_setresuid, options->user, options->user, options->user) != 0)) {
         return errno;
     }
-    // Dies with the thread that started it, so that no agent outlives its daemon and meets the operations of the next one.
-    // What the agent itself starts, its service above all, does not inherit this. Another user would have undone it.
-    prctl(PR_SET_PDEATHSIG, SIGKILL);
-    if (getppid() != parent) return ESRCH;
-    sigset_t none;
-    sigemptyset(&none);
-    sigprocmask(SIG_SETMASK, &none, NULL);
-    execve(path, arguments, environment);
+    if (options->supervised) {
+        // An agent must not outlive its daemon and race with the next daemon's operations. The service that the agent starts
+        // does not inherit this setting. Changing the account clears it, so it comes afterwards.
+        prctl(PR_SET_PDEATHSIG, SIGKILL);
+        if (getppid() != parent) return ESRCH;
+        sigemptyset(&mask);
+    }
+    sigprocmask(SIG_SETMASK, &mask, NULL);
+    if (options->searches_path) {
+        execvpe(path, arguments, environment);
+    } else {
+        execve(path, arguments, environment);
+    }
     return errno;
 }
 
 int lockstep_spawn(
-    const char *path, char *const *arguments, char *const *environment, int input, int output, int error,
-    const struct lockstep_account *account, pid_t *process) {
-    // No handler of ours may run in the child while it shares our memory.
+    const char *path, char *const *arguments, char *const *environment, const struct lockstep_spawn_options *options,
+    pid_t *process) {
+    // The parent's signal handlers must not run in the child while it shares the parent's memory.
     sigset_t all, before;
     sigfillset(&all);
     int failure = pthread_sigmask(SIG_SETMASK, &all, &before);
@@ -70,7 +102,7 @@ int lockstep_spawn(
     pid_t parent = getpid();
     pid_t child = vfork();
     if (child == 0) {
-        outcome = become(path, arguments, environment, input, output, error, account, parent);
+        outcome = execute(path, arguments, environment ? environment : environ, options, parent, before);
         _exit(127);
     }
     if (child < 0) outcome = errno;
@@ -85,7 +117,7 @@ int lockstep_spawn(
     return 0;
 }
 
-// Moves a descriptor out of the range of standard input, output and error.
+// Moves a descriptor above the numbers of standard input, output and error.
 static int raise_descriptor(int descriptor) {
     if (descriptor < 0 || descriptor > 2) return descriptor;
     int raised = fcntl(descriptor, F_DUPFD_CLOEXEC, 3);
@@ -95,7 +127,7 @@ static int raise_descriptor(int descriptor) {
     return raised;
 }
 
-// Moves both ends, and makes the first one not block.
+// Moves both ends above the standard streams and makes the first end non-blocking.
 static int finish_pair(int ends[2]) {
     for (int end = 0; end < 2; end++) ends[end] = raise_descriptor(ends[end]);
     if (ends[0] >= 0 && ends[1] >= 0 && fcntl(ends[0], F_SETFL, O_NONBLOCK) == 0) return 0;
@@ -112,3 +144,5 @@ int lockstep_socket_pair(int ends[2]) {
 }
 
 int lockstep_memory_file(const char *name) { return raise_descriptor(memfd_create(name, MFD_CLOEXEC)); }
+
+int lockstep_adopt_orphans(void) { return prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0); }

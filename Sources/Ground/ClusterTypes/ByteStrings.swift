@@ -1,13 +1,13 @@
-/// Byte strings that lie in one block of memory and are handed on together.
+/// A batch of byte strings that share one block of memory.
 ///
-/// Messages come by the hundred: in a block, none of them costs memory or a counted reference of its own, whoever hands them on.
-/// Two values are equal when their strings are, wherever these lie.
+/// Messages arrive by the hundred, and sharing a block avoids an allocation and a reference count for each. Two batches
+/// are equal if their strings are equal, regardless of where those are stored.
 package struct ByteStrings: Sendable {
     package private(set) var block: ArraySlice<UInt8>
-    /// Where in `block` each string is: within its indices.
+    /// The range of each string, in the indices of `block`.
     package private(set) var ranges: [Range<Int>]
 
-    /// Strings of a block, as many as there are ranges.
+    /// Creates one string for each range of the block.
     package init(in block: ArraySlice<UInt8>, at ranges: [Range<Int>] = []) {
         self.block = block
         self.ranges = []
@@ -15,7 +15,7 @@ package struct ByteStrings: Sendable {
         for range in ranges { append(range) }
     }
 
-    /// One string.
+    /// Creates a batch with a single string.
     package init(_ string: ArraySlice<UInt8>) {
         block = string
         ranges = [string.indices]
@@ -23,7 +23,7 @@ package struct ByteStrings: Sendable {
 
     package init(_ string: [UInt8]) { self.init(string[...]) }
 
-    /// Adds the string that lies there in the block.
+    /// Adds the string at this range of the block.
     package mutating func append(_ range: Range<Int>) {
         precondition(range.lowerBound >= block.startIndex && range.upperBound <= block.endIndex)
         ranges.append(range)

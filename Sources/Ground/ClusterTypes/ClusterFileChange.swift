@@ -1,20 +1,20 @@
-/// What every member changes in its own files, in the same way: corosync.conf(5), or the cluster's key.
+/// A change to corosync.conf(5) or the cluster key that every node applies to its own files.
 package struct ClusterFileChange: Sendable, Equatable {
     package enum Step: Sendable, Equatable {
-        /// A node comes. The addresses by link, ascending.
+        /// Adds a node. Its addresses are in ascending order of link number.
         case add(NamedNode, addresses: [String])
-        /// A node leaves for good.
+        /// Removes a node permanently.
         case remove(NamedNode)
-        /// A node has other addresses, by link, ascending.
+        /// Changes a node's addresses, given in ascending order of link number.
         case setAddresses(NamedNode, [String])
-        /// `cluster_name`.
+        /// Changes `cluster_name`.
         case setName(String)
-        /// Another key in place of the present one; 128 to 4096 bytes.
+        /// Replaces the cluster key. The new key has 128 to 4096 bytes.
         case setKey([UInt8])
     }
 
     package var step: Step
-    /// What the node list was when the change was thought of, as a digest. A member whose list is another one refuses.
+    /// A digest of the node list that the change is based on. A node with a different list refuses the change.
     package var basis: UInt64
 
     package init(_ step: Step, basis: UInt64) {
@@ -22,7 +22,7 @@ package struct ClusterFileChange: Sendable, Equatable {
         self.basis = basis
     }
 
-    /// The node that it is about; `nil` when that is the whole cluster.
+    /// The node that the change affects, or `nil` for a cluster-wide change.
     package var node: NamedNode? {
         switch step {
         case .add(let node, _), .remove(let node), .setAddresses(let node, _): node

@@ -6,7 +6,7 @@
 /// - Source: Unicode Standard Annex 15, "Stream-Safe Text Format".
 package enum CombiningMarks {
     package static let limit = 30
-    package static let complaint = "a text has more than the limit of \(limit) combining marks in a row"
+    package static let complaint = "a string has more than the limit of \(limit) combining marks in a row"
 
     /// - Complexity: linear in the length of the text.
     package static func areExcessive(in text: String) -> Bool {

@@ -1,13 +1,15 @@
-// The one reading of times in the CIB, in meta-data and on command lines.
+// The only parser for durations in the CIB, in agent metadata and on command lines.
 
 extension Duration {
-    /// Reads a timeout or a delay: a number of seconds, or a number and a unit: `20`, `20s`, `1500ms`, `5min`, `2 hours`.
+    /// Parses a timeout or delay: a number of seconds, or a number with a unit, such as `20`, `20s`, `1500ms`, `5min`
+    /// or `2 hours`.
     ///
-    /// A unit is known by how it begins, in either case: `ms`, `us`, `s`, `m`, `h`. What follows does not count, so that
-    /// `5minutes` is five minutes, and `1m30s` is one. A fraction is cut off, as is what is less than a millisecond.
-    /// `nil` for anything else, days and negative times included. Longer times than 49 days (2^32 - 1 ms) are 49 days.
+    /// Units are recognised by a case-insensitive prefix: `ms`, `us`, `s`, `m` or `h`. The rest is ignored, so
+    /// `5minutes` is five minutes and `1m30s` is one minute. Fractions and anything below a millisecond are truncated.
+    /// The result is capped at 49 days (2^32 - 1 ms). Returns `nil` for anything else, including days and negative
+    /// values.
     ///
-    /// - Source: behaviour of Pacemaker 2.1.5 and 3.0.2; where they differ, in a leading `+`, the latter's.
+    /// - Source: behaviour of Pacemaker 2.1.5 and 3.0.2. They differ on a leading `+`, where this follows 3.0.2.
     package init?(timeText text: String) {
         var rest = text.utf8[...].drop(while: DateScanner.isSpace)
         if rest.first == UInt8(ascii: "+") { rest = rest.dropFirst() }
@@ -31,10 +33,11 @@ extension Duration {
         self = .milliseconds(overflow ? Self.longestText : min(milliseconds, Self.longestText))
     }
 
-    /// Reads an interval, or another time after which the cluster acts by itself: as `init(timeText:)`, or as a duration of ISO
-    /// 8601, `PT5M` or `P1DT12H`; months count 30 days, years 365.
+    /// Parses an interval, either as `init(timeText:)` does or as an ISO 8601 duration such as `PT5M` or `P1DT12H`. A
+    /// month counts as 30 days and a year as 365.
     ///
-    /// - Source: Pacemaker Explained, "Time specifications". For Pacemaker itself `P1D` is no time at all, and `P1W` six days.
+    /// - Source: Pacemaker Explained, "Time specifications". Pacemaker itself parses `P1D` as zero and `P1W` as six
+    ///   days.
     package init?(intervalText text: String) {
         guard text.utf8.first == UInt8(ascii: "P") else {
             self.init(timeText: text)
@@ -44,10 +47,10 @@ extension Duration {
         self = .milliseconds(min(min(seconds, Self.longestText) * 1000, Self.longestText))
     }
 
-    /// In milliseconds: where the incumbents' counting of times ends.
+    /// The longest duration that Pacemaker supports, in milliseconds.
     private static let longestText = Int64(UInt32.max)
 
-    /// This time as `init(timeText:)` reads it, in the largest unit that loses nothing: `90s`, `1500ms`, `2h`.
+    /// This duration in the syntax of `init(timeText:)`, using the largest exact unit: `90s`, `1500ms`, `2h`.
     package var timeText: String {
         let nanoseconds = nanoseconds
         let units: [(text: String, length: Int64)] = [

@@ -1,6 +1,6 @@
-/// A digest of 64 bits that is the same on every machine and in every version, unlike the hash values of the standard library.
+/// A 64-bit hash that is the same on every host and in every version, unlike the standard library's hash values.
 ///
-/// It tells things apart that nobody made alike on purpose; it protects against nobody who wants to.
+/// It detects accidental differences. It is not cryptographic and offers no protection against an attacker.
 ///
 /// - Source: Fowler, Noll, Vo and Eastlake, "The FNV Non-Cryptographic Hash Algorithm" (FNV-1a).
 package struct FNV1a: Sendable {
@@ -11,7 +11,7 @@ package struct FNV1a: Sendable {
     package init(_ bytes: some Sequence<UInt8>) { add(bytes) }
 
     package mutating func add(_ bytes: some Sequence<UInt8>) {
-        // Bytes that lie together are digested as they lie: this is asked of every message, and the type is not known here.
+        // A fast path for contiguous bytes, because every message is hashed and this generic code is not specialised.
         if bytes.withContiguousStorageIfAvailable({ add(UnsafeRawBufferPointer($0)) }) != nil { return }
         for byte in bytes { mix(byte) }
     }
@@ -20,7 +20,7 @@ package struct FNV1a: Sendable {
 
     private mutating func mix(_ byte: UInt8) { value = (value ^ UInt64(byte)) &* 0x100_0000_01B3 }
 
-    /// Adds the bytes of a number, the lowest first.
+    /// Adds a number in little-endian byte order.
     package mutating func add(_ number: some FixedWidthInteger) {
         withUnsafeBytes(of: number.littleEndian) { bytes in for byte in bytes { mix(byte) } }
     }

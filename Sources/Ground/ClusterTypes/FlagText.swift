@@ -1,6 +1,6 @@
 extension Bool {
-    /// Reads yes or no as the CIB and agents' meta-data write it: `true`, `on`, `yes`, `y`, `1` and their opposites, in either
-    /// case; `nil` for anything else.
+    /// Parses a boolean as the CIB and agent metadata write it: `true`, `on`, `yes`, `y`, `1` or their opposites,
+    /// ignoring case. Returns `nil` for anything else.
     ///
     /// - Source: behaviour of Pacemaker 2.1.5.
     package init?(flagText text: String) {

@@ -1,5 +1,6 @@
-/// The programs of Corosync, Pacemaker and crmsh whose work `lockstep` does when it is called by their names: the one list of them.
-/// The installation, the folder where agents find them, help and tests follow it.
+/// The Corosync, Pacemaker and crmsh commands that `lockstep` implements when it is invoked under their names.
+///
+/// This is the only such list. The installation, the agents' tool directory, the help and the tests all derive from it.
 package enum IncumbentTool: String, CaseIterable, Sendable {
     case crm
     case crmError = "crm_error"
@@ -39,13 +40,13 @@ package enum IncumbentTool: String, CaseIterable, Sendable {
     case pacemakerFenced = "pacemaker-fenced"
     case pacemakerSchedulerd = "pacemaker-schedulerd"
 
-    /// Where programs lie below the place of installation.
+    /// The directory of a command, relative to the installation prefix.
     package enum Folder: String, Sendable {
-        /// What everybody may need.
+        /// Commands for all users.
         case users = "bin"
-        /// What asks or changes a node.
+        /// Commands that query or change a node.
         case administrators = "sbin"
-        /// Where shells look for the daemons, to ask them for their options.
+        /// The daemons, which cluster shells run to get their option metadata.
         case daemons = "lib/pacemaker"
     }
 
@@ -57,7 +58,7 @@ package enum IncumbentTool: String, CaseIterable, Sendable {
         }
     }
 
-    /// Whether agents call it: for node attributes, promotion scores, names, members.
+    /// Whether agents call the command, for example for node attributes, promotion scores, node names or membership.
     package var servesAgents: Bool {
         switch self {
         case .attributeUpdater, .cibadmin, .cibsecret, .crmAttribute, .crmDiff, .crmFailcount, .crmMaster, .crmMon,

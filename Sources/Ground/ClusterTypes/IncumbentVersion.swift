@@ -1,2 +1,2 @@
-/// What programs written for the incumbent hear when they ask for its version: they learn from it which options and words to expect.
+/// The Pacemaker version that is reported to clients, which use it to decide which options and terms to expect.
 package let incumbentVersion = "2.1.5"

@@ -1,4 +1,5 @@
-/// The inputs of schedules that are kept together, by the worst that was said of them; by the names that files and options have.
+/// A series of saved scheduler inputs, chosen by the most severe message of the run. The raw values appear in file and
+/// option names.
 package enum InputSeries: String, Sendable, CaseIterable {
     case error
     case warning = "warn"

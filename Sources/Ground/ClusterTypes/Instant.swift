@@ -1,4 +1,5 @@
-/// A moment on a monotonic clock, in nanoseconds since an origin that the driver chose; comparable on one node only.
+/// A time on a monotonic clock, in nanoseconds since an origin chosen by the driver. Instants from different nodes are
+/// not comparable.
 package struct Instant: Hashable, Sendable, Comparable, CustomStringConvertible {
     package let nanoseconds: Int64
 
@@ -12,7 +13,7 @@ package struct Instant: Hashable, Sendable, Comparable, CustomStringConvertible 
         Instant(nanoseconds: instant.nanoseconds &+ duration.nanoseconds)
     }
 
-    /// The time from `earlier` to `later`; negative when they are swapped.
+    /// Returns the time from `earlier` to `later`, which is negative if they are swapped.
     package static func - (later: Instant, earlier: Instant) -> Duration {
         .nanoseconds(later.nanoseconds &- earlier.nanoseconds)
     }
@@ -28,7 +29,7 @@ package struct Instant: Hashable, Sendable, Comparable, CustomStringConvertible 
 extension Duration {
     /// This duration in whole nanoseconds, saturating at the range of `Int64` (292 years).
     package var nanoseconds: Int64 {
-        // Up to nine seconds, as nearly all timers are, need no division of 128 bits.
+        // A fast path that avoids 128-bit division. It covers up to nine seconds, which is nearly every timer.
         if let short = Int64(exactly: self.attoseconds) { return short / 1_000_000_000 }
         let (seconds, attoseconds) = components
         let (product, overflow) = seconds.multipliedReportingOverflow(by: 1_000_000_000)

@@ -1,21 +1,23 @@
-// The seam between messaging and resource manager (design decision 4). The built-in messaging, the simulator and an
-// existing Corosync each stand below it; the resource manager knows nothing else of the network.
+// The interface between the messaging layer and the resource manager (design decision 4). The built-in messaging layer,
+// the simulator and Corosync each implement it. It is the resource manager's only view of the network.
 
-/// What the messaging layer tells the resource manager, in the agreed order.
+/// An event from the messaging layer to the resource manager, delivered in the agreed order.
 package enum MessagingEvent: Sendable, Equatable {
     case groupChanged(GroupConfiguration)
     case quorumChanged(QuorumView)
     case messageDelivered(GroupMessage)
-    /// True while the sending queue is full: multicasts are then kept by the sender of the event, but more should wait.
+    /// True while the send queue is full. The messaging layer still accepts multicasts, but the resource manager should
+    /// hold back.
     case flowControlChanged(isBlocked: Bool)
-    /// A node of the cluster sends what nobody can decrypt here: it has another key. Told again while that lasts, once a minute.
+    /// Packets from a cluster node cannot be decrypted because it uses a different key. Repeated once a minute while
+    /// this lasts.
     case packetsUnreadable(from: NodeID)
-    /// The nodes of the ring that have a process in one of `GroupName.pacemaker`, in ascending order. When a new ring brings such a
-    /// node, this comes before the ring's quorum.
+    /// The nodes of the ring that have a process in one of the `GroupName.pacemaker` groups, in ascending order. When a
+    /// new ring includes such a node, this event precedes the ring's quorum event.
     case pacemakerNodesChanged([NodeID])
 }
 
-/// What the resource manager asks of the messaging layer.
+/// A request from the resource manager to the messaging layer.
 package enum MessagingRequest: Sendable, Equatable {
     case join(GroupName)
     case leave(GroupName)
@@ -71,7 +73,7 @@ package struct GroupMessage: Sendable, Equatable {
     }
 }
 
-/// Whether this partition may act, and who is in it.
+/// The members of this partition, and whether it has quorum.
 package struct QuorumView: Sendable, Equatable {
     package var isQuorate: Bool
     package var ring: RingID
@@ -81,10 +83,10 @@ package struct QuorumView: Sendable, Equatable {
     package var expectedVotes: Int
     /// The votes needed to be quorate.
     package var quorum: Int
-    /// Of `votes` and of `expectedVotes` those that a quorum device has: it gives them to one partition at a time.
+    /// The quorum device's share of `votes` and of `expectedVotes`. The device votes for one partition at a time.
     package var deviceVotes = 0
     package var expectedDeviceVotes = 0
-    /// Whether it has no quorum because it has yet to see all nodes at once.
+    /// Whether quorum is withheld until all nodes have been seen at the same time (`wait_for_all`).
     package var isWaitingForAll: Bool
 
     package init(

@@ -1,4 +1,4 @@
-/// A node by id and by the name that people and the CIB use: `nodelist.node.name` of corosync.conf(5), else its host name.
+/// A node's ID and the name that the CIB uses for it: `nodelist.node.name` in corosync.conf(5), or else its host name.
 package struct NamedNode: Hashable, Sendable {
     package var id: NodeID
     package var name: String

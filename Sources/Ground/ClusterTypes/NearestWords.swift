@@ -1,7 +1,7 @@
-/// How many insertions, deletions, substitutions and swaps of neighbours turn one word into the other; of long words the
-/// first 64 characters count.
+/// Returns the number of insertions, deletions, substitutions and adjacent transpositions that turn one word into the
+/// other. Only the first 64 characters count.
 ///
-/// - Parameter limit: `nil` is returned for more than this.
+/// - Parameter limit: the largest distance of interest. The result is `nil` beyond it.
 package func editDistance(_ left: String, _ right: String, upTo limit: Int = .max) -> Int? {
     editDistance(Array(left.unicodeScalars.prefix(64)), Array(right.unicodeScalars.prefix(64)), upTo: limit)
 }
@@ -9,7 +9,7 @@ package func editDistance(_ left: String, _ right: String, upTo limit: Int = .ma
 private func editDistance(_ left: [Unicode.Scalar], _ right: [Unicode.Scalar], upTo limit: Int) -> Int? {
     if abs(left.count - right.count) > limit { return nil }
     let width = right.count + 1
-    // Three rows of the table of distances between beginnings: this one, the one before, and the one before that.
+    // Only three rows of the distance table are kept: the current one and the two before it.
     return withUnsafeTemporaryAllocation(of: Int.self, capacity: 3 * width) { rows -> Int? in
         rows.initialize(repeating: 0)
         for column in 0..<width { rows[column] = column }
@@ -35,8 +35,9 @@ private func editDistance(_ left: [Unicode.Scalar], _ right: [Unicode.Scalar], u
     }
 }
 
-/// The known words that were probably meant: those at the least edit distance, in either case, at most three, when that distance
-/// is small against the word's length; else those that begin with the word.
+/// Suggests up to three known words for a misspelled one. These are the closest words by case-insensitive edit
+/// distance, provided that the distance is small for the word's length. Otherwise they are the words that start with
+/// it.
 package func nearest(to word: String, among known: [String]) -> [String] {
     var limit = max(1, min(3, word.count / 3))
     let letters = Array(word.lowercased().unicodeScalars.prefix(64))

@@ -3,19 +3,19 @@
 /// Every name that comes from a person, a program or a configuration value is compared as a `NodeName`. Once a node has been found,
 /// its configured spelling is what is stored, sent to other nodes and shown.
 package struct NodeName: Hashable, Sendable, ExpressibleByStringLiteral, CustomStringConvertible {
-    /// As it was written.
+    /// The name as it was written.
     package let description: String
 
     package init(_ name: some StringProtocol) { description = String(name) }
     package init(stringLiteral name: String) { description = name }
 
-    /// Whether a text names this node; `nil` names none.
+    /// Returns whether a string names this node. `nil` never matches.
     package func matches(_ other: String?) -> Bool {
         guard let other, other.utf8.count == description.utf8.count else { return false }
         return description.utf8.elementsEqual(other.utf8) { Self.folded($0) == Self.folded($1) }
     }
 
-    /// How this name is spelled in a list of known nodes; as it was written if it is not in the list.
+    /// Returns the spelling of this name in a list of known nodes, or the original spelling if it is not listed.
     package func spelling(among known: [String]) -> String { known.first(where: matches) ?? description }
 
     package static func == (left: NodeName, right: NodeName) -> Bool { left.matches(right.description) }

@@ -1,6 +1,6 @@
-/// The name of a process group, at most 128 bytes; none at all is a name, too.
+/// The name of a process group, 0 to 128 bytes long.
 ///
-/// - Source: `struct cpg_name` of cpg_join(3).
+/// - Source: `struct cpg_name` in cpg_join(3).
 package struct GroupName: Hashable, Sendable, CustomStringConvertible {
     package static let lengthLimit = 128
     package let bytes: [UInt8]

@@ -1,6 +1,7 @@
-/// Identifies an installed ring: its representative and a sequence number that only grows (by 4 at each new ring).
+/// Identifies an installed ring by its representative and a sequence number, which increases by 4 with each new ring.
 ///
-/// - Source: Amir et al. 1995, section 4; Corosync shows it as `representative.sequence`, the latter in hexadecimal.
+/// - Source: Amir et al. 1995, section 4. Corosync shows it as `representative.sequence`, with the sequence in
+///   hexadecimal.
 package struct RingID: Hashable, Sendable, Comparable, CustomStringConvertible {
     package let representative: NodeID
     package let sequence: UInt64

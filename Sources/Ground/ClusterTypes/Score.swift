@@ -1,4 +1,5 @@
-/// A preference: an integer from -1,000,000 (never) to 1,000,000 (always); sums saturate, and never wins over always.
+/// A score from -1,000,000 (`-INFINITY`) to 1,000,000 (`INFINITY`). Sums saturate, and `-INFINITY` wins over
+/// `INFINITY`.
 ///
 /// - Source: Pacemaker Explained, "Scores".
 package struct Score: Hashable, Sendable, Comparable, CustomStringConvertible {
@@ -8,9 +9,20 @@ package struct Score: Hashable, Sendable, Comparable, CustomStringConvertible {
 
     package let value: Int32
 
-    /// Clamps to the range.
+    /// Clamps `value` to the valid range.
     package init(_ value: some BinaryInteger) {
         self.value = Int32(clamping: max(-1_000_000, min(1_000_000, Int64(clamping: value))))
+    }
+
+    /// Parses `INFINITY`, `+INFINITY`, `-INFINITY` or a decimal integer. Returns `nil` for anything else.
+    package init?(parsing text: String?) {
+        switch text {
+        case "INFINITY", "+INFINITY": self = .infinity
+        case "-INFINITY": self = .minusInfinity
+        default:
+            guard let number = text.flatMap({ Int64($0) }) else { return nil }
+            self.init(number)
+        }
     }
 
     package var isInfinite: Bool { value == 1_000_000 }
@@ -28,7 +40,7 @@ package struct Score: Hashable, Sendable, Comparable, CustomStringConvertible {
 
     package static prefix func - (score: Score) -> Score { Score(-score.value) }
 
-    /// `INFINITY`, `-INFINITY` or the number, as the incumbents print it.
+    /// `INFINITY`, `-INFINITY` or the number, as Pacemaker prints it.
     package var description: String {
         isInfinite ? "INFINITY" : isMinusInfinite ? "-INFINITY" : String(value)
     }

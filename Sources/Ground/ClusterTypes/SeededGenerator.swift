@@ -1,7 +1,7 @@
-/// A generator whose sequence depends on its seed alone, on every machine and in every version: SplitMix64.
+/// A random number generator (SplitMix64) whose sequence depends only on its seed, on every host and in every version.
 ///
 /// The standard library's `shuffled` and `randomElement` may change between versions even with a fixed generator, so
-/// whoever needs a reproducible choice uses the methods here.
+/// use the methods here for reproducible choices.
 ///
 /// - Source: Steele, Lea and Flood, "Fast Splittable Pseudorandom Number Generators", OOPSLA 2014.
 package struct SeededGenerator: RandomNumberGenerator, Sendable {
@@ -17,24 +17,24 @@ package struct SeededGenerator: RandomNumberGenerator, Sendable {
         return z ^ (z >> 31)
     }
 
-    /// A number from 0 up to but not including `bound`, which must be positive.
+    /// Returns a number in `0..<bound`. The bound must be positive.
     package mutating func below(_ bound: Int) -> Int {
         precondition(bound > 0, "the bound of a choice must be positive, not \(bound)")
         return Int(next() % UInt64(bound))
     }
 
-    /// True with the given probability, 0 to 1.
+    /// Returns true with the given probability, from 0 to 1.
     package mutating func chance(_ probability: Double) -> Bool {
         Double(next() >> 11) * 0x1p-53 < probability
     }
 
-    /// A duration from `range`, both ends included.
+    /// Returns a duration within `range`.
     package mutating func duration(in range: ClosedRange<Duration>) -> Duration {
         let span = range.upperBound.nanoseconds - range.lowerBound.nanoseconds
         return range.lowerBound + .nanoseconds(Int64(next() % (UInt64(span) + 1)))
     }
 
-    /// The elements in an order drawn from this generator (Fisher-Yates).
+    /// Returns the elements in random order (Fisher-Yates).
     package mutating func shuffled<Element>(_ elements: [Element]) -> [Element] {
         var result = elements
         for last in stride(from: result.count - 1, to: 0, by: -1) { result.swapAt(last, below(last + 1)) }

@@ -1,6 +1,6 @@
-/// A moment on the civil clock: whole seconds since 1970-01-01T00:00:00Z, plus nanoseconds within the second.
+/// A wall-clock time: whole seconds since 1970-01-01T00:00:00Z, plus nanoseconds.
 ///
-/// Cores receive it as data; only edges read the clock.
+/// The state machines receive it as data. Only the I/O layer reads the clock.
 package struct WallTime: Hashable, Sendable, Comparable {
     package let seconds: Int64
     /// 0 to 999,999,999.

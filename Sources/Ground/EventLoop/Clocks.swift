@@ -2,7 +2,7 @@ package import ClusterTypes
 internal import Glibc
 
 extension Instant {
-    /// The moment of the call on CLOCK_MONOTONIC, which stands still while the machine is suspended.
+    /// Returns the current time on CLOCK_MONOTONIC, which does not advance while the host is suspended.
     package static func now() -> Instant {
         var time = timespec()
         clock_gettime(CLOCK_MONOTONIC, &time)
@@ -11,7 +11,7 @@ extension Instant {
 }
 
 extension WallTime {
-    /// The moment of the call on CLOCK_REALTIME; may jump when somebody sets the clock.
+    /// Returns the current time on CLOCK_REALTIME, which jumps when the clock is set.
     package static func now() -> WallTime {
         var time = timespec()
         clock_gettime(CLOCK_REALTIME, &time)

@@ -1,16 +1,16 @@
 package import ClusterTypes
 
-/// Lets each complaint pass once a minute: strangers can cause as many as they like.
+/// Lets each log message through once a minute, because unauthenticated peers can trigger any number of them.
 package struct ComplaintLimiter {
     private static let interval: Duration = .seconds(60)
-    /// Different texts remembered at a time; beyond that everything waits for the next minute.
+    /// The number of distinct messages tracked. Further ones are suppressed until an entry expires.
     private static let limit = 32
 
     private var lastPassed: [String: Instant] = [:]
 
     package init() {}
 
-    /// Whether a complaint should be reported now.
+    /// Returns whether a message should be logged now.
     package mutating func admits(_ text: String, at now: Instant) -> Bool {
         if let last = lastPassed[text], now - last < Self.interval { return false }
         if lastPassed.count >= Self.limit {

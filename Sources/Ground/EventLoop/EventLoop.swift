@@ -1,14 +1,16 @@
 internal import CLinux
 package import ClusterTypes
 internal import Glibc
+package import SystemAccess
 
-/// One thread's loop over file descriptors, timers and one ordered inbox.
+/// A single-threaded event loop over file descriptors, timers and one ordered inbox.
 ///
-/// A plain class that is confined to the thread on which it was made: handlers run one at a time, to the end, so whatever
-/// they share needs no lock. Other threads reach it only through ``handle`` and mailboxes.
+/// It is confined to one thread. Handlers run one at a time and to completion, so their shared state needs no lock.
+/// Other threads reach the loop only through ``handle`` and mailboxes.
 ///
-/// A round serves ready descriptors first, then posted work, then due timers. Work that is posted during a round waits for the
-/// next one, so a busy inbox cannot starve the descriptors. Timers fire up to a millisecond after their deadline, never before.
+/// Each iteration serves ready descriptors, then posted work, then due timers. Work posted during an iteration waits
+/// for the next one, so a busy inbox cannot starve the descriptors. Timers fire up to a millisecond late, but never
+/// early.
 ///
 /// - Source: epoll(7), eventfd(2).
 package final class EventLoop {
@@ -23,7 +25,7 @@ package final class EventLoop {
     private var lastGeneration: UInt32 = 0
     private var timers = TimerQueue<() -> Void>()
     private var isStopping = false
-    /// Whether the inbox has told that something is in it.
+    /// Whether the inbox has signalled that it contains work.
     private var hasPostedWork = false
     private var events = [epoll_event](repeating: epoll_event(), count: 64)
 
@@ -40,10 +42,10 @@ package final class EventLoop {
         close(poller)
     }
 
-    /// The way in for other threads.
+    /// The handle through which other threads post work.
     package var handle: LoopHandle { LoopHandle(inbox: inbox) }
 
-    /// A way in for messages of one kind; `receiver` runs on this loop's thread.
+    /// Creates a mailbox for one message type. `receiver` runs on this loop's thread.
     package func makeMailbox<Message: Sendable>(_ receiver: @escaping (Message) -> Void) -> Mailbox<Message> {
         Mailbox(handle: handle, receiver: receiver)
     }
@@ -67,7 +69,7 @@ package final class EventLoop {
         watches[descriptor] = Watch(generation: lastGeneration, handler: handler)
     }
 
-    /// Ends the watching; no handler of the descriptor runs afterwards, not even for readiness already reported.
+    /// Stops watching a descriptor. Its handler does not run again, even for readiness that was already reported.
     package func unwatch(_ descriptor: Int32) {
         guard watches.removeValue(forKey: descriptor) != nil else { return }
         var unused = epoll_event()
@@ -76,7 +78,7 @@ package final class EventLoop {
 
     // MARK: Timers
 
-    /// Runs `work` once, at or after `deadline`; a deadline in the past means in this or the next round.
+    /// Runs `work` once, at or after `deadline`. A deadline in the past fires in this iteration or the next.
     @discardableResult
     package func schedule(at deadline: Instant, _ work: @escaping () -> Void) -> TimerID {
         timers.insert(work, at: deadline)
@@ -88,7 +90,7 @@ package final class EventLoop {
         schedule(at: .now() + delay, work)
     }
 
-    /// Does nothing when the timer has fired or was cancelled before.
+    /// Cancels a timer. Does nothing if it has already fired or been cancelled.
     package func cancel(_ timer: TimerID) { timers.remove(timer) }
 
     // MARK: Running
@@ -100,14 +102,14 @@ package final class EventLoop {
         inbox.close()
     }
 
-    /// Makes `run` return after the current round.
+    /// Makes `run` return after the current iteration.
     package func stop() { isStopping = true }
 
-    /// Serves one round; waits for something to happen, at most for `limit` when one is given.
+    /// Runs one iteration, waiting at most `limit` for an event if a limit is given.
     package func runOnce(waitingAtMost limit: Duration?) {
         let count = waitForEvents(milliseconds: waitMilliseconds(limit: limit))
         for index in 0..<count { dispatch(events[index]) }
-        // Asking the inbox costs a system call, which most rounds of a busy loop can do without.
+        // Checking the inbox costs a system call, which most iterations of a busy loop can avoid.
         if hasPostedWork {
             hasPostedWork = false
             for work in inbox.takeAll() { work(self) }
@@ -120,7 +122,7 @@ package final class EventLoop {
         var wait: Int64? = limit.map { max(0, $0.milliseconds) }
         if let deadline = timers.nextDeadline {
             let nanoseconds = max(0, (deadline - .now()).nanoseconds)
-            // Rounded up: waking early would only mean to wait again.
+            // Rounded up, because waking early would only mean waiting again.
             let milliseconds = nanoseconds / 1_000_000 + (nanoseconds % 1_000_000 == 0 ? 0 : 1)
             wait = min(wait ?? milliseconds, milliseconds)
         }
@@ -130,14 +132,14 @@ package final class EventLoop {
     private func waitForEvents(milliseconds: Int32) -> Int {
         let count = epoll_wait(poller, &events, Int32(events.count), milliseconds)
         if count >= 0 { return Int(count) }
-        // The remaining errors of epoll_wait(2) are wrong arguments.
+        // All other errors from epoll_wait(2) indicate invalid arguments.
         precondition(errno == EINTR, "epoll_wait: error \(errno)")
         return 0
     }
 
     private func dispatch(_ event: epoll_event) {
         let descriptor = Int32(bitPattern: UInt32(truncatingIfNeeded: event.data.u64))
-        // An earlier handler of this round may have ended this watch and reused the descriptor's number.
+        // An earlier handler in this iteration may have removed this watch and reused the descriptor number.
         guard let watch = watches[descriptor], watch.generation == UInt32(event.data.u64 >> 32) else { return }
         watch.handler(Readiness(epollEvents: event.events))
     }

@@ -1,16 +1,17 @@
 internal import CLinux
 internal import Glibc
+package import SystemAccess
 
-/// A thread that runs an event loop of its own.
+/// A thread that runs its own event loop.
 package struct EventLoopThread: Sendable {
     package let handle: LoopHandle
     private let thread: pthread_t
 
-    /// Starts a thread that runs `loop`, which nobody else may touch from now on but through its handle and mailboxes.
+    /// Starts a thread that runs `loop`. From then on, other threads may use only the loop's handle and mailboxes.
     ///
     /// - Parameters:
-    ///   - name: shown by ps(1) and debuggers; cut to 15 bytes.
-    ///   - setUp: runs first, on the new thread; what it returns stays alive until the loop has ended.
+    ///   - name: shown by ps(1) and debuggers; truncated to 15 bytes.
+    ///   - setUp: runs first, on the new thread. Its result is kept alive until the loop ends.
     package static func start(
         name: String, loop: sending EventLoop, setUp: @escaping @Sendable (EventLoop) -> AnyObject? = { _ in nil }
     ) throws(SystemCallFailure) -> EventLoopThread {
@@ -27,21 +28,21 @@ package struct EventLoopThread: Sendable {
         return EventLoopThread(handle: handle, thread: thread)
     }
 
-    /// Starts a thread with a loop of its own.
+    /// Starts a thread with a new loop.
     package static func start(
         name: String, setUp: @escaping @Sendable (EventLoop) -> AnyObject?
     ) throws(SystemCallFailure) -> EventLoopThread {
         try start(name: name, loop: try EventLoop(), setUp: setUp)
     }
 
-    /// Waits until the thread has ended; call it once, from another thread, after stopping the loop.
+    /// Waits until the thread has exited. Call it once, from another thread, after stopping the loop.
     package func join() { pthread_join(thread, nil) }
 
-    /// Lets the thread end without anybody waiting for it; call it once, instead of `join`.
+    /// Lets the thread exit without being joined. Call it once, instead of `join`.
     func detach() { pthread_detach(thread) }
 }
 
-/// What a new thread needs; made on the starting thread and then touched on the new one alone.
+/// The arguments of a new thread. The starting thread creates them, and only the new thread uses them afterwards.
 private final class ThreadStart {
     let name: String
     let loop: EventLoop

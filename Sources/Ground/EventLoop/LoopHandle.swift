@@ -1,10 +1,12 @@
 internal import CLinux
 internal import Glibc
 internal import Synchronization
+internal import SystemAccess
 
-/// The way into an event loop from other threads: closures posted here run on the loop's thread in the order of posting.
+/// Lets other threads post closures to an event loop. They run on the loop's thread in the order in which they were
+/// posted.
 ///
-/// Whoever owns state on a loop gives out a ``Mailbox`` instead, which carries values rather than code.
+/// An object that owns state on a loop hands out a ``Mailbox`` instead, which carries values rather than code.
 package struct LoopHandle: Sendable {
     let inbox: LoopInbox
 
@@ -15,8 +17,8 @@ package struct LoopHandle: Sendable {
     package func stop() { post { $0.stop() } }
 }
 
-/// Where other threads leave messages for something that lives on a loop; delivered there one by one, in the order of posting
-/// over all mailboxes of that loop.
+/// Delivers messages from other threads to a receiver on an event loop. Messages arrive one at a time, in the order in
+/// which they were posted across all of that loop's mailboxes.
 package struct Mailbox<Message: Sendable>: Sendable {
     private let handle: LoopHandle
     private let receiver: LoopConfined<(Message) -> Void>
@@ -26,16 +28,17 @@ package struct Mailbox<Message: Sendable>: Sendable {
         self.receiver = LoopConfined(receiver)
     }
 
-    /// Never blocks; does nothing once the loop has ended.
+    /// Posts a message. Never blocks, and does nothing once the loop has ended.
     package func post(_ message: Message) {
         let receiver = receiver
         handle.post { _ in receiver.value(message) }
     }
 }
 
-/// A value that may be carried through other threads, but is only touched on the thread of its loop.
+/// A value that may pass through other threads, but is used only on its loop's thread.
 ///
-/// `@unchecked Sendable`: only ``Mailbox`` makes one, and it opens it only in work posted to the loop where it was made.
+/// `@unchecked Sendable`: only ``Mailbox`` creates one, and it reads the value only in work posted to the originating
+/// loop.
 private struct LoopConfined<Value>: @unchecked Sendable {
     let value: Value
     init(_ value: Value) { self.value = value }

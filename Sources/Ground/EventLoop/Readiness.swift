@@ -1,19 +1,20 @@
 internal import CLinux
 
-/// What a file descriptor is ready for, or is being watched for.
+/// The conditions that a file descriptor is ready for, or is watched for.
 package struct Readiness: OptionSet, Sendable, Hashable {
     package let rawValue: UInt8
     package init(rawValue: UInt8) { self.rawValue = rawValue }
 
-    /// There is something to read, or the end of file.
+    /// Data or the end of file is available.
     package static let readable = Readiness(rawValue: 1)
     package static let writable = Readiness(rawValue: 2)
-    /// The other end is gone or the descriptor is in error; always watched for, never needs to be asked for.
+    /// The peer has closed the connection or the descriptor has an error. This is always reported, even if not
+    /// requested.
     package static let hangup = Readiness(rawValue: 4)
 
-    // By numbers: what sets do in general costs more than all else that a packet needs here.
+    // These test the raw bits, because generic `OptionSet` operations would dominate the per-packet cost here.
 
-    /// Reading will not wait: there is something, or the end, or an error.
+    /// Whether a read would return without blocking: with data, the end of file or an error.
     package var canRead: Bool { rawValue & 5 != 0 }
     package var canWrite: Bool { rawValue & 2 != 0 }
     package var isHungUp: Bool { rawValue & 4 != 0 }

@@ -1,23 +1,24 @@
 internal import Glibc
 
-/// How the operating system schedules the thread that must not be late.
+/// How the kernel schedules a latency-critical thread.
 package enum SchedulingClass: Sendable, Equatable {
-    /// SCHED_RR at the given priority: runs before every ordinary process of the machine.
+    /// SCHED_RR at the given priority, which runs ahead of every normal process.
     case realTime(priority: Int32)
-    /// Ordinary scheduling with the given nice value, below 0.
+    /// Normal scheduling with a negative nice value.
     case preferred(nice: Int32)
-    /// As everybody else; what an unprivileged process gets.
+    /// Default scheduling, which is all that an unprivileged process gets.
     case ordinary
 }
 
 package enum Scheduling {
-    /// Gives the calling thread, and threads that it starts later, the best class that the process may have and is wished.
+    /// Gives the calling thread, and threads that it starts later, the best scheduling class that is both requested and
+    /// permitted.
     ///
     /// - Parameters:
-    ///   - usesRealTime: whether real-time scheduling is wished.
-    ///   - isLowest: the lowest real-time priority rather than the highest.
-    ///   - nice: what is tried where real time is not wished or not permitted, -20 to 19.
-    /// - Source: `sched_rr` and `priority` in corosync.conf(5), section system; sched(7).
+    ///   - usesRealTime: whether to try real-time scheduling.
+    ///   - isLowest: whether to use the lowest real-time priority instead of the highest.
+    ///   - nice: the nice value to try otherwise, from -20 to 19.
+    /// - Source: `sched_rr` and `priority` in the system section of corosync.conf(5); sched(7).
     package static func raiseCallingThread(
         usesRealTime: Bool = true, isLowest: Bool = false, nice: Int32 = -20
     ) -> SchedulingClass {
@@ -28,15 +29,15 @@ package enum Scheduling {
         {
             return .realTime(priority: parameters.sched_priority)
         }
-        // On Linux the nice value belongs to the thread: 0 stands for the calling one.
+        // On Linux the nice value is per thread, and 0 means the calling thread.
         if setpriority(Int32(PRIO_PROCESS.rawValue), 0, nice) == 0 { return .preferred(nice: nice) }
         return .ordinary
     }
 
-    /// Keeps all memory of the process resident once it has been touched, so that no page fault delays the token.
+    /// Locks the process's memory, so that no page fault delays the token.
     ///
-    /// Pages are locked when first used rather than at once: whole thread stacks would otherwise count, 8 MB each.
-    /// - Returns: false where the process may not (RLIMIT_MEMLOCK without CAP_IPC_LOCK).
+    /// Pages are locked on first use. Otherwise each thread's whole 8 MB stack would be resident.
+    /// - Returns: false if that is not permitted (RLIMIT_MEMLOCK without CAP_IPC_LOCK).
     package static func lockMemory() -> Bool {
         let lockWhenTouched: Int32 = 4  // MCL_ONFAULT of mlockall(2), which the headers of Swift's overlay leave out.
         if mlockall(Int32(MCL_CURRENT) | Int32(MCL_FUTURE) | lockWhenTouched) != 0 { return false }

@@ -1,11 +1,12 @@
 internal import CLinux
 internal import Glibc
+package import SystemAccess
 
-/// A signal and where it comes from.
+/// A received signal and its origin.
 package struct ArrivedSignal: Sendable, Equatable {
     package let number: Int32
-    /// True when no process sent it but the kernel: for SIGINT, SIGQUIT and SIGHUP that is the terminal, which tells every process
-    /// of its foreground group.
+    /// Whether the kernel sent the signal, rather than a process. For SIGINT, SIGQUIT and SIGHUP that means the
+    /// terminal, which signals its whole foreground process group.
     package let isFromKernel: Bool
 
     /// - Parameter code: `si_code` of sigaction(2).
@@ -16,17 +17,18 @@ package struct ArrivedSignal: Sendable, Equatable {
 }
 
 extension EventLoop {
-    /// Keeps signals from interrupting the calling thread and all threads that it starts later, until somebody watches them.
+    /// Blocks signals in the calling thread and in all threads that it starts later, so that they can be watched as
+    /// events.
     ///
-    /// Call it before any other thread starts: a single thread without the mask would take the signal's default action.
-    /// Child processes inherit the mask; whoever starts one must reset it.
+    /// Call it before starting any other thread, because one thread without the mask would take the signal's default
+    /// action. Child processes inherit the mask unless it is reset.
     package static func blockSignals(_ signals: [Int32]) throws(SystemCallFailure) {
         var mask = sigset_t(signals)
         let code = pthread_sigmask(SIG_BLOCK, &mask, nil)
         if code != 0 { throw SystemCallFailure("pthread_sigmask", code: code) }
     }
 
-    /// Delivers signals as events of this loop; blocks them in the calling thread, as ``blockSignals(_:)``.
+    /// Delivers signals as events on this loop, and blocks them in the calling thread as ``blockSignals(_:)`` does.
     ///
     /// - Source: signalfd(2).
     package func watchSignals(_ signals: [Int32], handler: @escaping (ArrivedSignal) -> Void) throws(SystemCallFailure)

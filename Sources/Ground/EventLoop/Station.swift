@@ -1,6 +1,8 @@
-/// A loop that has no thread yet, and the mailbox of whoever will live on it.
+package import SystemAccess
+
+/// An event loop and its mailbox, before the thread is started and before the receiver exists.
 ///
-/// Breaks the circle of threads that must know each other's mailboxes before any of them starts.
+/// This lets threads that need each other's mailboxes be set up before any of them starts.
 package final class Station<Message: Sendable> {
     package let loop: EventLoop
     package let mailbox: Mailbox<Message>
@@ -17,10 +19,10 @@ package final class Station<Message: Sendable> {
         mailbox = loop.makeMailbox { resident.receive?($0) }
     }
 
-    /// Decides who receives the messages; once, before the thread starts.
+    /// Sets the receiver of the messages. Call it once, before the thread starts.
     package func settle(_ receive: @escaping (Message) -> Void) { resident.receive = receive }
 
-    /// Starts the thread: the station, and whatever its resident touches, belongs to it from now on.
+    /// Starts the thread. From then on it owns the loop and everything that the receiver uses.
     package static func start(
         _ station: sending Station<Message>, name: String, setUp: @escaping @Sendable () -> Void = {}
     ) throws(SystemCallFailure) -> EventLoopThread {

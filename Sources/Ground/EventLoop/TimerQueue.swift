@@ -1,16 +1,16 @@
 package import ClusterTypes
 
-/// Identifies a timer of one queue; never used twice.
+/// Identifies a timer within one queue. IDs are never reused.
 package struct TimerID: Hashable, Sendable {
     fileprivate let slot: Int
     fileprivate let generation: UInt64
 }
 
-/// Timers in the order of their deadlines; equal deadlines in the order in which they were set.
+/// A queue of timers ordered by deadline. Timers with equal deadlines keep their insertion order.
 ///
-/// A binary heap of slot numbers. Each slot knows its place in the heap, so a cancellation removes its entry at once:
-/// a timer that is set again thousands of times a second, as the token's are, leaves nothing behind.
-/// Setting, cancelling and taking cost O(log n).
+/// It is a binary heap of slot numbers. Each slot records its heap position, so cancelling removes the entry
+/// immediately. A timer that is reset thousands of times a second, like the token timers, therefore leaves no garbage.
+/// Inserting, removing and popping are O(log n).
 package struct TimerQueue<Payload> {
     private struct Slot {
         var generation: UInt64
@@ -49,7 +49,7 @@ package struct TimerQueue<Payload> {
         return TimerID(slot: slot, generation: lastGeneration)
     }
 
-    /// Removes a timer; `nil` when it has fired or was cancelled before.
+    /// Removes a timer. Returns `nil` if it has already fired or been cancelled.
     @discardableResult
     package mutating func remove(_ timer: TimerID) -> Payload? {
         guard slots.indices.contains(timer.slot), slots[timer.slot].generation == timer.generation,

@@ -1,5 +1,6 @@
 internal import Glibc
 internal import Synchronization
+package import SystemAccess
 
 /// Runs jobs that may block, such as file access, in order on a thread of its own.
 ///
@@ -12,8 +13,8 @@ package final class WorkQueue: Sendable {
     private let unfinished = Backlog()
 
     /// - Parameters:
-    ///   - name: of the thread; cut to 15 bytes.
-    ///   - limit: the most jobs that may be unfinished. It bounds the memory that a stuck job costs.
+    ///   - name: the thread name, truncated to 15 bytes.
+    ///   - limit: the maximum number of unfinished jobs. It bounds memory use while a job is stuck.
     package init(name: String, limit: Int = .max) throws(SystemCallFailure) {
         self.limit = limit
         thread = try EventLoopThread.start(name: name) { _ in nil }

@@ -1,6 +1,6 @@
-/// Why what arrives is no message of HTTP, or none that is taken.
+/// The reason why received data is not a valid or acceptable HTTP message.
 package struct HTTPFailure: Error, Sendable, Equatable, CustomStringConvertible {
-    /// The status code with which a server answers.
+    /// The status code that a server responds with.
     package let status: Int
     package let description: String
 

@@ -1,6 +1,6 @@
 internal import ClusterTypes
 
-/// What a message of HTTP says before its body.
+/// The start line and header fields of an HTTP message.
 package struct HTTPHead<Start: StartLine>: Sendable, Equatable {
     private struct Field: Sendable, Equatable {
         /// In lower case.
@@ -13,16 +13,16 @@ package struct HTTPHead<Start: StartLine>: Sendable, Equatable {
 
     init(_ start: Start) { self.start = start }
 
-    /// The values of all fields of a name, in their order, without blanks around them.
+    /// Returns the values of all fields with a name, in order and without surrounding white space.
     ///
     /// - Parameter name: in lower case.
     package func values(_ name: String) -> [String] { fields.filter { $0.name == name }.map(\.value) }
 
-    /// Whether a field that is a list, such as `Connection`, has a word.
+    /// Returns whether a list-valued field, such as `Connection`, contains a token.
     ///
     /// - Parameters:
     ///   - name: in lower case.
-    ///   - word: in lower case; its case in the message does not matter.
+    ///   - word: in lower case. The comparison ignores case.
     package func lists(_ word: String, in name: String) -> Bool {
         values(name).contains { value in
             value.utf8.split(separator: UInt8(ascii: ",")).contains { member in
@@ -31,41 +31,41 @@ package struct HTTPHead<Start: StartLine>: Sendable, Equatable {
         }
     }
 
-    /// Reads a line: `Name: value`. A line that goes on with the next one is refused, as RFC 9112, 5.2 has it.
+    /// Parses a `Name: value` line. Folded lines are rejected, as RFC 9112, 5.2 allows.
     mutating func add(_ line: ArraySlice<UInt8>) throws(HTTPFailure) {
         guard let colon = line.firstIndex(of: UInt8(ascii: ":")), colon > line.startIndex,
             line[..<colon].allSatisfy(\.isTokenCharacter)
-        else { throw .malformed("a field of the head is not like \"Name: value\"") }
+        else { throw .malformed("malformed header field: expected \"Name: value\"") }
         let name = String(decoding: line[..<colon], as: UTF8.self).lowercased()
         let value = String(decoding: line[(colon + 1)...].withoutBlanks, as: UTF8.self)
         if CombiningMarks.areExcessive(in: value) { throw .malformed(CombiningMarks.complaint) }
         fields.append(Field(name: name, value: value))
     }
 
-    /// How the body's end is found. Whatever two readers could understand in two ways is refused: RFC 9112, 6.3.
+    /// Determines how the body is delimited. Ambiguous framing is rejected (RFC 9112, 6.3).
     func body() throws(HTTPFailure) -> HTTPBody {
         guard start.bodyWithoutLength != .none else { return .none }
         let (codings, lengths) = (values("transfer-encoding"), values("content-length"))
         if !codings.isEmpty {
             guard codings.count == 1, codings[0].lowercased() == "chunked" else {
-                throw HTTPFailure(501, "the only transfer encoding that is understood is \"chunked\"")
+                throw HTTPFailure(501, "only the \"chunked\" transfer encoding is supported")
             }
             guard lengths.isEmpty, start.allowsChunks else {
-                throw .malformed("a body has either a length or, since HTTP/1.1, chunks")
+                throw .malformed("chunked encoding requires HTTP/1.1 and no Content-Length")
             }
             return .chunked
         }
         guard let length = lengths.first else { return start.bodyWithoutLength }
         guard lengths.count == 1, !length.isEmpty, length.utf8.allSatisfy(\.isDigit) else {
-            throw .malformed("the length of the body is not one number")
+            throw .malformed("Content-Length must be a single number")
         }
-        // Digits that make no number are too many.
+        // If the digits do not parse, the number has overflowed.
         return .length(Int(length) ?? .max)
     }
 }
 
 extension BidirectionalCollection<UInt8> {
-    /// Without spaces and tabs at both ends.
+    /// The bytes without leading and trailing spaces and tabs.
     fileprivate var withoutBlanks: SubSequence {
         var rest = self[...]
         while let first = rest.first, first == 0x20 || first == 0x09 { rest.removeFirst() }

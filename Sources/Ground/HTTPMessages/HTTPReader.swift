@@ -1,13 +1,13 @@
-/// Reads the messages that follow each other on a connection of HTTP/1.1, whatever pieces they arrive in.
+/// An incremental parser for the messages on an HTTP/1.1 connection.
 ///
-/// Strict, so that nobody can hide one message in another: every line ends with CR LF, and a message that could be understood in two
-/// ways is refused. After a failure nothing more can be read.
+/// It is strict, to prevent request smuggling: every line must end with CR LF, and ambiguous messages are rejected. The
+/// reader cannot be used after a failure.
 ///
 /// - Source: RFC 9112.
 package struct HTTPReader<Start: StartLine>: Sendable {
     package enum Part: Sendable, Equatable {
         case head(HTTPHead<Start>)
-        /// Some more of the body: at least one byte.
+        /// The next part of the body, at least one byte long.
         case body(ArraySlice<UInt8>)
         /// The message is complete.
         case end
@@ -16,13 +16,13 @@ package struct HTTPReader<Start: StartLine>: Sendable {
     private enum Stage {
         case startLine
         case fields
-        /// `rest`: bytes of the body that are still to come.
+        /// `rest` is the number of body bytes still expected.
         case body(rest: Int)
         case untilClosed
         case chunkSize
         case chunk(rest: Int)
         case chunkEnd
-        /// The fields after the last chunk, which say nothing that is wanted here.
+        /// The trailer fields after the last chunk, which are ignored.
         case trailer
         case complete
     }
@@ -32,11 +32,12 @@ package struct HTTPReader<Start: StartLine>: Sendable {
     private var stage = Stage.startLine
     /// The head of the message that is being read.
     private var head: HTTPHead<Start>?
-    /// What has arrived; taken before `position`, and without the end of a line before `searched`.
+    /// The received bytes. Those before `position` are consumed, and the unconsumed ones before `searched` contain no
+    /// line ending.
     private var buffer: [UInt8] = []
     private var position = 0
     private var searched = 0
-    /// Bytes of lines that were read since the message, or the chunk, began.
+    /// The number of bytes read as lines since the start of the message or chunk.
     private var lineBytes = 0
     private var chunkBytes = 0
 
@@ -57,22 +58,23 @@ package struct HTTPReader<Start: StartLine>: Sendable {
         buffer.append(contentsOf: bytes)
     }
 
-    /// Tells that the connection has ended.
+    /// Reports that the connection has closed.
     ///
-    /// - Returns: whether that is how the message ends which is being read; else it is cut off, or there is none.
+    /// - Returns: whether that completes the current message. Otherwise the message is truncated, or none was in
+    ///   progress.
     package mutating func close() -> Bool {
         guard case .untilClosed = stage else { return false }
         stage = .complete
         return true
     }
 
-    /// The next part; `nil` until more bytes have come.
+    /// Returns the next part, or `nil` if more bytes are needed.
     package mutating func next() throws(HTTPFailure) -> Part? {
         while true {
             switch stage {
             case .startLine:
                 guard let line = try takeLine() else { return nil }
-                // Some clients end a body with an empty line too many.
+                // Some clients send an extra empty line after a body.
                 guard !line.isEmpty else { continue }
                 head = HTTPHead(try Start(line))
                 stage = .fields
@@ -95,7 +97,7 @@ package struct HTTPReader<Start: StartLine>: Sendable {
                 return .body(bytes)
             case .chunkEnd:
                 guard let line = try takeLine() else { return nil }
-                guard line.isEmpty else { throw .malformed("a chunk is longer than it says") }
+                guard line.isEmpty else { throw .malformed("a chunk is longer than its declared size") }
                 stage = .chunkSize
             case .trailer:
                 guard let line = try takeLine() else { return nil }
@@ -126,15 +128,15 @@ package struct HTTPReader<Start: StartLine>: Sendable {
 
     private mutating func chunkSize(_ line: ArraySlice<UInt8>) throws(HTTPFailure) -> Int {
         let digits = line.prefix { $0.isDigit || UInt8(ascii: "a")...UInt8(ascii: "f") ~= $0 | 0x20 }
-        // After the size may come extensions, which nobody needs.
+        // Chunk extensions after the size are ignored.
         let rest = line[digits.endIndex...].drop { $0 == 0x20 || $0 == 0x09 }
         guard !digits.isEmpty, rest.isEmpty || rest.first == UInt8(ascii: ";") else {
-            throw .malformed("a chunk does not say its size")
+            throw .malformed("a chunk has no valid size")
         }
         guard let size = Int(String(decoding: digits, as: UTF8.self), radix: 16), size <= bodyLimit - chunkBytes else {
             throw tooLarge
         }
-        // The sum of an endless stream of events is of no interest.
+        // Without a limit the total is not tracked, because an event stream is endless.
         if bodyLimit < .max { chunkBytes += size }
         return size
     }
@@ -146,12 +148,12 @@ package struct HTTPReader<Start: StartLine>: Sendable {
         return bytes.isEmpty ? nil : bytes
     }
 
-    /// The next line without its end; `nil` when it is not complete.
+    /// Returns the next line without its ending, or `nil` if it is incomplete.
     private mutating func takeLine() throws(HTTPFailure) -> ArraySlice<UInt8>? {
         let end = buffer[searched...].firstIndex(of: UInt8(ascii: "\n"))
         searched = end.map { $0 + 1 } ?? buffer.count
         guard searched - position <= headLimit - lineBytes else {
-            throw HTTPFailure(431, "the head has more than \(headLimit) bytes")
+            throw HTTPFailure(431, "the header section has more than \(headLimit) bytes")
         }
         guard let end else { return nil }
         guard end > position, buffer[end - 1] == UInt8(ascii: "\r") else {
@@ -159,7 +161,7 @@ package struct HTTPReader<Start: StartLine>: Sendable {
         }
         let line = buffer[position..<end - 1]
         guard line.allSatisfy({ $0 >= 0x20 && $0 != 0x7F || $0 == 0x09 }) else {
-            throw .malformed("a line has a control character")
+            throw .malformed("a line contains a control character")
         }
         lineBytes += searched - position
         position = searched

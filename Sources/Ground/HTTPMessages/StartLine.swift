@@ -1,32 +1,32 @@
-/// The first line of a message of HTTP: a request's or an answer's.
+/// The first line of an HTTP request or response.
 package protocol StartLine: Sendable, Equatable {
-    /// - Parameter line: without its end; has no control characters but tabs.
+    /// - Parameter line: the line without its ending. It contains no control characters except tabs.
     init(_ line: ArraySlice<UInt8>) throws(HTTPFailure)
 
-    /// How long the body is when no field tells.
+    /// How the body is delimited if no header field specifies that.
     var bodyWithoutLength: HTTPBody { get }
-    /// Whether a body may come in chunks.
+    /// Whether chunked encoding is allowed.
     var allowsChunks: Bool { get }
 }
 
-/// How the end of a body is found.
+/// How a message body is delimited.
 package enum HTTPBody: Sendable, Equatable {
-    /// There is none, whatever the fields say.
+    /// There is no body, regardless of the header fields.
     case none
-    /// Its length in bytes; 0 when there is none.
+    /// The body has this many bytes, possibly 0.
     case length(Int)
     case chunked
-    /// It ends with the connection.
+    /// The body ends when the connection closes.
     case untilClosed
 }
 
 /// The first line of a request, as in `GET /v1/status HTTP/1.1`.
 package struct RequestLine: StartLine {
-    /// As it came: methods are case-sensitive.
+    /// The method as received. Methods are case-sensitive.
     package let method: String
-    /// Path and query as they came, percent-encoded; visible ASCII only.
+    /// The path and query as received: percent-encoded, visible ASCII only.
     package let target: String
-    /// Whether the client speaks HTTP/1.0, which knows no chunks and closes the connection after each answer.
+    /// Whether the client uses HTTP/1.0, which has no chunked encoding and closes the connection after each response.
     package let isOldVersion: Bool
 
     package var bodyWithoutLength: HTTPBody { .length(0) }
@@ -36,7 +36,7 @@ package struct RequestLine: StartLine {
         let words = line.split(separator: UInt8(ascii: " "), omittingEmptySubsequences: false)
         guard words.count == 3, !words[0].isEmpty, words[0].allSatisfy(\.isTokenCharacter), !words[1].isEmpty,
             words[1].allSatisfy({ 0x21...0x7E ~= $0 })
-        else { throw .malformed("the first line is not like \"GET /path HTTP/1.1\"") }
+        else { throw .malformed("malformed request line: expected \"GET /path HTTP/1.1\"") }
         isOldVersion = try Self.isOld(version: words[2])
         method = String(decoding: words[0], as: UTF8.self)
         target = String(decoding: words[1], as: UTF8.self)
@@ -44,17 +44,17 @@ package struct RequestLine: StartLine {
 
     private static func isOld(version: ArraySlice<UInt8>) throws(HTTPFailure) -> Bool {
         guard version.starts(with: "HTTP/".utf8), let major = version.dropFirst(5).first, major.isDigit else {
-            throw .malformed("the first line does not end with a version of HTTP")
+            throw .malformed("the request line does not end with an HTTP version")
         }
         let rest = Array(version.dropFirst(6))
         guard major == UInt8(ascii: "1"), rest.count == 2, rest[0] == UInt8(ascii: "."), rest[1].isDigit else {
-            throw HTTPFailure(505, "only HTTP/1.1 is spoken here")
+            throw HTTPFailure(505, "only HTTP/1.0 and HTTP/1.1 are supported")
         }
         return rest[1] == UInt8(ascii: "0")
     }
 }
 
-/// The first line of an answer, as in `HTTP/1.1 200 OK`.
+/// The first line of a response, as in `HTTP/1.1 200 OK`.
 package struct StatusLine: StartLine {
     /// 100 to 599.
     package let status: Int
@@ -68,7 +68,7 @@ package struct StatusLine: StartLine {
         let words = line.split(separator: UInt8(ascii: " "), maxSplits: 2, omittingEmptySubsequences: false)
         guard words.count >= 2, words[0].starts(with: "HTTP/1.".utf8), words[1].count == 3,
             let status = Int(String(decoding: words[1], as: UTF8.self)), 100..<600 ~= status
-        else { throw .malformed("the first line is not like \"HTTP/1.1 200 OK\"") }
+        else { throw .malformed("malformed status line: expected \"HTTP/1.1 200 OK\"") }
         self.status = status
     }
 }
@@ -76,7 +76,7 @@ package struct StatusLine: StartLine {
 extension UInt8 {
     var isDigit: Bool { UInt8(ascii: "0")...UInt8(ascii: "9") ~= self }
 
-    /// Whether a method or the name of a field may have it: `tchar` of RFC 9110, 5.6.2.
+    /// Whether the byte is valid in a method or field name: `tchar` in RFC 9110, 5.6.2.
     var isTokenCharacter: Bool {
         switch self {
         case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),

@@ -1,8 +1,8 @@
-/// A value of JSON (RFC 8259). Members of an object keep their order.
+/// A JSON value (RFC 8259). Object members keep their order.
 package enum JSON: Sendable, Equatable {
     case null
     case bool(Bool)
-    /// A number without fraction or exponent that fits.
+    /// A number without fraction or exponent that fits in 64 bits.
     case integer(Int64)
     case number(Double)
     case string(String)
@@ -19,7 +19,7 @@ package enum JSON: Sendable, Equatable {
         }
     }
 
-    /// An object of these members; those whose value is `nil` are left out.
+    /// Creates an object, omitting members whose value is `nil`.
     package static func object(_ members: KeyValuePairs<String, JSON?>) -> JSON {
         .object(members.compactMap { name, value in value.map { Member(name, $0) } })
     }
@@ -28,7 +28,7 @@ package enum JSON: Sendable, Equatable {
 // MARK: - Queries
 
 extension JSON {
-    /// The value of a member of an object (the first of that name); `nil` when there is none or this is no object.
+    /// The value of the first member with this name, or `nil` if there is none or this is not an object.
     package subscript(_ name: String) -> JSON? {
         guard case .object(let members) = self else { return nil }
         return members.first { $0.name == name }?.value
@@ -50,7 +50,7 @@ extension JSON {
         return String(decoding: output, as: UTF8.self)
     }
 
-    /// Appends the value as UTF-8 text on one line. A number that JSON cannot write (infinite, not a number) becomes `null`.
+    /// Appends the value as one line of UTF-8. Infinity and NaN, which JSON cannot represent, become `null`.
     package func write(to output: inout [UInt8]) {
         switch self {
         case .null: output.append(contentsOf: "null".utf8)

@@ -1,33 +1,33 @@
 internal import ClusterTypes
 
-/// What is wrong with a piece of JSON, and where.
+/// A JSON syntax error and its position.
 package struct JSONFailure: Error, Sendable, Equatable, CustomStringConvertible {
     package var message: String
-    /// Bytes from the start.
+    /// The position in bytes from the start of the text.
     package var offset: Int
 
     package var description: String { "\(message) at byte \(offset)" }
 }
 
-/// The bounds of what is read from outside.
+/// Limits on parsed JSON.
 package enum JSONLimits {
-    /// Values within values.
+    /// The maximum nesting depth.
     package static let depth = 64
 }
 
 extension JSON {
-    /// Reads one value and nothing else.
+    /// Parses exactly one value.
     ///
     /// - Parameter text: UTF-8.
-    /// - Throws: `JSONFailure` with the offset of what cannot be.
+    /// - Throws: `JSONFailure` with the offset of the error.
     package init(parsing text: some Sequence<UInt8>) throws(JSONFailure) {
         var reader = Reader(bytes: Array(text), valueLimit: .max, isTrusted: true)
         self = try reader.readDocument()
     }
 
-    /// The same for text from a client, which is also held to the limit of `CombiningMarks`.
+    /// Parses text from a client, and also enforces the `CombiningMarks` limit.
     ///
-    /// - Parameter valueLimit: the most values in it, at any depth. A value takes much more memory than its text.
+    /// - Parameter valueLimit: the maximum number of values at any depth. A value takes much more memory than its text.
     package init(parsingUntrusted text: some Sequence<UInt8>, valueLimit: Int) throws(JSONFailure) {
         var reader = Reader(bytes: Array(text), valueLimit: valueLimit, isTrusted: false)
         self = try reader.readDocument()
@@ -157,7 +157,7 @@ private struct Reader {
             case UInt8(ascii: "\""):
                 guard let string = String(validating: text, as: UTF8.self) else {
                     position = start
-                    throw failure("a text is not UTF-8")
+                    throw failure("a string is not UTF-8")
                 }
                 guard isTrusted || !CombiningMarks.areExcessive(in: string) else {
                     throw failure(CombiningMarks.complaint)
@@ -182,7 +182,7 @@ private struct Reader {
         case UInt8(ascii: "r"): text.append(0x0D)
         case UInt8(ascii: "t"): text.append(0x09)
         case UInt8(ascii: "u"): try readCodePoint(into: &text)
-        default: throw failure("an unknown escape in a string")
+        default: throw failure("unknown escape sequence in a string")
         }
     }
 

@@ -1,35 +1,37 @@
 internal import Glibc
+internal import SystemAccess
 
-/// How many programs can be served, so that the daemon itself never runs out of what they need: descriptors and memory mappings.
+/// How many clients the daemon can serve without running out of descriptors or memory mappings itself.
 ///
-/// A process that has used up its mappings gets no memory any more and ends; therefore programs are refused before.
+/// A process that has exhausted its mappings cannot allocate memory and dies, so clients are refused before that point.
 struct ClientBudget: Sendable, Equatable {
-    /// Descriptors that programs do not get, for the daemon's own files, links and agents.
+    /// Descriptors reserved for the daemon's own files, links and agents.
     static let reservedDescriptors = 256
-    /// Mappings that programs do not get. A daemon has a few hundred; large pieces of memory and damaged rings take one each.
+    /// Mappings reserved for the daemon. It normally has a few hundred; each large allocation and each damaged ring
+    /// takes one more.
     static let reservedMappings = 5000
-    /// The daemon wants no more descriptors than this, whatever the system would permit.
+    /// The daemon does not raise its descriptor limit beyond this.
     static let descriptorsWanted = 65536
 
-    /// `RLIMIT_NOFILE`, the soft one.
+    /// The soft `RLIMIT_NOFILE`.
     var descriptorLimit: Int
     /// `vm.max_map_count`, see proc(5).
     var mappingLimit: Int
 
-    /// Programs with their rings.
+    /// The maximum number of clients, each with its ring buffers.
     var clientLimit: Int {
         let byDescriptors = descriptorLimit - Self.reservedDescriptors
         let byMappings = (mappingLimit - Self.reservedMappings) / SharedRings.mappingCount
         return max(0, min(byDescriptors, byMappings))
     }
 
-    /// What is exhausted when no further program can be served.
+    /// The system limit that determines `clientLimit`, for messages.
     var bottleneck: String {
         descriptorLimit - Self.reservedDescriptors <= clientLimit
             ? "RLIMIT_NOFILE is \(descriptorLimit)" : "vm.max_map_count is \(mappingLimit)"
     }
 
-    /// Raises the limit of descriptors as far as the system permits and is of use, and learns the limits.
+    /// Raises the descriptor limit as far as is permitted and useful, and reads the resulting limits.
     static func ofThisProcess() -> ClientBudget {
         var limit = rlimit()
         let resource = __rlimit_resource_t(RLIMIT_NOFILE.rawValue)
@@ -45,13 +47,6 @@ struct ClientBudget: Sendable, Equatable {
     }
 
     private static func number(in path: String) -> Int? {
-        let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-        if descriptor < 0 { return nil }
-        defer { close(descriptor) }
-        var buffer = [UInt8](repeating: 0, count: 32)
-        let count = read(descriptor, &buffer, buffer.count)
-        guard count > 0 else { return nil }
-        let digits = buffer.prefix(count).prefix { (0x30...0x39).contains($0) }
-        return Int(String(decoding: digits, as: UTF8.self))
+        (try? File.readText(path, limit: 32)).flatMap { Int($0.prefix { $0.isNumber }) }
     }
 }

@@ -2,13 +2,14 @@ internal import CLinux
 internal import EventLoop
 internal import Glibc
 
-/// A connected program: its socket, by which both sides announce what they put into the rings, a byte for each chunk.
+/// A connected client. Both sides announce each chunk that they put into a ring buffer by writing one byte to the
+/// socket.
 ///
-/// Nothing here waits. What does not fit into the ring of events is kept, up to a limit; what cannot be announced because the
-/// socket is full is announced later.
+/// Nothing here blocks. Events that do not fit into the event ring are queued, up to a limit. Announcements that do not
+/// fit into the socket are sent later.
 final class Connection {
     enum Failure: Error {
-        /// The program closed its end.
+        /// The client closed its end.
         case ended
         case broken(String)
     }
@@ -17,30 +18,30 @@ final class Connection {
     let descriptor: Int32
     private let rings: SharedRings
     let chunkLimit: Int
-    /// Requests that were announced and not read yet.
+    /// The number of requests that were announced but not yet read.
     private(set) var announcedRequests = 0
     private var waitingEvents: [[UInt8]] = []
     private var firstWaiting = 0
     private(set) var waitingBytes = 0
-    /// Events in the ring that were not announced yet.
+    /// The number of events in the ring that are not yet announced.
     private var unannouncedEvents = 0
-    /// False once the owner has forgotten it.
+    /// False once the host has dropped the connection.
     var isOpen = true
-    /// A flush is due.
+    /// Whether a flush is due.
     var isDirty = false
-    /// The owner remembers that there were requests.
+    /// Whether the host lists this connection as having had recent requests.
     var isBusy = false
-    /// The owner will serve announced requests in the next round.
+    /// Whether the host will serve announced requests in the next loop iteration.
     var isServedLater = false
-    /// What the owner watches the socket for now.
+    /// The conditions that the host is currently watching the socket for.
     var watched: Readiness = []
     var isHeld = false {
         didSet { if isHeld != oldValue { rings.request.setHold(isHeld) } }
     }
 
-    /// A program may keep this many bytes of events unread beyond its ring before it is disconnected.
+    /// A client is disconnected if more than this many bytes of events are queued outside its ring.
     static let eventLimit = 64 << 20
-    /// With more than this unread, its own requests wait: who does not listen shall not talk.
+    /// While more than this many bytes of events are queued, the client's own requests are held back.
     static let patience = 4 << 20
 
     init(_ client: IPCClient, descriptor: Int32, rings: SharedRings, chunkLimit: Int) {
@@ -62,7 +63,7 @@ final class Connection {
 
     // MARK: Requests
 
-    /// Takes announcements from the socket.
+    /// Reads announcements from the socket.
     func takeAnnouncements() throws(Failure) {
         let count = withUnsafeTemporaryAllocation(byteCount: Self.announcementLimit, alignment: 1) {
             recv(descriptor, $0.baseAddress, $0.count, Int32(MSG_DONTWAIT))
@@ -76,38 +77,38 @@ final class Connection {
         }
     }
 
-    /// Adds the next announced request to the end of a block; where it lies there, or `nil` when there is none.
+    /// Appends the next announced request to `block`. Returns its range there, or `nil` if there is no request.
     func nextRequest(into block: inout [UInt8]) throws(Failure) -> Range<Int>? {
         guard announcedRequests > 0 else { return nil }
         announcedRequests -= 1
         let start = block.count
         do { try rings.request.read(limit: chunkLimit, into: &block) } catch {
-            throw .broken("its ring of requests is damaged (\(error))")
+            throw .broken("its request ring buffer is damaged (\(error))")
         }
         return start..<block.count
     }
 
-    /// The bytes of the request that `nextRequest` would take, as far as is known.
+    /// The size of the next request, as claimed by the client.
     var nextRequestLength: Int { announcedRequests > 0 ? rings.request.statedLength : 0 }
 
-    // MARK: Answers and events
+    // MARK: Responses and events
 
     func respond(_ bytes: [UInt8], _ rest: ArraySlice<UInt8> = []) throws(Failure) {
         do {
             if try rings.response.write(bytes, rest) { return }
-        } catch { throw .broken("its ring of answers is damaged (\(error))") }
-        throw .broken("it does not read the answers to its requests")
+        } catch { throw .broken("its response ring buffer is damaged (\(error))") }
+        throw .broken("it does not read the responses to its requests")
     }
 
-    /// Puts an event, which may be in two parts, into the ring, or keeps it until there is room.
+    /// Puts an event, given in one or two parts, into the ring, or queues it until there is room.
     func send(_ event: [UInt8], _ rest: ArraySlice<UInt8> = []) throws(Failure) {
         let count = event.count + rest.count
         guard count <= chunkLimit else {
-            throw .broken("an event of \(count) bytes is larger than the \(chunkLimit) that it asked for")
+            throw .broken("an event of \(count) bytes exceeds the \(chunkLimit)-byte message size that it requested")
         }
         if !hasWaitingEvents, try put(event, rest) { return }
         guard waitingBytes + count <= Self.eventLimit else {
-            throw .broken("it does not read its events: \(waitingBytes) bytes wait")
+            throw .broken("it does not read its events: \(waitingBytes) bytes are queued")
         }
         waitingEvents.append(rest.isEmpty ? event : event + rest)
         waitingBytes += count
@@ -116,12 +117,12 @@ final class Connection {
     private func put(_ event: [UInt8], _ rest: ArraySlice<UInt8> = []) throws(Failure) -> Bool {
         do {
             guard try rings.event.write(event, rest) else { return false }
-        } catch { throw .broken("its ring of events is damaged (\(error))") }
+        } catch { throw .broken("its event ring buffer is damaged (\(error))") }
         unannouncedEvents += 1
         return true
     }
 
-    /// Moves waiting events into the ring as far as there is room, and announces what is new there.
+    /// Moves as many queued events into the ring as fit, and announces the new ones.
     func flush() throws(Failure) {
         while hasWaitingEvents, try put(waitingEvents[firstWaiting]) {
             waitingBytes -= waitingEvents[firstWaiting].count
@@ -154,6 +155,6 @@ final class Connection {
     }
 
     private static let announcement = [UInt8](repeating: 0, count: 4096)
-    /// Announcements that are taken at once.
+    /// The maximum number of announcements read in one call.
     private static let announcementLimit = 512
 }

@@ -1,20 +1,20 @@
-/// Shares the connections of a local socket among users, so that none can shut out a more trusted one.
+/// Divides the connections of a local socket among users, so that no user can lock out a more trusted one.
 ///
-/// Users who may not use the socket at all have places of their own, only to be told so.
+/// Unauthorized users have separate slots, which serve only to send them the refusal.
 package struct ConnectionQuota: Sendable {
     package enum Rank: Sendable {
-        /// Root and the daemon's own user: every place.
+        /// Root and the daemon's own user, who may use every slot.
         case administrator
-        /// `hacluster`, as whom the web UI and alert agents run: all but the last eighth.
+        /// `hacluster`, which the web UI and alert agents run as. It may use all but the last eighth of the slots.
         case cluster
-        /// Any other user who may connect: a quarter each and three quarters together. A user never takes more places than it
-        /// leaves for the others, so a few accounts cannot take all.
+        /// Any other authorized user. Each may use a quarter of the slots, and all together three quarters. A user
+        /// never takes more slots than it leaves for the others, so a few accounts cannot take them all.
         case member
-        /// A user who is refused: `refusalLimit` places for all of them, which do not count towards the limit.
+        /// A user who may not connect. These users share `refusalLimit` slots, which do not count towards the limit.
         case unauthorized
     }
 
-    /// A place that was granted, to be given back with `release`.
+    /// A granted slot, which must be returned with `release`.
     package struct Place: Sendable {
         package let user: UInt32
         package let rank: Rank
@@ -24,14 +24,14 @@ package struct ConnectionQuota: Sendable {
     private static let refusalLimitOfUser = 4
 
     package let limit: Int
-    /// Places taken by all but unauthorized users.
+    /// The number of slots held by authorized users.
     package private(set) var count = 0
     private var refusals: [UInt32: Int] = [:]
     private var counts: [UInt32: Int] = [:]
 
     package init(limit: Int) { self.limit = limit }
 
-    /// - Returns: `nil` when the user must be turned away.
+    /// Takes a slot. Returns `nil` if the user must be refused.
     package mutating func take(user: UInt32, rank: Rank) -> Place? {
         guard hasPlace(user, rank) else { return nil }
         let place = Place(user: user, rank: rank)

@@ -1,6 +1,7 @@
-/// The first message in each direction, by which a program asks for a connection and learns the names of its rings.
+/// The first message in each direction, in which a client requests a connection and learns the names of its ring
+/// buffers.
 ///
-/// - Source: `struct qb_ipc_connection_request` and `…_response` of libqb; numbers in the byte order of the machine.
+/// - Source: libqb's `struct qb_ipc_connection_request` and `…_response`. Numbers are in host byte order.
 package enum Handshake {
     static let requestSize = 24
     package static let responseSize = 24 + 16 + 3 * pathSize
@@ -10,7 +11,7 @@ package enum Handshake {
     /// `QB_IPC_SHM`: rings in shared memory.
     private static let sharedMemory: UInt32 = 1
 
-    /// The largest message that the program wants to send or get, in bytes; `nil` when this is no request.
+    /// Returns the largest message size that the client wants, in bytes, or `nil` if this is not a connection request.
     static func messageLimit(of request: [UInt8]) -> UInt32? {
         guard request.count == requestSize, number(request, at: 0) == UInt32(bitPattern: authenticate) else {
             return nil
@@ -26,7 +27,7 @@ package enum Handshake {
         response(0, messageLimit: messageLimit, connection: connection, [names.request, names.response, names.event])
     }
 
-    /// - Parameter code: the number of an error, as errno(3).
+    /// - Parameter code: an error number; see errno(3).
     static func refused(_ code: Int32) -> [UInt8] { response(-code, messageLimit: 0, connection: 0, []) }
 
     private static func response(
@@ -52,9 +53,9 @@ package enum Handshake {
     }
 }
 
-// The side of the program.
+// The client side.
 extension Handshake {
-    /// Asks for a connection with messages of up to so many bytes.
+    /// Builds a connection request for messages of up to `messageLimit` bytes.
     package static func request(messageLimit: UInt32) -> [UInt8] {
         var bytes: [UInt8] = []
         for field in [UInt32(bitPattern: authenticate), 0, UInt32(requestSize), 0, messageLimit, 0] {
@@ -63,16 +64,16 @@ extension Handshake {
         return bytes
     }
 
-    /// What the daemon answers.
+    /// The daemon's response.
     package struct Agreement: Sendable, Equatable {
-        /// 0, or the number of an error, as errno(3).
+        /// 0, or an error number; see errno(3).
         package var error: Int32
         package var isSharedMemory: Bool
         package var messageLimit: UInt32
-        /// Of the rings for requests, answers and events.
+        /// The names of the request, response and event rings.
         package var names: [String]
 
-        /// `nil` when it is too short.
+        /// Returns `nil` if the response is too short.
         package init?(_ bytes: [UInt8]) {
             guard bytes.count >= responseSize else { return nil }
             error = 0 &- Int32(bitPattern: number(bytes, at: 16))

@@ -1,8 +1,8 @@
-/// A service that programs connect to.
+/// A service that clients connect to.
 package struct IPCService: Sendable, Equatable {
-    /// By which the owner of the host tells its services apart.
+    /// The number by which the daemon identifies the service.
     package var number: UInt32
-    /// The name that libraries connect to.
+    /// The name that client libraries connect to.
     package var name: String
 
     package init(number: UInt32, name: String) {
@@ -11,15 +11,15 @@ package struct IPCService: Sendable, Equatable {
     }
 }
 
-/// Who is at the other end of a connection, as the kernel says.
+/// The peer of a connection, as reported by the kernel.
 package struct IPCClient: Sendable, Equatable {
-    /// Of the connection; never used again for another.
+    /// The connection's ID, which is never reused.
     package let id: UInt64
     package let service: IPCService
-    /// Of the connecting process; 0 when it is in another process namespace.
+    /// The client's process ID, or 0 if it is in another PID namespace.
     package let processID: Int32
     package let userID: UInt32
     package let groupID: UInt32
-    /// What the process is called, at most 15 bytes; empty when that is not known.
+    /// The process name, at most 15 bytes; empty if unknown.
     package let processName: String
 }

@@ -1,11 +1,11 @@
-internal import EventLoop
 internal import Glibc
+internal import SystemAccess
 
-/// The folder in shared memory below which a daemon keeps the rings of its programs.
+/// The shared-memory directory in which a daemon keeps its clients' ring buffers.
 ///
-/// It is locked as long as the daemon lives, however that ends: who finds such a folder of the same user without a lock knows
-/// that a daemon was killed there, and removes what it left. Process ids would not do: they are used again, and those of other
-/// containers are unknown.
+/// The directory is locked for as long as the daemon runs. An unlocked directory of the same user was therefore left by
+/// a killed daemon, and is removed. Process IDs could not detect that, because they are reused and those of other
+/// containers are not visible.
 final class RingFolder {
     private let place: String
     private let path: String
@@ -14,24 +14,24 @@ final class RingFolder {
 
     static let prefix = "qb-lockstep-"
 
-    /// Makes a folder of its own, after removing those of daemons that are gone.
+    /// Creates a directory for this daemon, after removing those of daemons that have exited.
     ///
-    /// - Parameter place: a folder of shared memory.
+    /// - Parameter place: a directory on a shared-memory file system.
     init(in place: String = "/dev/shm") throws(SystemCallFailure) {
         self.place = place
         Self.sweep(place)
-        // Another daemon that sweeps may take the folder for one that was left, before it is locked: then there is another.
+        // Another daemon may remove the new directory as stale before it is locked. In that case, create another.
         for _ in 0..<16 {
             let path = try Self.makeFolder("\(place)/\(Self.prefix)XXXXXX")
             if let descriptor = Self.lock(path) {
-                // Programs of any user find their rings below, but nobody sees whose others there are.
+                // Clients of any user can reach their own rings, but cannot list the others.
                 chmod(path, 0o711)
                 self.path = path
                 self.descriptor = descriptor
                 return
             }
         }
-        throw SystemCallFailure("a folder for local programs in \(place)", code: EAGAIN)
+        throw SystemCallFailure("cannot create a directory for IPC clients in \(place)", code: EAGAIN)
     }
 
     deinit {
@@ -39,12 +39,12 @@ final class RingFolder {
         close(descriptor)
     }
 
-    /// Makes a folder for the rings of one program, which the program's user may enter.
+    /// Creates a directory for one client's rings, which the client's user may enter.
     func makeFolder(user: UInt32, group: UInt32) throws(SystemCallFailure) -> String {
         lastNumber += 1
         let folder = "\(path)/\(lastNumber)"
         guard mkdir(folder, 0o770) == 0 else { throw .latest("mkdir \(folder)") }
-        // Fails where this daemon is not root; then the program is of the same user, or cannot open the files.
+        // Fails if the daemon is not root. The client then either has the same user or cannot open the files.
         _ = chown(folder, user, group)
         chmod(folder, 0o770)
         return folder
@@ -59,7 +59,8 @@ final class RingFolder {
         return String(decoding: path.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
     }
 
-    /// Locks a folder of this user; `nil` when it is another's, or a living daemon's, or gone.
+    /// Locks a directory owned by this user. Returns `nil` if it has another owner, is locked by a running daemon, or
+    /// no longer exists.
     private static func lock(_ path: String) -> Int32? {
         let descriptor = open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)
         if descriptor < 0 { return nil }
@@ -73,14 +74,14 @@ final class RingFolder {
         return descriptor
     }
 
-    // MARK: What others left
+    // MARK: Stale directories
 
     private static func sweep(_ place: String) {
         for name in entries(of: place) where name.hasPrefix(prefix) {
             let path = "\(place)/\(name)"
             guard let descriptor = lock(path) else { continue }
             for client in entries(of: path) {
-                // Owned by programs: what is not a plain file stays, and the folder with it.
+                // Clients own these directories. Anything that cannot be unlinked stays, and so does its directory.
                 for file in entries(of: "\(path)/\(client)") { unlink("\(path)/\(client)/\(file)") }
                 rmdir("\(path)/\(client)")
             }
@@ -90,18 +91,6 @@ final class RingFolder {
     }
 
     private static func entries(of path: String) -> [String] {
-        var information = stat()
-        guard lstat(path, &information) == 0, information.st_mode & S_IFMT == S_IFDIR, let folder = opendir(path) else {
-            return []
-        }
-        defer { closedir(folder) }
-        var names: [String] = []
-        while let entry = readdir(folder) {
-            let name = withUnsafePointer(to: &entry.pointee.d_name) {
-                $0.withMemoryRebound(to: CChar.self, capacity: 256) { String(cString: $0) }
-            }
-            if name != ".", name != ".." { names.append(name) }
-        }
-        return names
+        Directory.names(in: path, followingLink: false)
     }
 }

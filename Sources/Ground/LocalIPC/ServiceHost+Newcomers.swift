@@ -1,10 +1,11 @@
 internal import CLinux
 internal import EventLoop
 internal import Glibc
+internal import SystemAccess
 
-// Programs that come: heard, admitted or refused.
+// Accepts, admits and refuses new clients.
 extension ServiceHost {
-    /// Who connects is known at once, so a user takes only its own share of the places, also before it has said anything.
+    /// Accepts a connection. The peer is known immediately, so the user's quota applies even before the handshake.
     func accept(on socket: Int32, _ listener: Listener) {
         let descriptor = lockstep_accept(socket)
         guard descriptor >= 0 else {
@@ -23,7 +24,7 @@ extension ServiceHost {
             )
         }
         guard let place = quota.take(user: peer.user, rank: rank) else {
-            // No answer for a user without rights: it may be connecting in a loop, and each one must cost little.
+            // An unauthorized user gets no reply here. It may be connecting in a loop, so each attempt must be cheap.
             if rank == .unauthorized { return refuse(descriptor, nil) }
             complainOfLimit(listener.service, peer, rank)
             return refuse(descriptor, EMFILE)
@@ -48,14 +49,14 @@ extension ServiceHost {
     private func complainOfLimit(_ service: IPCService, _ peer: Peer, _ rank: ConnectionQuota.Rank) {
         let reason =
             rank == .administrator
-            ? limits.clients.map { "at most \($0) are served" } ?? budget.bottleneck
+            ? limits.clients.map { "the limit is \($0)" } ?? budget.bottleneck
             : "user \(peer.user) has used up its share of the \(clientLimit) connections (process \(peer.process))"
         complain(
             of: "limit \(peer.user)",
-            "\(service.name): \(quota.count) programs are connected, further ones are refused: \(reason)")
+            "\(service.name): refusing new clients because \(quota.count) are connected: \(reason)")
     }
 
-    /// Made for the first program.
+    /// Returns the ring directory, creating it for the first client.
     private func ringFolder() throws(SystemCallFailure) -> RingFolder {
         if let folder { return folder }
         let made = try RingFolder()
@@ -63,9 +64,9 @@ extension ServiceHost {
         return made
     }
 
-    /// Without a free descriptor nobody can be accepted, or refused.
+    /// Stops accepting for a second. Without a free descriptor, a client can be neither accepted nor refused.
     private func pause(_ socket: Int32, _ listener: Listener) {
-        complain(of: "descriptors", "\(listener.service.name): no descriptors are left for further programs")
+        complain(of: "descriptors", "\(listener.service.name): cannot accept clients: out of file descriptors")
         loop.unwatch(socket)
         loop.schedule(after: .seconds(1)) { [unowned self] in
             guard listeners[socket] != nil else { return }
@@ -80,7 +81,7 @@ extension ServiceHost {
         return newcomer
     }
 
-    /// Closes the connection of a program that was not admitted.
+    /// Closes the connection of a client that was not admitted.
     func dismiss(_ descriptor: Int32) {
         guard let newcomer = forget(descriptor) else { return }
         quota.release(newcomer.place)
@@ -105,7 +106,7 @@ extension ServiceHost {
         welcome(descriptor, newcomer, asking: asked)
     }
 
-    /// The error for a program that wants messages of so many bytes; `nil` when it is served.
+    /// Returns the error number for a client that requests this message size, or `nil` if the client is admitted.
     private func refusal(of newcomer: Newcomer, asking size: Int) -> Int32? {
         if newcomer.place.rank == .unauthorized { return EACCES }
         if size > limits.message { return EMSGSIZE }
@@ -133,7 +134,7 @@ extension ServiceHost {
             updateWatch(connection)
             handler(.connected(client))
         } catch {
-            complain(of: "failed \(user)", "\(service.name): process \(process) cannot be served: \(error)")
+            complain(of: "failed \(user)", "\(service.name): cannot serve process \(process): \(error)")
             answer(descriptor, Handshake.refused(error.code))
             dismiss(descriptor)
         }

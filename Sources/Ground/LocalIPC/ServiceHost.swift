@@ -1,24 +1,25 @@
 package import ClusterTypes
 package import EventLoop
 internal import Glibc
+internal import SystemAccess
 
-/// The sockets by which local programs reach services of this daemon: accepts them, carries their requests in order, and
-/// delivers answers and events; contains nothing of any service.
+/// The IPC server for local clients. It accepts connections, passes on requests in order, and delivers responses and
+/// events. It knows nothing about the individual services.
 ///
-/// Confined to the thread of its loop. The names are abstract Unix sockets, which belong to a network namespace, not to a
-/// directory: one host a namespace.
+/// Confined to its loop's thread. The sockets have abstract names, which belong to a network namespace rather than a
+/// directory, so there can be one host per namespace.
 ///
-/// - Source: the side of a server in libqb's IPC (qbipcs.h) with rings in shared memory.
-/// - Deviations: a server of libqb believes positions and sizes in memory that the program shares, announces every event with a
-///   system call of its own, and keeps any number of events for a program that does not read; this one does not.
+/// - Source: the server side of libqb's IPC (qbipcs.h), with ring buffers in shared memory.
+/// - Deviations: unlike libqb's server, this one does not trust positions and sizes in shared memory, does not make a
+///   system call for every event, and limits the events queued for a client that does not read.
 package final class ServiceHost {
     package enum Event {
         case connected(IPCClient)
         case requested(ByteStrings, by: IPCClient)
         case disconnected(IPCClient)
-        /// For the log.
+        /// A message for the log.
         case reported(String)
-        /// The events that came together since the last one of these have been given: `flush` now.
+        /// A batch of events is complete, so the handler should call `flush`.
         case paused
     }
 
@@ -28,12 +29,12 @@ package final class ServiceHost {
     let handler: (Event) -> Void
     let limits: Limits
     var listeners: [Int32: Listener] = [:]
-    /// Files of sockets, which are removed at the end.
+    /// The socket files to remove on closing.
     private var socketFiles: [String] = []
-    /// Programs that have not said yet what they want, by descriptor.
+    /// Clients that have not completed the handshake, by descriptor.
     var newcomers: [Int32: Newcomer] = [:]
     var connections: [UInt64: Connection] = [:]
-    /// The numbers of the services whose requests wait.
+    /// The services whose requests are being held back.
     private var held: Set<UInt32> = []
     private var dirty: [Connection] = []
     /// The connections that had requests since the last `takeRequests`.
@@ -43,17 +44,18 @@ package final class ServiceHost {
     let budget = ClientBudget.ofThisProcess()
     var folder: RingFolder?
     var quota: ConnectionQuota
-    /// Of each connection.
+    /// The quota slot of each connection.
     var places: [UInt64: ConnectionQuota.Place] = [:]
     private var complaints = ComplaintLimiter()
-    /// For sockets whose names unprivileged processes hold.
+    /// Retry timers for socket names that unprivileged processes hold.
     private var openTimers: [String: TimerID] = [:]
 
-    /// What programs get at most.
+    /// Limits on clients.
     package struct Limits: Sendable {
-        /// A program that asks for larger messages than this is refused, in bytes. Default: 4 MiB; corosync's libraries ask for 1 MiB.
+        /// A client that requests a larger message size, in bytes, is refused. Corosync's libraries request 1 MiB.
         package var message = 4 << 20
-        /// So many programs at a time, where other hosts share the process; `nil` for as many as the process can serve.
+        /// The maximum number of clients, for when several hosts share the process. `nil` means as many as the process
+        /// can serve.
         package var clients: Int?
 
         package init(message: Int = 4 << 20, clients: Int? = nil) {
@@ -64,7 +66,7 @@ package final class ServiceHost {
 
     struct Listener {
         var service: IPCService
-        /// The size of messages that a program gets even when it asks for less, in bytes.
+        /// The minimum message size in bytes, which applies even if a client requests less.
         var leastMessage: () -> Int
     }
 
@@ -80,23 +82,23 @@ package final class ServiceHost {
         var timer: TimerID
     }
 
-    /// The time in which a program must say what it wants.
+    /// The time allowed for a client's handshake.
     static let patience: Duration = .seconds(5)
-    /// Requests of one program that are served in one round, and their bytes (one larger request is served by itself), so that
-    /// others have their turn, and the token. Small ones fill a frame of the ring; of large ones there are three frames, so that
-    /// what a round costs by itself counts less, also where it makes messages that are cut.
+    /// How many requests and bytes of one client are served per loop iteration, so that other clients and the token get
+    /// their turn. A single larger request is served on its own. The count lets small requests fill one Totem frame.
+    /// The byte limit is three frames, which spreads the cost of an iteration even when messages are fragmented.
     private static let requestsInOneRound = 128
     private static let bytesInOneRound = 186 << 10
-    /// How long events wait for room before the next attempt.
+    /// The delay before retrying events that did not fit into a ring.
     private static let retryInterval: Duration = .milliseconds(1)
-    /// So many more than can be served are heard, so that they get the refusal in answer to their request.
+    /// How many connections beyond the limit are accepted, so that they can be sent a refusal.
     static let waitingRoom = 64
-    /// How often a name that an unprivileged process holds is tried again.
+    /// How often to retry a socket name that an unprivileged process holds.
     private static let openInterval: Duration = .seconds(1)
 
     /// - Parameters:
-    ///   - clusterUser: `hacluster`, for whom connections are kept free; see ``ConnectionQuota``.
-    ///   - access: whether a user or group may connect; root and the daemon's own user always may.
+    ///   - clusterUser: the ID of `hacluster`, for which connections are reserved; see ``ConnectionQuota``.
+    ///   - access: returns whether a user or group may connect. Root and the daemon's own user always may.
     ///   - handler: runs on the loop's thread.
     package init(
         loop: EventLoop, limits: Limits = Limits(), clusterUser: UInt32? = nil,
@@ -111,15 +113,16 @@ package final class ServiceHost {
         self.handler = handler
     }
 
-    // MARK: Beginning and end
+    // MARK: Opening and closing
 
     /// Opens the socket of a service.
     ///
-    /// Any user can bind an abstract name. If an unprivileged one holds it, that is reported and the socket is opened when the name
-    /// is free.
+    /// Any user can bind an abstract name. If an unprivileged user holds it, that is reported and the socket is opened
+    /// once the name is free.
     ///
-    /// - Parameter leastMessage: the size of messages that a program gets even when it asks for less, in bytes; asked for each one.
-    /// - Throws: `EADDRINUSE` when another daemon offers the service in this network namespace; `operation` names its process.
+    /// - Parameter leastMessage: returns the minimum message size in bytes. It is called for each new client.
+    /// - Throws: `EADDRINUSE` if another daemon offers the service in this network namespace; `operation` names its
+    ///   process.
     package func open(
         _ service: IPCService, at place: SocketPlace, leastMessage: @escaping () -> Int = { 0 }
     ) throws(SystemCallFailure) {
@@ -146,7 +149,7 @@ package final class ServiceHost {
         }
     }
 
-    /// `nil` for users who are neither root, the daemon's own, nor the cluster's.
+    /// Returns the rank of root, the daemon's own user or `hacluster`, and `nil` for anyone else.
     func rank(ofPrivileged user: UInt32) -> ConnectionQuota.Rank? {
         user == 0 || user == geteuid() ? .administrator : user == clusterUser ? .cluster : nil
     }
@@ -159,9 +162,9 @@ package final class ServiceHost {
     private func listen(_ listener: Listener, at place: SocketPlace) throws(SystemCallFailure) {
         var file: String?
         if case .file(let path) = place { file = path }
-        // Of a daemon that was killed: the directory is locked by the one that runs.
+        // A leftover file is from a killed daemon, because the running daemon holds the directory's lock.
         if let file { unlink(file) }
-        // Long, so that a user who connects in a loop does not fill it between two rounds of the loop.
+        // A long backlog, so that a user who connects in a loop cannot fill it between two loop iterations.
         let descriptor = try place.listen(backlog: 1024)
         if let file { socketFiles.append(file) }
         listeners[descriptor] = listener
@@ -187,28 +190,28 @@ package final class ServiceHost {
         if let retryTimer { loop.cancel(retryTimer) }
     }
 
-    /// Who is connected under that number; `nil` when it has gone.
+    /// Returns the client with this ID, or `nil` if it has disconnected.
     package func client(_ id: UInt64) -> IPCClient? { connections[id]?.client }
 
     // MARK: Effects
 
-    /// The largest message that a program agreed to, in bytes; `nil` when it has gone.
+    /// Returns the largest message size agreed with a client, in bytes, or `nil` if it has disconnected.
     package func messageLimit(of client: UInt64) -> Int? { connections[client]?.chunkLimit }
 
-    /// Answers the request that a program waits for; the answer may be in two parts.
+    /// Sends the response that a client is waiting for, given in one or two parts.
     package func respond(_ bytes: [UInt8], _ rest: ArraySlice<UInt8> = [], to client: UInt64) {
         guard let connection = connections[client] else { return }
         attempt(connection) { (connection) throws(Connection.Failure) in try connection.respond(bytes, rest) }
     }
 
-    /// Gives a program an event, which may be in two parts, at the latest with the next `flush`.
+    /// Sends an event, given in one or two parts. The client is notified by the next `flush` at the latest.
     package func send(_ event: [UInt8], _ rest: ArraySlice<UInt8> = [], to client: UInt64) {
         guard let connection = connections[client] else { return }
         attempt(connection) { (connection) throws(Connection.Failure) in try connection.send(event, rest) }
         flushLater(connection)
     }
 
-    /// The same for events that come together: each is what `event` returns for a piece, in two parts.
+    /// Sends a batch of events. `event` returns the two parts of the event for each piece.
     package func send(
         _ pieces: [Range<Int>], to client: UInt64, event: (Range<Int>) -> (head: [UInt8], rest: ArraySlice<UInt8>)
     ) {
@@ -229,13 +232,13 @@ package final class ServiceHost {
         }
     }
 
-    /// Ends a connection; the `disconnected` event follows at once.
+    /// Closes a connection. The `disconnected` event follows immediately.
     package func disconnect(_ client: UInt64, reason: String) {
         guard let connection = connections[client] else { return }
         drop(connection, because: reason)
     }
 
-    /// Lets the requests of a service's programs wait in their rings, or no longer.
+    /// Holds back or resumes the requests of a service's clients. Held requests stay in their rings.
     package func hold(service: UInt32, _ isHeld: Bool) {
         if isHeld { held.insert(service) } else { held.remove(service) }
         for id in connections.keys.sorted() {
@@ -245,7 +248,7 @@ package final class ServiceHost {
         }
     }
 
-    /// Announces the events that were sent since the last time: one system call a program.
+    /// Announces the events sent since the last flush, with one system call per client.
     package func flush() {
         guard !dirty.isEmpty else { return }
         var due: [Connection] = []
@@ -290,7 +293,7 @@ package final class ServiceHost {
         let place = places.removeValue(forKey: client.id)
         if let place { quota.release(place) }
         if let reason {
-            let text = "\(client.service.name): process \(client.processID) is disconnected: \(reason)"
+            let text = "\(client.service.name): disconnected process \(client.processID): \(reason)"
             if place?.rank == .administrator {
                 handler(.reported(text))
             } else {
@@ -303,7 +306,7 @@ package final class ServiceHost {
 
 // Requests.
 extension ServiceHost {
-    /// Watches a connection's socket for what can be used now.
+    /// Updates the conditions that a connection's socket is watched for.
     func updateWatch(_ connection: Connection) {
         connection.isHeld =
             held.contains(connection.client.service.number) || connection.waitingBytes > Connection.patience
@@ -332,9 +335,9 @@ extension ServiceHost {
         }
     }
 
-    /// Serves the programs that had requests lately, without waiting for the loop to find that they have more.
+    /// Serves recently active clients now, without waiting for the loop to notice their new requests.
     ///
-    /// For a moment at which a batch ends: what was asked for by now still belongs to it.
+    /// Call it just before a batch closes, so that every request made so far is included.
     package func takeRequests() {
         var due: [UInt64] = []
         swap(&due, &busy)
@@ -358,7 +361,7 @@ extension ServiceHost {
         if connection.isOpen, !connection.isHeld, connection.announcedRequests > 0 { serveLater(id) }
     }
 
-    /// Reads the requests of one round, which go on in one block.
+    /// Reads one iteration's share of requests and passes them on as one block.
     private func takeRound(of connection: Connection) {
         var block: [UInt8] = []
         var ranges: [Range<Int>] = []

@@ -1,27 +1,30 @@
 internal import CLinux
 internal import Glibc
 
-/// One of the three rings of a connection: chunks of bytes in memory that a local program shares, of which nothing is trusted.
+/// One of a connection's three ring buffers. It is in memory shared with a local client, so none of its content is
+/// trusted.
 ///
-/// A header file with two positions and a semaphore, and a data file. Libraries map the data twice in a row, so that a chunk that passes
-/// the end is still in one piece; this side maps it once and copies such a chunk in two parts, because mappings are what limits the
-/// number of programs. This side keeps its own position and the size of the ring itself and only tells them; the
-/// other side's position is checked at every use, and a chunk is copied before anybody looks at it. What a program does to its
-/// rings can therefore only spoil its own connection.
+/// A ring consists of a header file, with two positions and a semaphore, and a data file. Client libraries map the data
+/// twice in a row, so that a chunk that wraps around is contiguous. This side maps it once and copies such a chunk in
+/// two parts, because mappings are what limits the number of clients.
 ///
-/// - Source: libqb's ring buffer (qbrb.h), as its clients map it. Positions count words of 4 bytes. A chunk is its length in
-///   bytes, a mark, and the bytes, padded to a word.
+/// This side keeps private copies of its own position and the ring size. It validates the peer's position on every use,
+/// and copies each chunk before examining it. A client that corrupts its rings can therefore break only its own
+/// connection.
+///
+/// - Source: libqb's ring buffer (qbrb.h), as its clients map it. Positions count 4-byte words. A chunk consists of its
+///   length in bytes, a marker and the data, padded to a whole word.
 package final class SharedRing {
-    /// Why a ring cannot be used any more.
+    /// The reason why a ring is no longer usable.
     package enum Damage: Error, Equatable {
-        /// The other side's position is outside the ring.
+        /// The peer's position is outside the ring.
         case position(UInt32)
         /// There is no complete chunk where one was announced.
         case mark(UInt32)
         case length(UInt32)
     }
 
-    /// Bytes of the header, up to and with the word by which this side tells that it takes no requests now.
+    /// The header size in bytes, up to and including the flow control word.
     package static let headerSize = 8256
     private static let headerPath = 12
     private static let dataPath = 4108
@@ -37,20 +40,20 @@ package final class SharedRing {
     private let header: UnsafeMutableRawPointer
     private let data: UnsafeMutableRawPointer
     private let wordCount: Int
-    /// This side's position: of the next chunk to be read, or written.
+    /// This side's position, where the next chunk is read or written.
     private var position = 0
 
-    /// The bytes of the data file for chunks of up to `chunkLimit` bytes, as both sides compute it.
+    /// Returns the size of the data file for chunks of up to `chunkLimit` bytes, as both sides compute it.
     package static func dataSize(chunkLimit: Int) -> Int {
         let page = Int(getpagesize())
         return (chunkLimit + margin + 1 + page - 1) / page * page
     }
 
-    /// Sets up a ring in memory that is mapped already.
+    /// Initialises a ring in memory that is already mapped.
     ///
     /// - Parameters:
-    ///   - header: `headerSize` bytes of zeros, shared.
-    ///   - data: `dataSize` bytes, shared.
+    ///   - header: `headerSize` zeroed bytes of shared memory.
+    ///   - data: `dataSize` bytes of shared memory.
     init(
         header: UnsafeMutableRawPointer, data: UnsafeMutableRawPointer, dataSize: Int, headerPath: String,
         dataPath: String
@@ -65,12 +68,12 @@ package final class SharedRing {
         _ = lockstep_semaphore_init(header + Self.semaphore)
     }
 
-    /// Uses a ring that the other side set up: the side of a program.
+    /// Attaches, as a client, to a ring that the server has initialised.
     ///
     /// - Parameters:
-    ///   - header: `headerSize` bytes, shared.
-    ///   - data: `dataSize` bytes, shared.
-    /// - Returns: `nil` when the ring has another size.
+    ///   - header: `headerSize` bytes of shared memory.
+    ///   - data: `dataSize` bytes of shared memory.
+    /// - Returns: `nil` if the ring has a different size.
     package init?(joining header: UnsafeMutableRawPointer, data: UnsafeMutableRawPointer, dataSize: Int) {
         self.header = header
         self.data = data
@@ -79,7 +82,7 @@ package final class SharedRing {
         lockstep_store_word(header + Self.references, lockstep_load_word(header + Self.references) &+ 1)
     }
 
-    /// Whether the reader takes chunks now.
+    /// Whether the reader has asked the writer to pause.
     package var isHeld: Bool { lockstep_load_word(header + Self.holdWord) != 0 }
 
     private static func copy(_ path: String, to place: UnsafeMutableRawPointer) {
@@ -87,20 +90,20 @@ package final class SharedRing {
         bytes.withUnsafeBytes { if let start = $0.baseAddress { place.copyMemory(from: start, byteCount: $0.count) } }
     }
 
-    /// Tells the writer whether this side takes chunks now; libqb's clients get `EAGAIN` while it does not.
+    /// Asks the writer to pause or resume. libqb clients get `EAGAIN` while paused.
     func setHold(_ isHeld: Bool) { lockstep_store_word(header + Self.holdWord, isHeld ? 1 : 0) }
 
     // MARK: Reading
 
-    /// Adds the next chunk, which was announced and has at most `limit` bytes, to the end of a block.
+    /// Appends the next chunk to `block`. The chunk must have been announced and have at most `limit` bytes.
     package func read(limit: Int, into block: inout [UInt8]) throws(Damage) {
         lockstep_semaphore_take(header + Self.semaphore)
         try take(limit: limit, into: &block)
     }
 
-    /// The next chunk as soon as there is one; `nil` when none came in time.
+    /// Waits for the next chunk and returns it, or returns `nil` on timeout.
     package func read(limit: Int, waitingAtMost milliseconds: Int32) throws(Damage) -> [UInt8]? {
-        // Waiting counts the chunk as taken.
+        // Waiting also decrements the semaphore for this chunk.
         guard lockstep_semaphore_wait(header + Self.semaphore, milliseconds) == 0 else { return nil }
         var bytes: [UInt8] = []
         try take(limit: limit, into: &bytes)
@@ -125,15 +128,15 @@ package final class SharedRing {
         lockstep_store_word(header + 4, UInt32(truncatingIfNeeded: position))
     }
 
-    /// The bytes of the next chunk, as the other side says; nothing is known of it before it is read.
+    /// The length of the next chunk as claimed by the peer. It is not validated until the chunk is read.
     var statedLength: Int { Int(lockstep_load_word(place(ofWord: position))) }
 
-    /// Where a word of the ring is; the numbers go on after the end for one round.
+    /// Returns the address of a word. `number` may wrap around the end once.
     private func place(ofWord number: Int) -> UnsafeMutableRawPointer {
         data + (number < wordCount ? number : number - wordCount) * 4
     }
 
-    /// Where a byte of the present chunk's content is, as an offset into the data.
+    /// Returns the offset in the data file of a byte in the current chunk.
     private func offset(ofByte number: Int) -> Int {
         let offset = (position + 2) * 4 + number
         return offset < wordCount * 4 ? offset : offset - wordCount * 4
@@ -146,7 +149,7 @@ package final class SharedRing {
 
     // MARK: Writing
 
-    /// Writes a chunk, in one or two parts; false when there is no room for it now.
+    /// Writes a chunk, given in one or two parts. Returns false if there is no room for it.
     package func write(_ bytes: [UInt8], _ rest: ArraySlice<UInt8> = []) throws(Damage) -> Bool {
         let count = bytes.count + rest.count
         let other = lockstep_load_word(header + 4)
@@ -173,7 +176,7 @@ package final class SharedRing {
         return true
     }
 
-    /// Copies a part of the present chunk's content, in two pieces where it passes the end.
+    /// Copies part of the current chunk into the ring, in two pieces if it wraps around.
     private func put(_ source: UnsafeRawBufferPointer, atByte number: Int) {
         guard let bytes = source.baseAddress else { return }
         let start = offset(ofByte: number)

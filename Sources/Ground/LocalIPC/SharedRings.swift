@@ -1,13 +1,13 @@
 internal import CLinux
-internal import EventLoop
 internal import Glibc
+internal import SystemAccess
 
-/// The three rings of a connection, with the files by which the program finds them.
+/// The three ring buffers of a connection, and the files through which the client maps them.
 ///
-/// The files take memory only as far as they are used, and are removed with the rings. All of it lies in one range of addresses
-/// that is guarded: a program that shortens its files reads and writes zeros from then on, and nothing else happens.
+/// The files are sparse and are removed with the rings. All mappings are in one guarded address range: if a client
+/// truncates its files, the daemon reads zeros instead of crashing.
 final class SharedRings {
-    /// The names that the program opens, without `-header`.
+    /// The names that the client opens, without the `-header` suffix.
     struct Names {
         var request: String
         var response: String
@@ -23,14 +23,14 @@ final class SharedRings {
     private let rangeSize: Int
     private let guardTicket: Int32
 
-    /// Memory mappings of one connection: of each ring the header and the data.
+    /// The number of memory mappings per connection: a header and a data mapping for each ring.
     static let mappingCount = 6
 
-    /// Makes the files, owned by the program's user, and maps them.
+    /// Creates the files, owned by the client's user, and maps them.
     ///
     /// - Parameters:
-    ///   - service: the last part of the files' names.
-    ///   - place: where a folder for them is made.
+    ///   - service: the last part of the file names.
+    ///   - place: the parent of the new directory for the files.
     ///   - chunkLimit: the largest message, in bytes.
     init(
         service: String, in place: RingFolder, user: UInt32, group: UInt32, chunkLimit: Int
@@ -43,7 +43,7 @@ final class SharedRings {
         rangeSize = 3 * ringSize
         let reserved = mmap(nil, rangeSize, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0)
         guard let reserved, reserved != MAP_FAILED else {
-            let failure = SystemCallFailure.latest("mmap for a local program")
+            let failure = SystemCallFailure.latest("cannot map the ring buffers")
             Self.remove(folder, service)
             throw failure
         }
@@ -55,7 +55,7 @@ final class SharedRings {
         for (index, kind) in Self.kinds.enumerated() where failure == nil {
             let path = "\(folder)/qb-\(kind)-\(service)"
             do throws(SystemCallFailure) {
-                if guardTicket < 0 { throw SystemCallFailure("to serve more local programs", code: ENOMEM) }
+                if guardTicket < 0 { throw SystemCallFailure("cannot guard more ring buffers", code: ENOMEM) }
                 let base = reserved + index * ringSize
                 try Self.map("\(path)-header", SharedRing.headerSize, user, group, at: base, size: headerSize)
                 let data = base + headerSize
@@ -70,7 +70,7 @@ final class SharedRings {
             lockstep_unguard_range(guardTicket)
             munmap(reserved, rangeSize)
             Self.remove(folder, service)
-            throw failure ?? SystemCallFailure("to serve a local program", code: ENOMEM)
+            throw failure ?? SystemCallFailure("cannot create the ring buffers", code: ENOMEM)
         }
         (request, response, event) = (rings[0], rings[1], rings[2])
         self.service = service

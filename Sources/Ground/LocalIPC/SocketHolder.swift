@@ -1,14 +1,15 @@
 internal import CLinux
 internal import Glibc
+internal import SystemAccess
 
-/// The process that holds the name of a socket.
+/// The process that has bound a socket name.
 package struct SocketHolder: Sendable, Equatable, CustomStringConvertible {
-    /// 0 when it is in another process namespace.
+    /// The process ID, or 0 if the process is in another PID namespace.
     package let processID: Int32
     package let user: UInt32
 
     package var description: String {
-        // The process chooses its own name.
+        // The name is sanitised, because a process can choose it freely.
         let name = String(processName(processID).map { $0.isASCII && !$0.isNewline && $0 >= " " ? $0 : "?" })
         return (processID == 0 ? "a process" : "process \(processID)") + (name.isEmpty ? "" : " (\(name))")
             + " of user \(user)"
@@ -16,12 +17,12 @@ package struct SocketHolder: Sendable, Equatable, CustomStringConvertible {
 }
 
 extension SocketPlace {
-    /// A Unix stream socket that does not block; as socket(2).
+    /// Creates a non-blocking Unix stream socket. The result is that of socket(2).
     static func makeSocket() -> Int32 {
         socket(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue | SOCK_NONBLOCK.rawValue), 0)
     }
 
-    /// Who holds this name; `nil` when that cannot be found out.
+    /// The process that has bound this name, or `nil` if it cannot be determined.
     package var holder: SocketHolder? { listeningHolder ?? boundHolder }
 
     private var listeningHolder: SocketHolder? {
@@ -38,7 +39,8 @@ extension SocketPlace {
         return SocketHolder(processID: process, user: user)
     }
 
-    /// A socket that accepts no connection is found through proc(5): its inode, then a descriptor of that inode.
+    /// Finds a socket that is bound but not listening through proc(5): first its inode, then a descriptor for that
+    /// inode.
     private var boundHolder: SocketHolder? {
         guard let inode else { return nil }
         var paths = glob_t()
@@ -48,7 +50,7 @@ extension SocketPlace {
         let wanted = Array("socket:[\(inode)]".utf8)
         for index in 0..<Int(paths.gl_pathc) {
             guard let path = paths.gl_pathv[index] else { continue }
-            // Not `stat` first: that would wait for the file system of every open file.
+            // `readlink` comes first, because `stat` could block on the file system of any open file.
             let length = readlink(path, &target, 64)
             var status = stat()
             guard length == wanted.count, target.starts(with: wanted), stat(path, &status) == 0,
@@ -59,16 +61,13 @@ extension SocketPlace {
         return nil
     }
 
-    /// Of the stream socket with this abstract name, which the table shows with `@` for each zero byte.
+    /// The inode of the stream socket with this abstract name. /proc/net/unix shows each NUL byte of the name as `@`.
     private var inode: Substring? {
-        guard case .abstract(let name) = self, let table = fopen("/proc/net/unix", "re") else { return nil }
-        defer { fclose(table) }
+        guard case .abstract(let name) = self, let table = try? File.read("/proc/net/unix") else { return nil }
         let room = MemoryLayout.size(ofValue: sockaddr_un().sun_path)
         let shown = "@" + name + String(repeating: "@", count: max(0, room - 1 - name.utf8.count))
-        var line = [CChar](repeating: 0, count: 512)
-        while fgets(&line, 512, table) != nil {
-            let bytes = line.prefix { $0 != 0 && $0 != 10 }.map { UInt8(bitPattern: $0) }
-            let fields = String(decoding: bytes, as: UTF8.self).split(separator: " ")
+        for line in table.split(separator: UInt8(ascii: "\n")) {
+            let fields = String(decoding: line, as: UTF8.self).split(separator: " ")
             if fields.count == 8, fields[4] == "0001", fields[7] == shown { return fields[6] }
         }
         return nil

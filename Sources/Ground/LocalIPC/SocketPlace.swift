@@ -1,18 +1,18 @@
-package import EventLoop
 package import Glibc
+package import SystemAccess
 
-/// Where the socket of a service is.
+/// The address of a service's socket.
 package enum SocketPlace: Sendable, Equatable, CustomStringConvertible {
-    /// A name without a file, which belongs to a network namespace: where libqb's clients look.
+    /// An abstract name, which belongs to a network namespace. libqb clients connect to these.
     case abstract(String)
     case file(String)
 
-    /// `nil` when the name is too long for a socket.
+    /// The socket address, or `nil` if the name is too long.
     package var address: sockaddr_un? {
         var address = sockaddr_un()
         address.sun_family = sa_family_t(AF_UNIX)
         let room = MemoryLayout.size(ofValue: address.sun_path)
-        // libqb's clients connect with the whole length of the address: the zeros after an abstract name are part of it.
+        // libqb clients connect with the full address length, so the zeros after an abstract name are part of the name.
         let bytes: [UInt8]
         switch self {
         case .abstract(let name): bytes = [0] + Array(name.utf8)
@@ -23,17 +23,18 @@ package enum SocketPlace: Sendable, Equatable, CustomStringConvertible {
         return address
     }
 
-    /// Makes the socket, which does not block, and listens. Everybody may connect: rights follow the peer's user, wherever it is.
+    /// Creates a non-blocking listening socket. Any user may connect, because access is decided by the peer's
+    /// credentials.
     package func listen(backlog: Int32) throws(SystemCallFailure) -> Int32 {
-        guard var address else { throw SystemCallFailure("the local socket \(self)", code: ENAMETOOLONG) }
+        guard var address else { throw SystemCallFailure("cannot listen on \(self)", code: ENAMETOOLONG) }
         let descriptor = Self.makeSocket()
-        if descriptor < 0 { throw .latest("socket for \(self)") }
+        if descriptor < 0 { throw .latest("cannot create a socket for \(self)") }
         let size = socklen_t(MemoryLayout<sockaddr_un>.size)
         let isBound = withUnsafePointer(to: &address) {
             $0.withMemoryRebound(to: sockaddr.self, capacity: 1) { bind(descriptor, $0, size) == 0 }
         }
         guard isBound, isOpenToAll(), Glibc.listen(descriptor, backlog) == 0 else {
-            let failure = SystemCallFailure.latest("the local socket \(self)")
+            let failure = SystemCallFailure.latest("cannot listen on \(self)")
             close(descriptor)
             throw failure
         }

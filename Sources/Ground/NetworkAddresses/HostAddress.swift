@@ -1,24 +1,24 @@
 package import Glibc
 
-/// Why there is no address, or no way to it, in the system's words.
+/// A failure to resolve or connect to an address, with the system's error message.
 package struct AddressFailure: Error, Sendable, CustomStringConvertible {
     package let description: String
 }
 
-/// An address of a host with a port, as the system's calls take it.
+/// A socket address, consisting of an IP address and a port.
 package struct HostAddress: Sendable {
     /// `AF_INET` or `AF_INET6`.
     package let family: Int32
     let bytes: [UInt8]
 
-    /// - Parameter length: how much of the address counts.
+    /// - Parameter length: the size of the address structure in bytes.
     init(_ address: UnsafePointer<sockaddr>, length: Int) {
         family = Int32(address.pointee.sa_family)
         bytes = Array(UnsafeRawBufferPointer(start: address, count: length))
     }
 
-    /// The addresses of a name, in the order in which to try them. Takes as long as the system's name service does, unless `isNumber`:
-    /// then only an IP address has any.
+    /// Resolves a host name to addresses, in the order in which to try them. This blocks on the name service, unless
+    /// `isNumber` restricts `host` to a numeric IP address.
     package static func all(
         of host: String, port: UInt16 = 0, isNumber: Bool = false
     ) throws(AddressFailure) -> [HostAddress] {
@@ -38,10 +38,10 @@ package struct HostAddress: Sendable {
         return found
     }
 
-    /// The local end of a socket.
+    /// Returns the local address of a socket.
     package static func own(of descriptor: Int32) -> HostAddress? { end { getsockname(descriptor, $0, $1) } }
 
-    /// The other end of a connected socket.
+    /// Returns the peer address of a connected socket.
     package static func other(of descriptor: Int32) -> HostAddress? { end { getpeername(descriptor, $0, $1) } }
 
     private static func end(
@@ -56,7 +56,7 @@ package struct HostAddress: Sendable {
         }
     }
 
-    /// Without the port, in digits, and without the zone of an address that is good on one link only.
+    /// The numeric address, without the port and without the zone of a link-local address.
     package var text: String? {
         var text = [CChar](repeating: 0, count: Int(NI_MAXHOST))
         let room = socklen_t(text.count)
@@ -65,7 +65,7 @@ package struct HostAddress: Sendable {
         return String(decoding: digits.map { UInt8(bitPattern: $0) }, as: UTF8.self)
     }
 
-    /// Calls a function of the system with the address; -1 when there is none.
+    /// Passes the address to a system call and returns its result, or -1 if the address is empty.
     package func withPointer(_ call: (UnsafePointer<sockaddr>, socklen_t) -> Int32) -> Int32 {
         bytes.withUnsafeBytes { raw in
             raw.withMemoryRebound(to: sockaddr.self) { address in
@@ -76,9 +76,9 @@ package struct HostAddress: Sendable {
 
     // MARK: Connecting
 
-    /// A socket that does not block and is on its way to the address: `failure(of:)` tells how that went once it is writable.
+    /// Starts connecting a non-blocking socket. Once it is writable, `failure(of:)` returns the result.
     ///
-    /// - Parameter prepare: sets what the socket needs before.
+    /// - Parameter prepare: sets socket options before connecting.
     package func connect(_ prepare: (Int32) -> Void = { _ in }) throws(AddressFailure) -> Int32 {
         let type = Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue | SOCK_NONBLOCK.rawValue)
         let descriptor = socket(family, type, 0)
@@ -92,7 +92,7 @@ package struct HostAddress: Sendable {
         return descriptor
     }
 
-    /// How the attempt to connect ended; `nil` when it succeeded.
+    /// Returns the error message for a failed connection attempt, or `nil` if it succeeded.
     package static func failure(of descriptor: Int32) -> String? {
         var code: Int32 = 0
         var length = socklen_t(MemoryLayout<Int32>.size)

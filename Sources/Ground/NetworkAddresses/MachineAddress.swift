@@ -1,11 +1,11 @@
 internal import CLinux
 internal import Glibc
 
-/// An address of a machine's interface.
+/// An IP address of a network interface.
 package struct MachineAddress: Sendable, Equatable {
     package var interface: String
     package var address: String
-    /// Of its net; 0 where the system does not say it.
+    /// The network's prefix length, or 0 if unknown.
     package var prefixLength: Int
 
     package init(interface: String, address: String, prefixLength: Int) {
@@ -14,10 +14,10 @@ package struct MachineAddress: Sendable, Equatable {
         self.prefixLength = prefixLength
     }
 
-    /// All addresses of this machine.
+    /// Returns the addresses of this host.
     ///
-    /// - Parameter areForOthers: only those at which others can reach it: of interfaces that are up, without loopback and without
-    ///   addresses that are good on one link only.
+    /// - Parameter areForOthers: whether to return only addresses that other hosts can reach. That excludes loopback
+    ///   and link-local addresses, and interfaces that are down.
     package static func ofThisMachine(areForOthers: Bool = false) -> [MachineAddress] {
         var list: UnsafeMutablePointer<ifaddrs>?
         guard getifaddrs(&list) == 0 else { return [] }
@@ -38,7 +38,7 @@ package struct MachineAddress: Sendable, Equatable {
         return result
     }
 
-    /// `nil` for what is no IP address.
+    /// Returns `nil` if the address is not an IP address.
     private static func text(of address: UnsafePointer<sockaddr>) -> String? {
         switch Int32(address.pointee.sa_family) {
         case AF_INET: HostAddress(address, length: MemoryLayout<sockaddr_in>.size).text

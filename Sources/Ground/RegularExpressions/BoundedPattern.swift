@@ -1,15 +1,16 @@
-/// A POSIX extended regular expression that is safe for untrusted patterns: its size is limited, and matching takes at most `size`
-/// steps for each byte of the text.
+/// A POSIX extended regular expression that is safe for untrusted patterns. Its size is limited, and matching takes at
+/// most `size` steps per byte of text.
 ///
-/// It works on bytes, as the C locale does. It knows `\w`, `\s`, `\d`, their capitals, and the word boundaries `\b`, `\B`, `\<`, `\>`.
+/// It works on bytes, as the C locale does. It supports `\w`, `\s`, `\d`, their upper-case negations, and the word
+/// boundaries `\b`, `\B`, `\<` and `\>`.
 ///
 /// - Source: regex(7); Thompson 1968.
 package struct BoundedPattern: Sendable {
     package enum Failure: Error, Sendable, Equatable, CustomStringConvertible {
-        /// The text is no regular expression.
+        /// The text is not a valid regular expression.
         case invalid
         case tooLarge
-        /// Matching those can take exponential time.
+        /// Back references are rejected because matching them can take exponential time.
         case backReference
 
         package var description: String {
@@ -32,16 +33,16 @@ package struct BoundedPattern: Sendable {
 
     enum Anchor: Sendable { case start, end, wordStart, wordEnd, wordBoundary, notWordBoundary }
 
-    /// The most bytes of a pattern, and the most states once repetitions are written out.
+    /// The maximum length of a pattern in bytes, and the maximum number of states after repetitions are expanded.
     static let sizeLimit = 4096
-    /// Groups within groups.
+    /// The maximum nesting depth of groups.
     static let depthLimit = 32
 
     private let states: [State]
 
     package init(_ text: String) throws(Failure) { states = try PatternCompiler.compile(text) }
 
-    /// The most steps that matching takes for each byte.
+    /// The maximum number of matching steps per byte.
     package var size: Int { states.count + 1 }
 
     /// Whether the pattern matches anywhere in the text.
@@ -100,7 +101,7 @@ struct ByteSet: Sendable {
 
     init(_ range: ClosedRange<UInt8>) { for byte in range { words[Int(byte >> 6)] |= 1 << UInt64(byte & 63) } }
 
-    /// - Parameter ranges: the first and the last byte of each.
+    /// - Parameter ranges: pairs of characters that give the first and last byte of each range.
     private init(ranges: String) {
         let bytes = Array(ranges.utf8)
         for index in stride(from: 0, to: bytes.count, by: 2) { add(ByteSet(bytes[index]...bytes[index + 1])) }

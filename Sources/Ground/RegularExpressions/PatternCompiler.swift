@@ -115,7 +115,7 @@ struct PatternCompiler {
         return .byte(in: byte >= UInt8(ascii: "a") ? set : set.inverted)
     }
 
-    /// After the opening bracket.
+    /// Parses a bracket expression, starting after the opening bracket.
     private mutating func bracket() throws(Failure) -> ByteSet {
         let isInverted = takes("^")
         var set = ByteSet()

@@ -1,15 +1,15 @@
 internal import Glibc
 
-/// A POSIX extended regular expression with captures: the language of `rsc-pattern`.
+/// A POSIX extended regular expression with capture groups, as used by `rsc-pattern`.
 ///
-/// The C library evaluates it, without limits on time or memory. So it is for tools and the scheduler's worker process only; the
-/// daemon uses `BoundedPattern`.
+/// The C library evaluates it without time or memory limits, so only tools and the scheduler's worker process may use
+/// it. The daemon uses `BoundedPattern`.
 ///
 /// - Source: regex(7).
 package struct PatternExpression: ~Copyable {
     private var compiled = regex_t()
 
-    /// `nil` when the text is no valid expression.
+    /// Returns `nil` if the expression is invalid.
     package init?(_ text: String) {
         guard regcomp(&compiled, text, REG_EXTENDED) == 0 else { return nil }
     }
@@ -19,7 +19,7 @@ package struct PatternExpression: ~Copyable {
         regfree(&copy)
     }
 
-    /// The whole match and the groups, empty where a group did not take part; `nil` when nothing matches.
+    /// Returns the whole match followed by the groups, or `nil` if there is no match. Unmatched groups are empty.
     package func captures(in text: String) -> [String]? {
         var matches = [regmatch_t](repeating: regmatch_t(), count: compiled.re_nsub + 1)
         var expression = compiled

@@ -6,7 +6,7 @@ package struct Greeting: Sendable, Equatable {
     package var versions: ClosedRange<ProtocolVersion>
     /// How long the sender has been doing the service's work, in milliseconds; 0 for a newcomer.
     package var seniority: UInt64
-    /// The sender's software release. It is only shown to people.
+    /// The sender's software release, for display only.
     package var release: String
 
     package init(versions: ClosedRange<ProtocolVersion>, seniority: UInt64 = 0, release: String = "") {

@@ -66,7 +66,8 @@ package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
         return flush()
     }
 
-    /// Sends messages again that were delivered in the previous view but not applied. They go ahead of this member's newer messages.
+    /// Resends messages that were delivered in the previous view but not applied. They go ahead of this member's newer
+    /// messages.
     ///
     /// Call it while handling `.viewChanged`.
     package mutating func resend(_ messages: [Message]) { outbox.prepend(messages) }

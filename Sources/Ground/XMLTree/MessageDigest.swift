@@ -1,6 +1,6 @@
 internal import CMessageDigest
 
-/// The MD5 digest of some bytes as 32 lower-case hexadecimal digits: for change detection as the incumbents do it, never
+/// Returns the MD5 digest as 32 lower-case hexadecimal digits. It is for Pacemaker-compatible change detection, never
 /// for security.
 package func md5Digest(of bytes: [UInt8]) -> String {
     var context = MD5_CTX()

@@ -1,15 +1,15 @@
-/// The elements that have begun and not ended, the outermost first, and the text since the last piece of markup: what a document is
-/// made of while it is read, whoever reads it.
+/// The state shared by both XML parsers: the stack of open elements, outermost first, and the text since the last
+/// markup.
 struct OpenElements {
-    /// Text and comments are collected beside their element, because adding to those of an element copies them.
+    /// Text and comments are collected separately, because appending to an element's own would copy them each time.
     private struct Open {
         var element: XMLElement
         var text = ""
-        /// Since the last child.
+        /// The comments since the last child.
         var comments: [String] = []
     }
 
-    /// The outermost element, once it ended.
+    /// The root element, once it is closed.
     private(set) var root: XMLElement?
     private var open: [Open] = []
     private var text: [UInt8] = []
@@ -32,7 +32,7 @@ struct OpenElements {
         open[parent].element.children.append(ended.element)
     }
 
-    /// Takes what is between `<!--` and `-->`; outside the outermost element it belongs to no element.
+    /// Adds the text of a comment. Comments outside the root element are dropped.
     mutating func addComment(_ text: String) {
         endText()
         if !open.isEmpty { open[open.count - 1].comments.append(text) }
@@ -40,7 +40,7 @@ struct OpenElements {
 
     mutating func add(_ bytes: UnsafeBufferPointer<UInt8>) { text.append(contentsOf: bytes) }
 
-    /// Text ends where markup begins; white space alone is not kept.
+    /// Ends the current run of text. A run that is only white space is dropped.
     mutating func endText() {
         guard !text.isEmpty else { return }
         let isBlank = text.allSatisfy(\.isXMLSpace)

@@ -1,21 +1,21 @@
 internal import Glibc
 
-/// Reads documents as programs write them: elements, attributes, text and comments in ASCII, with the predefined entities.
+/// A fast parser for machine-generated XML: ASCII elements, attributes, text, comments and the predefined entities.
 ///
-/// Whatever else a document has, and whatever is wrong with it, ends the reading without a result: libxml2 then reads it, or says what
-/// is wrong. So nothing is accepted here that libxml2 refuses or reads otherwise. A program that meets nothing else never loads libxml2,
-/// which takes longer than most of what such a program does.
+/// On any other construct, and on any error, it gives up, and libxml2 parses the document or reports the error. It
+/// therefore accepts nothing that libxml2 would reject or parse differently. A tool that sees only such documents never
+/// loads libxml2, which would take longer than most of its actual work.
 struct OrdinaryDocument {
     private let start: UnsafePointer<UInt8>
     private let count: Int
     private var position = 0
     private var line: Int32 = 1
     private var elements = OpenElements()
-    /// Where the names of the open elements are, to compare the end tags with.
+    /// The positions of the open elements' names, for matching end tags.
     private var names: [Range<Int>] = []
     private var values = XMLValueCache()
 
-    /// - Returns: `nil` when libxml2 has to read it.
+    /// Parses a document. Returns `nil` if libxml2 has to parse it instead.
     static func read(_ bytes: UnsafeRawBufferPointer) -> XMLElement? {
         guard let start = bytes.bindMemory(to: UInt8.self).baseAddress else { return nil }
         var document = OrdinaryDocument(start: start, count: bytes.count)
@@ -29,7 +29,7 @@ struct OrdinaryDocument {
 
     // MARK: - Characters
 
-    /// The byte at the position; 0, which no document has, behind the end.
+    /// The byte at the current position, or 0 past the end. Valid documents contain no 0.
     private var current: UInt8 { byte(at: position) }
 
     private func byte(at index: Int) -> UInt8 { index < count ? start[index] : 0 }
@@ -43,7 +43,7 @@ struct OrdinaryDocument {
         return true
     }
 
-    /// Whether there was any white space.
+    /// Skips white space and returns whether there was any.
     @discardableResult private mutating func skipSpace() -> Bool {
         let first = position
         while position < count {
@@ -61,7 +61,7 @@ struct OrdinaryDocument {
         let first = position
         guard isNameStart(current) else { return nil }
         repeat { position += 1 } while isNameStart(current) || isInnerNameCharacter(current)
-        // libxml2 has a limit, and means names of 50,000 characters.
+        // Stay well below libxml2's limit of 50,000 characters per name.
         return position - first < 1000 ? first..<position : nil
     }
 
@@ -90,7 +90,7 @@ struct OrdinaryDocument {
         return position == count || current == UInt8(ascii: "<")
     }
 
-    /// What begins with `<`.
+    /// Parses a construct that starts with `<`.
     private mutating func readMarkup() -> Bool {
         switch byte(at: position + 1) {
         case UInt8(ascii: "/"):
@@ -128,7 +128,7 @@ struct OrdinaryDocument {
         guard let name = takeName(), elements.depth < XMLLimits.depth else { return false }
         elements.endText()
         var attributes: [XMLElement.Attribute] = []
-        // Names that differ in length or beginning need no comparison.
+        // A bit mask of name lengths and first bytes avoids most comparisons in the duplicate check.
         var seen: UInt64 = 0
         while skipSpace(), isNameStart(current) {
             guard let name = takeName() else { return false }
@@ -140,7 +140,7 @@ struct OrdinaryDocument {
             let mark: UInt64 = 1 << UInt64((Int(start[name.lowerBound]) &* 7 &+ name.count) & 63)
             if seen & mark != 0, attributes.contains(where: { $0.name == attribute.name }) { return false }
             seen |= mark
-            // A name space changes what names are.
+            // Namespaces change how names are interpreted.
             if attribute.name == "xmlns" { return false }
             attributes.append(attribute)
         }
@@ -158,7 +158,7 @@ struct OrdinaryDocument {
 
     // MARK: - Text and values
 
-    /// The text up to the next markup. White space alone is nobody's.
+    /// Parses text up to the next markup, dropping it if it is only white space.
     private mutating func readText() -> Bool {
         let before = (position, line)
         skipSpace()
@@ -209,7 +209,8 @@ struct OrdinaryDocument {
         }
     }
 
-    /// With what the predefined entities stand for; in a value white space is a space. `nil` for any other entity.
+    /// Expands the predefined entities, and normalises white space in attribute values. Returns `nil` for any other
+    /// entity.
     private func resolve(_ bytes: UnsafeBufferPointer<UInt8>, isValue: Bool) -> [UInt8]? {
         var resolved: [UInt8] = []
         resolved.reserveCapacity(bytes.count)

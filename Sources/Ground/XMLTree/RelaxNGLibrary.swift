@@ -1,18 +1,18 @@
 internal import Synchronization
 
-/// Schemas that are parsed when they are first needed and kept.
+/// A cache of schemas, each parsed on first use.
 ///
-/// Parsing takes about a millisecond, so what never validates never pays for it.
+/// Parsing takes about a millisecond, which tools that never validate should not pay.
 package final class RelaxNGLibrary<Key: Hashable & Sendable>: Sendable {
     private let schemas = Mutex<[Key: RelaxNGSchema]>([:])
     private let text: @Sendable (Key) -> String
 
-    /// - Parameter text: a schema in RELAX NG's XML syntax.
+    /// - Parameter text: returns the schema for a key, in RELAX NG's XML syntax.
     package init(text: @escaping @Sendable (Key) -> String) { self.text = text }
 
-    /// The schema of a key, ready to validate.
+    /// Returns the parsed schema for a key.
     ///
-    /// - Throws: `XMLFailure` `.malformed` when its text is no schema.
+    /// - Throws: `XMLFailure` `.malformed` if its text is not a valid schema.
     package func schema(_ key: Key) throws(XMLFailure) -> RelaxNGSchema {
         let outcome = schemas.withLock { schemas -> Result<RelaxNGSchema, XMLFailure> in
             if let schema = schemas[key] { return .success(schema) }

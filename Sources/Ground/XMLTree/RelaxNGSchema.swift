@@ -6,14 +6,14 @@ internal import CLibXML2
 package struct RelaxNGSchema: Sendable {
     private let schema: ParsedSchema
 
-    /// - Throws: `XMLFailure` `.malformed` when the text is no schema.
+    /// - Throws: `XMLFailure` `.malformed` if the text is not a valid schema.
     package init(parsing text: String) throws(XMLFailure) { schema = try ParsedSchema(text) }
 
-    /// Where and how a document breaks the schema.
+    /// A schema violation and its location.
     package struct Violation: Sendable, Equatable {
-        /// The element concerned, from the root.
+        /// The path from the root to the offending element.
         package var path: XMLIndexPath
-        /// With the line and id of that element, or of the nearest one around it.
+        /// The error, with the line and ID of that element or its nearest ancestor that has them.
         package var failure: XMLFailure
     }
 
@@ -25,7 +25,7 @@ package struct RelaxNGSchema: Sendable {
     package func violation(in root: XMLElement) throws(XMLFailure) -> Violation? {
         try root.withDocument { (document) throws(XMLFailure) -> Violation? in
             guard let context = xmlRelaxNGNewValidCtxt(schema.pointer) else {
-                throw XMLFailure(.limitExceeded, "no memory for a validation")
+                throw XMLFailure(.limitExceeded, "not enough memory for schema validation")
             }
             defer { xmlRelaxNGFreeValidCtxt(context) }
             var errors = lockstep_xml_errors()
@@ -37,7 +37,7 @@ package struct RelaxNGSchema: Sendable {
         }
     }
 
-    /// Of all that libxml2 says about one violation, what lies deepest is nearest to its cause.
+    /// libxml2 reports several errors per violation. The deepest one is closest to the cause.
     private func violation(_ errors: lockstep_xml_errors, in root: XMLElement) -> Violation {
         var deepest: (path: XMLIndexPath, message: String)?
         withUnsafePointer(to: errors) { pointer in
@@ -49,7 +49,7 @@ package struct RelaxNGSchema: Sendable {
         }
         guard let deepest else {
             return Violation(
-                path: [], failure: XMLFailure(.invalid, "the document breaks its schema", line: Int(root.line)))
+                path: [], failure: XMLFailure(.invalid, "the XML does not conform to the schema", line: Int(root.line)))
         }
         var failure = XMLFailure(.invalid, deepest.message, line: 0)
         while failure.message.last?.isWhitespace == true { failure.message.removeLast() }
@@ -66,16 +66,16 @@ package struct RelaxNGSchema: Sendable {
     }
 }
 
-/// The path to the element that a node is, or belongs to.
+/// Returns the path of the node if it is an element, and otherwise the path of its parent element.
 private func indexPath(ofElementAround node: xmlNodePtr) -> XMLIndexPath {
     if node.pointee.type == XML_ELEMENT_NODE { return indexPath(of: node) }
     guard let parent = node.pointee.parent, parent.pointee.type == XML_ELEMENT_NODE else { return [] }
     return indexPath(of: parent)
 }
 
-/// Owns libxml2's form of a schema.
+/// Owns a schema that libxml2 has parsed.
 ///
-/// Unchecked: after `init` the schema is only read; each validation has a context of its own.
+/// `@unchecked Sendable`: the schema is read-only after `init`, and each validation has its own context.
 private final class ParsedSchema: @unchecked Sendable {
     let pointer: xmlRelaxNGPtr
 

@@ -1,9 +1,9 @@
 internal import ClusterTypes
 
-/// Checks text from a client before a parser sees it, for markup that takes more than linear time or too much memory to parse.
+/// Checks text from a client, before parsing, for markup that would take superlinear time or too much memory to parse.
 ///
-/// One pass that needs no well-formed text: every `<` begins a tag, also inside a comment, because a parser may continue there after
-/// an error.
+/// This single pass does not require well-formed text. Every `<` counts as a tag, even inside a comment, because a
+/// parser may resume there after an error.
 func checkUntrustedMarkup(_ bytes: UnsafeRawBufferPointer) throws(XMLFailure) {
     var (tags, attributes, namespaces, line) = (0, 0, 0, 1)
     var isInTag = false
@@ -35,7 +35,7 @@ func checkUntrustedMarkup(_ bytes: UnsafeRawBufferPointer) throws(XMLFailure) {
 }
 
 extension XMLElement {
-    /// After parsing, when character references have been replaced.
+    /// Enforces the `CombiningMarks` limit. It runs after parsing, once character references have been replaced.
     func checkCombiningMarks() throws(XMLFailure) {
         let isExcessive = CombiningMarks.areExcessive
         if isExcessive(name) || isExcessive(text)

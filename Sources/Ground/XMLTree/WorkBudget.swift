@@ -2,7 +2,7 @@
 ///
 /// A step is about as much work as looking at one element. Steps do not depend on a clock, so every node counts the same.
 package struct WorkBudget: Sendable {
-    /// For work that the daemon asks of itself.
+    /// A budget for the daemon's own work.
     package static let unlimited = WorkBudget(steps: .max)
 
     private let limit: Int

@@ -1,7 +1,7 @@
-/// An XML element as a value: name, attributes in document order, child elements, and text.
+/// An XML element as a value: its name, attributes in document order, child elements and text.
 ///
-/// A copy is cheap (storage is shared until one side changes). Processing instructions are not kept; text is kept only where an
-/// element has any that is not white space. Comments are not among the children: see `nodes`.
+/// Copies are cheap, because storage is copy-on-write. Processing instructions are dropped, and so is text that is only
+/// white space. Comments are not children; see `nodes`.
 package struct XMLElement: Sendable, Hashable {
     package struct Attribute: Sendable, Hashable {
         package var name: String
@@ -16,9 +16,9 @@ package struct XMLElement: Sendable, Hashable {
     package var name: String
     package var attributes: [Attribute]
     package var children: [XMLElement]
-    /// What few elements have, kept apart for the others' sake.
+    /// Text and comments, stored out of line because few elements have them.
     private var extras: PossibleExtras
-    /// Where the element began in the parsed text, from 1; 0 when it was not parsed. Not part of equality.
+    /// The line on which the element started, counted from 1, or 0 if it was not parsed. Equality ignores it.
     package var line: Int32
 
     package init(
@@ -77,13 +77,13 @@ extension XMLElement {
         set { ownExtras.text = newValue }
     }
 
-    /// The comments between the element and the one before it, which belong to neither.
+    /// The comments between the previous sibling and this element.
     package var commentsBefore: [String] {
         get { ownExtras.commentsBefore }
         set { ownExtras.commentsBefore = newValue }
     }
 
-    /// The comments behind the last child.
+    /// The comments after the last child.
     package var commentsAtEnd: [String] {
         get { ownExtras.commentsAtEnd }
         set { ownExtras.commentsAtEnd = newValue }
@@ -93,10 +93,11 @@ extension XMLElement {
 // MARK: - Attributes
 
 extension XMLElement {
-    /// The value of an attribute, `nil` when absent. Setting `nil` removes it; a new one goes to the end.
+    /// The value of an attribute, or `nil` if it is absent. Setting `nil` removes the attribute; a new attribute is
+    /// appended.
     package subscript(_ attribute: String) -> String? {
         get {
-            // Most names differ in length already, which is looked at faster than the text.
+            // Most names differ in length, which is faster to compare than the text.
             let length = attribute.utf8.count
             for candidate in attributes where candidate.name.utf8.count == length && candidate.name == attribute {
                 return candidate.value
@@ -134,7 +135,7 @@ extension XMLElement {
         children.firstIndex { $0.name == name && (id == nil || $0.id == id) }
     }
 
-    /// The first child of that name (and id, when given), made at the end when there is none; edited in place.
+    /// Edits, in place, the first child with this name and optional ID. The child is appended if it does not exist.
     package mutating func withChild<Result>(
         _ name: String, id: String? = nil, _ body: (inout XMLElement) throws -> Result
     ) rethrows -> Result {
@@ -143,16 +144,16 @@ extension XMLElement {
         return try body(&children[children.count - 1])
     }
 
-    /// This element and everything below it, in document order.
+    /// Visits this element and all its descendants in document order.
     package func forEachDescendant(_ body: (XMLElement) throws -> Void) rethrows {
         try body(self)
         for child in children { try child.forEachDescendant(body) }
     }
 
-    /// The number of elements here and below.
+    /// The number of elements in this subtree, including this one.
     package var elementCount: Int { children.reduce(1) { $0 + $1.elementCount } }
 
-    /// The first element, here or below, whose `id` is `id`.
+    /// Returns the first element in this subtree with the given ID, including this element.
     package func firstDescendant(id: String) -> XMLElement? {
         if self.id == id { return self }
         for child in children {

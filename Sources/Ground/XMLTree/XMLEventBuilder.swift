@@ -1,11 +1,11 @@
 internal import CLibXML2
 
-/// Makes elements from libxml2's parser events, without the tree that libxml2 would build, have read and free again.
+/// Builds elements from libxml2's SAX events, which avoids building, converting and freeing a libxml2 tree.
 ///
-/// Follows what libxml2's own tree has: text that is only white space between two pieces of markup is dropped, an element's
-/// name is without prefix when the prefix is declared, an attribute's name with it.
+/// The result matches libxml2's own tree: white space between markup is dropped, element names lose a declared prefix,
+/// and attribute names keep theirs.
 struct XMLEventBuilder {
-    /// The outermost element, once it ended.
+    /// The root element, once it is closed.
     var root: XMLElement? { elements.root }
     private(set) var failure: XMLFailure?
 
@@ -17,7 +17,7 @@ struct XMLEventBuilder {
     /// - Parameter ignoresNamedType: whether a document type without declarations is ignored rather than refused.
     init(ignoresNamedType: Bool) { self.ignoresNamedType = ignoresNamedType }
 
-    /// Has the events of a parser delivered to a builder, which must stay where it is until the parsing ends.
+    /// Routes a parser's events to a builder, whose address must stay valid until parsing ends.
     static func attach(_ builder: UnsafeMutablePointer<XMLEventBuilder>, to context: xmlParserCtxtPtr) {
         context.pointee._private = UnsafeMutableRawPointer(builder)
         guard let handler = context.pointee.sax else { return }
@@ -68,7 +68,7 @@ struct XMLEventBuilder {
             line: line)
         element.attributes.reserveCapacity(count)
         if let attributes {
-            // Five pointers an attribute: local name, prefix, name space, and where the value begins and ends.
+            // Each attribute has five pointers: local name, prefix, namespace, start of the value and end of the value.
             for position in stride(from: 0, to: count * 5, by: 5) {
                 guard let local = attributes[position], let start = attributes[position + 3],
                     let stop = attributes[position + 4]
@@ -101,7 +101,7 @@ struct XMLEventBuilder {
     }
 }
 
-/// The builder that was attached.
+/// Returns the builder attached to a parser context.
 private func target(_ context: UnsafeMutableRawPointer?) -> UnsafeMutablePointer<XMLEventBuilder>? {
     context?.assumingMemoryBound(to: xmlParserCtxt.self).pointee._private?
         .assumingMemoryBound(to: XMLEventBuilder.self)

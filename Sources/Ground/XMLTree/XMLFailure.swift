@@ -1,22 +1,22 @@
-/// What is wrong with a piece of XML, and where.
+/// An XML error and its location.
 package struct XMLFailure: Error, Sendable, Equatable, CustomStringConvertible {
     package enum Code: Sendable, Equatable {
         /// The text is not well-formed XML.
         case malformed
-        /// The document breaks its schema.
+        /// The XML does not conform to its schema.
         case invalid
-        /// An XPath expression cannot be read or does not select elements.
+        /// An XPath expression is invalid or does not select elements.
         case expression
         /// The text is larger or deeper than `XMLLimits` allows, or a `WorkBudget` is used up.
         case limitExceeded
     }
 
     package var code: Code
-    /// What was found and what was expected, without position.
+    /// The error message, without the position.
     package var message: String
-    /// From 1; 0 when there is no position.
+    /// The line number, counted from 1, or 0 if unknown.
     package var line: Int
-    /// The `id` of the element concerned, or of the nearest one around it.
+    /// The `id` of the offending element, or of its nearest ancestor that has one.
     package var elementID: String?
 
     package init(_ code: Code, _ message: String, line: Int = 0, elementID: String? = nil) {
@@ -35,14 +35,14 @@ package struct XMLFailure: Error, Sendable, Equatable, CustomStringConvertible {
     }
 }
 
-/// The bounds of what is read from outside.
+/// Limits on parsed XML.
 package enum XMLLimits {
-    /// Bytes of one document.
+    /// The maximum size of a document, in bytes.
     package static let documentSize = 256 << 20
-    /// Elements within elements.
+    /// The maximum nesting depth of elements.
     package static let depth = 250
-    /// Attributes of one element in text from a client.
+    /// The maximum number of attributes per element in XML from a client.
     package static let untrustedAttributes = 500
-    /// Start tags, end tags and comments in text from a client.
+    /// The maximum number of start tags, end tags and comments in XML from a client.
     static let untrustedTags = 2_000_000
 }

@@ -1,4 +1,4 @@
-/// The way from an element down to one below it: the index among the child elements at each step. Empty: the element itself.
+/// The path from an element to a descendant, as the child index at each level. The empty path is the element itself.
 package typealias XMLIndexPath = [Int]
 
 extension XMLElement {

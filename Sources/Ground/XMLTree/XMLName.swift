@@ -1,7 +1,7 @@
 extension String {
-    /// Whether the text can be the name of an element or attribute when it is written out.
+    /// Whether the string is usable as an element or attribute name.
     ///
-    /// Stricter than XML for ASCII only where it must be: letters, digits, `_ - . :` and everything outside ASCII.
+    /// ASCII characters must be letters, digits or `_ - . :`. All non-ASCII characters are accepted.
     package var isXMLName: Bool {
         guard let first = utf8.first, !(UInt8(ascii: "0")...UInt8(ascii: "9")).contains(first) else { return false }
         guard first != UInt8(ascii: "-"), first != UInt8(ascii: ".") else { return false }

@@ -1,8 +1,8 @@
-/// What stands in an element beside its text.
+/// A child element or a comment.
 package enum XMLNode: Hashable, Sendable {
     /// A child, without the comments before it.
     case element(XMLElement)
-    /// What is between `<!--` and `-->`.
+    /// The text between `<!--` and `-->`.
     case comment(String)
 
     package var isComment: Bool { if case .comment = self { true } else { false } }
@@ -35,7 +35,7 @@ extension XMLElement {
         }
     }
 
-    /// The comments directly in the element, in document order. Those that are set come first in it.
+    /// The comments directly in this element, in document order. Setting them places them before all children.
     package var comments: [String] {
         get { children.flatMap(\.commentsBefore) + commentsAtEnd }
         set { nodes = newValue.map(XMLNode.comment) + nodes.filter { !$0.isComment } }
@@ -44,7 +44,7 @@ extension XMLElement {
     /// Whether there are comments directly in the element.
     package var hasComments: Bool { !commentsAtEnd.isEmpty || children.contains { !$0.commentsBefore.isEmpty } }
 
-    /// The same without what belongs to its place.
+    /// This element without the comments that precede it.
     package var withoutCommentsBefore: XMLElement {
         if commentsBefore.isEmpty { return self }
         var element = self
@@ -52,7 +52,7 @@ extension XMLElement {
         return element
     }
 
-    /// Adds a child or comment behind all that is there.
+    /// Appends a child or comment.
     package mutating func append(_ node: XMLNode) {
         switch node {
         case .comment(let text): commentsAtEnd.append(text)
@@ -65,7 +65,7 @@ extension XMLElement {
         }
     }
 
-    /// Inserts a child or comment where that many others are before it; at the end when there are fewer.
+    /// Inserts a child or comment at a position in `nodes`, or at the end if the position is beyond it.
     package mutating func insert(_ node: XMLNode, at position: Int) {
         if case .element(let child) = node, !hasComments {
             children.insert(child, at: max(0, min(position, children.count)))
@@ -76,7 +76,7 @@ extension XMLElement {
         }
     }
 
-    /// Becomes another element in the same place: the comments before it stay.
+    /// Replaces this element with another, keeping the comments before it.
     package mutating func become(_ other: XMLElement) {
         let comments = commentsBefore
         self = other

@@ -1,18 +1,18 @@
 internal import CLibXML2
 
 extension XMLElement {
-    /// Parses a document: no network, and no entities but the predefined ones.
+    /// Parses a document, without network access and with only the predefined entities.
     ///
-    /// A document type that is only named, as in the metadata of agents, is ignored; one with declarations is refused.
+    /// A DOCTYPE that has only a name, as in agent metadata, is ignored. One with declarations is rejected.
     ///
-    /// - Parameter text: UTF-8 (or what the XML declaration says), at most `XMLLimits.documentSize` bytes.
+    /// - Parameter text: UTF-8, or the encoding in the XML declaration; at most `XMLLimits.documentSize` bytes.
     /// - Throws: `XMLFailure` `.malformed` with the line, or `.limitExceeded`.
     package init(parsing text: [UInt8]) throws(XMLFailure) { self = try parseDocument(text, isTrusted: true) }
 
     /// Parses a document from a string; see `init(parsing:)` above.
     package init(parsing text: String) throws(XMLFailure) { try self.init(parsing: Array(text.utf8)) }
 
-    /// Parses what a client or a remote node has sent, in linear time: UTF-8 only, no document type at all, and the limits of
+    /// Parses XML from a client or a remote node in linear time. It must be UTF-8, have no DOCTYPE, and stay within the
     /// `XMLLimits` for untrusted text.
     package init(parsingUntrusted text: [UInt8]) throws(XMLFailure) {
         self = try parseDocument(text, isTrusted: false)
@@ -29,21 +29,21 @@ private func parseDocument(_ text: [UInt8], isTrusted: Bool) throws(XMLFailure) 
 private func parseDocument(_ bytes: UnsafeRawBufferPointer, isTrusted: Bool) throws(XMLFailure) -> XMLElement {
     guard bytes.count <= XMLLimits.documentSize, let count = Int32(exactly: bytes.count) else {
         throw XMLFailure(
-            .limitExceeded, "the document is \(bytes.count) bytes long, at most \(XMLLimits.documentSize) are read")
+            .limitExceeded, "the XML is \(bytes.count) bytes long, and the limit is \(XMLLimits.documentSize)")
     }
     guard bytes.count > 0, let start = bytes.bindMemory(to: CChar.self).baseAddress else {
-        throw XMLFailure(.malformed, "the document is empty")
+        throw XMLFailure(.malformed, "the XML is empty")
     }
     if !isTrusted { try checkUntrustedMarkup(bytes) }
     if let root = OrdinaryDocument.read(bytes) { return root }
     return try parseByLibrary(start, count, isTrusted: isTrusted)
 }
 
-/// As `parseDocument`, by libxml2 in any case.
+/// Like `parseDocument`, but always uses libxml2.
 func parseByLibrary(
     _ start: UnsafePointer<CChar>, _ count: Int32, isTrusted: Bool = true
 ) throws(XMLFailure) -> XMLElement {
-    guard let context = xmlNewParserCtxt() else { throw XMLFailure(.limitExceeded, "no memory for an XML parser") }
+    guard let context = xmlNewParserCtxt() else { throw XMLFailure(.limitExceeded, "not enough memory to parse XML") }
     defer { xmlFreeParserCtxt(context) }
     var builder = XMLEventBuilder(ignoresNamedType: isTrusted)
     let document = withUnsafeMutablePointer(to: &builder) { builder in
@@ -56,7 +56,7 @@ func parseByLibrary(
     defer { if let document { xmlFreeDoc(document) } }
     if let failure = builder.failure { throw failure }
     guard document != nil else { throw failure(of: context) }
-    guard let root = builder.root else { throw XMLFailure(.malformed, "the document has no element") }
+    guard let root = builder.root else { throw XMLFailure(.malformed, "the XML has no root element") }
     return root
 }
 

@@ -1,12 +1,12 @@
 extension XMLElement {
-    /// The element as text, indented by two spaces a level, a line an element, with a final newline.
+    /// Returns the XML with one element per line, two spaces of indentation per level, and a final newline.
     package func formatted() -> String {
         var output: [UInt8] = []
         write(to: &output, indentation: 0)
         return String(decoding: output, as: UTF8.self)
     }
 
-    /// The element as text without white space between elements and without a final newline.
+    /// Returns the XML without white space between elements and without a final newline.
     package func compact() -> String {
         var output: [UInt8] = []
         write(to: &output, indentation: nil)
@@ -42,9 +42,9 @@ extension XMLElement {
     }
 }
 
-/// XML written piece by piece, for documents that are not worth building as elements first.
+/// Helpers for writing XML incrementally, without building elements first.
 package enum XMLText {
-    /// Appends a blank, the name, and the escaped value in quotes.
+    /// Appends a space, the name, and the escaped value in quotes.
     package static func appendAttribute(_ name: String, _ value: String, to output: inout [UInt8]) {
         guard isPlain(value) else { return appendEscapedAttribute(name, value, to: &output) }
         output.append(upTo: name.utf8.count + value.utf8.count + 4) { end in
@@ -69,7 +69,7 @@ package enum XMLText {
         if let indentation { output.append(contentsOf: repeatElement(UInt8(ascii: " "), count: indentation * 2)) }
     }
 
-    /// A hyphen is kept apart from the next one: two would end the comment.
+    /// Appends a comment. Adjacent hyphens are separated, because two would end the comment.
     fileprivate static func appendComment(_ text: String, _ indentation: Int?, to output: inout [UInt8]) {
         appendMargin(indentation, to: &output)
         append("<!--", to: &output)
@@ -83,7 +83,7 @@ package enum XMLText {
         if indentation != nil { output.append(UInt8(ascii: "\n")) }
     }
 
-    /// Appends text as it is.
+    /// Appends text without escaping it.
     package static func append(_ text: String, to output: inout [UInt8]) {
         output.append(upTo: text.utf8.count) { end in end.put(text) }
     }
@@ -105,12 +105,12 @@ package enum XMLText {
     }
 }
 
-// MARK: - Bytes put in place
+// MARK: - Unchecked appending
 
 extension [UInt8] {
-    /// Makes room once for some bytes, which `write` puts at the place that it gets and moves behind them.
+    /// Reserves space once and calls `write`, which stores bytes at the pointer and advances it.
     ///
-    /// - Parameter limit: the most that `write` may put there.
+    /// - Parameter limit: the maximum number of bytes that `write` may store.
     @inline(__always)
     fileprivate mutating func append(upTo limit: Int, _ write: (inout UnsafeMutablePointer<UInt8>) -> Void) {
         append(addingCapacity: limit) { room in
@@ -156,7 +156,7 @@ private func appendEscaped(_ text: String, to output: inout [UInt8], inAttribute
     }
 }
 
-/// Whether no byte may need an escape, or ends a character that XML cannot hold.
+/// Returns whether the text contains no byte that might need escaping or might end a character that XML forbids.
 @inline(__always)
 private func isPlain(_ text: String) -> Bool {
     let isPlain = text.utf8.withContiguousStorageIfAvailable { bytes in
@@ -171,10 +171,11 @@ private func isSpecial(_ byte: UInt8) -> Bool {
     byte < 64 ? lowSpecials >> UInt64(byte) & 1 != 0 : byte == 0xBE || byte == 0xBF
 }
 
-/// The special bytes below 64, a bit each: control characters, `"`, `&`, `<` and `>`.
+/// A bit mask of the special bytes below 64: control characters, `"`, `&`, `<` and `>`.
 private let lowSpecials: UInt64 = 0xFFFF_FFFF | 1 << 0x22 | 1 << 0x26 | 1 << 0x3C | 1 << 0x3E
 
-/// Characters that XML cannot hold (control characters, U+FFFE, U+FFFF) become U+FFFD: what is written can be read again.
+/// Escapes text. Characters that XML forbids (control characters, U+FFFE, U+FFFF) become U+FFFD, so the output always
+/// parses.
 private func appendEscapedBytes(of text: String, to output: inout [UInt8], inAttribute: Bool) {
     for byte in text.utf8 {
         switch byte {

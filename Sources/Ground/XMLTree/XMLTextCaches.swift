@@ -1,7 +1,7 @@
 internal import Glibc
 
-/// The names of elements and attributes as strings: libxml2 keeps each once for the length of a parsing, so that its address
-/// stands for it.
+/// Caches element and attribute names as strings. libxml2 interns each name while parsing, so its address identifies
+/// it.
 struct XMLNameCache {
     private var slots = [(address: UInt, text: String)](repeating: (0, ""), count: 256)
 
@@ -15,7 +15,7 @@ struct XMLNameCache {
     }
 }
 
-/// The values of attributes as strings. Those too long to be held in place are often equal to one not long before (digests,
+/// Caches attribute values as strings. Values too long for inline storage often repeat a recent one (digests,
 /// transition keys), and then share its storage.
 struct XMLValueCache {
     private var slots = [String](repeating: "", count: 1024)
@@ -37,7 +37,7 @@ struct XMLValueCache {
         return isEqual ?? false
     }
 
-    /// Some bytes of a value are enough to tell most apart.
+    /// Hashes a sample of the bytes, which is enough to distinguish most values.
     private func hash(_ bytes: UnsafeBufferPointer<UInt8>) -> Int {
         var hash = bytes.count
         for position in stride(from: 0, to: bytes.count, by: 1 + bytes.count / 16) {
@@ -46,7 +46,7 @@ struct XMLValueCache {
         return hash ^ (hash >> 10)
     }
 
-    /// Without a document type the only thing the parser leaves undecoded is the ampersand.
+    /// Without a DOCTYPE, the ampersand is the only character that the parser leaves encoded.
     private func decode(_ bytes: UnsafeBufferPointer<UInt8>) -> String {
         let ampersand = Int32(UInt8(ascii: "&"))
         guard let start = bytes.baseAddress, memchr(start, ampersand, bytes.count) != nil else {

@@ -3,6 +3,7 @@ internal import CLinux
 internal import ClusterTypes
 internal import EventLoop
 internal import Glibc
+internal import SystemAccess
 
 /// One run of an agent's program: from its start to its end, its timeout and its output.
 ///
@@ -146,12 +147,10 @@ final class AgentProcess {
     private func reap(_ process: pid_t, _ descriptor: Int32) -> AgentOutcome.Ending {
         loop.unwatch(descriptor)
         close(descriptor)
-        var status: Int32 = 0
-        while waitpid(process, &status, 0) < 0 {
-            if errno != EINTR { return .signalled(0) }
+        switch (try? Subprocess.wait(for: process)) ?? .signalled(0) {
+        case .exited(let code): return .exited(code)
+        case .signalled(let signal): return .signalled(signal)
         }
-        let signal = status & 0x7f
-        return signal == 0 ? .exited((status >> 8) & 0xff) : .signalled(signal)
     }
 
     // MARK: - The answer

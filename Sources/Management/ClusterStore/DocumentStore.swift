@@ -1,4 +1,6 @@
 package import CIB
+internal import Glibc
+package import SystemAccess
 internal import XMLTree
 
 /// The CIB on this node's disk, with a history of earlier versions.
@@ -42,8 +44,8 @@ package struct DocumentStore: Sendable {
 extension DocumentStore {
     /// Writes a document; when this returns, it survives a power cut.
     ///
-    /// - Throws: `StoreFailure`; what was on disk before is then still there and intact.
-    package mutating func store(_ document: CIBDocument) throws(StoreFailure) {
+    /// - Throws: `SystemCallFailure`; what was on disk before is then still there and intact.
+    package mutating func store(_ document: CIBDocument) throws(SystemCallFailure) {
         let form = document.storageForm
         let numbers = copyNumbers()
         let number = nextNumber ?? (numbers.last ?? 0) + 1
@@ -56,33 +58,37 @@ extension DocumentStore {
             (temporary: path("cib.xml.new"), name: path("cib.xml"), content: text),
             (temporary: path("cib.xml.sig.new"), name: path("cib.xml.sig"), content: digest),
         ]
-        do throws(StoreFailure) {
-            for file in files { try DurableFile.writeNew(file.content, to: file.temporary) }
-            for file in files { try DurableFile.rename(file.temporary, to: file.name) }
-            try DurableFile.synchroniseDirectory(of: copy)
+        do throws(SystemCallFailure) {
+            for file in files {
+                let temporary = try File.create(file.temporary, mode: 0o600)
+                try temporary.write(file.content)
+                try temporary.sync()
+            }
+            for file in files { try File.rename(file.temporary, to: file.name) }
+            try Directory.sync(containing: copy)
         } catch {
-            for file in files { DurableFile.remove(file.temporary) }
+            for file in files { unlink(file.temporary) }
             throw error
         }
         nextNumber = number < .max ? number + 1 : 1
         for old in (numbers + [number]).dropLast(historyLimit) {
-            DurableFile.remove(path("cib-\(old).raw"))
-            DurableFile.remove(path("cib-\(old).raw.sig"))
+            unlink(path("cib-\(old).raw"))
+            unlink(path("cib-\(old).raw.sig"))
         }
     }
 
     /// Writes the lineage of the document that was stored last, into a file of its own: Pacemaker's have no place for it.
     ///
-    /// - Throws: `StoreFailure`; the file is then as it was.
-    package mutating func store(_ lineage: CIBLineage) throws(StoreFailure) {
+    /// - Throws: `SystemCallFailure`; the file is then as it was.
+    package mutating func store(_ lineage: CIBLineage) throws(SystemCallFailure) {
         if lineage == storedLineage { return }
-        try DurableFile.write(Array("\(lineage)\n".utf8), to: path("cib.lineage"))
+        try replaceStoredFile(path("cib.lineage"), with: "\(lineage)\n")
         storedLineage = lineage
     }
 
     /// The numbers of the copies in the history, ascending.
     private func copyNumbers() -> [Int] {
-        DurableFile.names(in: directory).compactMap { name in
+        Directory.names(in: directory).compactMap { name in
             guard name.hasPrefix("cib-"), name.hasSuffix(".raw") else { return nil }
             return Int(name.dropFirst(4).dropLast(4)).flatMap { (0..<Int.max).contains($0) ? $0 : nil }
         }.sorted()
@@ -154,33 +160,33 @@ extension DocumentStore {
     }
 
     /// When a copy of the history was written, in seconds since 1970; `nil` when it is gone.
-    package func timeOfCopy(_ number: Int) -> Double? { DurableFile.time(of: path("cib-\(number).raw")) }
+    package func timeOfCopy(_ number: Int) -> Double? { File.modificationTime(of: path("cib-\(number).raw")) }
 
     private func setAside(_ notes: inout [String]) {
-        do { try DurableFile.rename(path("cib.xml"), to: path("cib.xml.damaged")) } catch {
-            notes.append(error.message)
+        do { try File.rename(path("cib.xml"), to: path("cib.xml.damaged")) } catch {
+            notes.append(error.description)
         }
     }
 
     private func readLineage(_ notes: inout [String]) -> CIBLineage {
         do {
-            guard let bytes = try DurableFile.read(path("cib.lineage")) else { return .none }
+            guard let bytes = try readStoredFile(path("cib.lineage")) else { return .none }
             if let lineage = CIBLineage(String(decoding: bytes.prefix { $0 > 0x20 }, as: UTF8.self)) { return lineage }
             notes.append("\(path("cib.lineage")) holds no lineage: the CIB of any other node counts more than this one")
         } catch {
-            notes.append(error.message)
+            notes.append(error.description)
         }
         return .none
     }
 
     private func read(_ name: String, _ notes: inout [String]) -> Copy {
-        do throws(StoreFailure) {
-            guard let text = try DurableFile.read(path(name)) else { return .absent }
+        do throws(SystemCallFailure) {
+            guard let text = try readStoredFile(path(name)) else { return .absent }
             let root: XMLElement
             do throws(XMLFailure) { root = try XMLElement(parsing: text) } catch { return .damaged(error.description) }
             let document: CIBDocument
             do throws(CIBFailure) { document = try CIBDocument(root) } catch { return .damaged(error.description) }
-            if let recorded = try DurableFile.read(path(name + ".sig")) {
+            if let recorded = try readStoredFile(path(name + ".sig")) {
                 let expected = String(decoding: recorded.prefix { $0 > 0x20 }, as: UTF8.self)
                 let digest = storageDigest(of: root)
                 guard digest == expected else {
@@ -191,7 +197,7 @@ extension DocumentStore {
             }
             return .intact(document)
         } catch {
-            return .damaged(error.message)
+            return .damaged(error.description)
         }
     }
 }

@@ -1,6 +1,7 @@
 package import Agents
 internal import ClusterTypes
 internal import Synchronization
+package import SystemAccess
 
 /// A `SecretFolder` together with the changes that have not reached it yet, so that agents get a new value while the disk is
 /// frozen or full, and never see a secret whose two files are half replaced.
@@ -36,8 +37,8 @@ package final class SecretCache: Sendable {
 
     /// Writes what is staged for a parameter, if anything is.
     ///
-    /// - Throws: `StoreFailure`; the secret then stays staged.
-    package func flush(_ parameter: String, ofResource resource: String) throws(StoreFailure) {
+    /// - Throws: `SystemCallFailure`; the secret then stays staged.
+    package func flush(_ parameter: String, ofResource resource: String) throws(SystemCallFailure) {
         let key = [resource, parameter]
         guard var staged = state.withLock({ $0.staged[key] }) else { return }
         if !staged.isCopy || !directory.supersedes(staged.secret) {

@@ -1,6 +1,7 @@
 package import Agents
 internal import ClusterTypes
 internal import Glibc
+package import SystemAccess
 internal import XMLTree
 
 /// The secrets of a node: a folder a resource, in it a file a parameter, and beside that its MD5 digest in `PARAMETER.sign`.
@@ -23,9 +24,9 @@ package struct SecretFolder: Sendable {
 
     /// All that there are, deleted ones too.
     package func all() -> [Secret] {
-        DurableFile.names(in: path).flatMap { resource in
+        Directory.names(in: path).flatMap { resource in
             // What a crash has left half written is no secret.
-            DurableFile.names(in: "\(path)/\(resource)").filter { !$0.hasSuffix(".new") }.compactMap { name in
+            Directory.names(in: "\(path)/\(resource)").filter { !$0.hasSuffix(".new") }.compactMap { name in
                 let isDigest = name.hasSuffix(".sign")
                 let parameter = isDigest ? String(name.dropLast(5)) : name
                 let file = "\(path)/\(resource)/\(name)"
@@ -50,21 +51,23 @@ package struct SecretFolder: Sendable {
     ///
     /// - Parameter isCopy: another node has had it before: the one that is here stays if it was changed later. A new one always counts,
     ///   and is noted as the later one, whatever the clocks say.
-    package func store(_ secret: Secret, isCopy: Bool) throws(StoreFailure) {
+    package func store(_ secret: Secret, isCopy: Bool) throws(SystemCallFailure) {
         let file = file(secret)
-        guard secret.isWellFormed else { throw StoreFailure("create", file, EINVAL) }
+        guard secret.isWellFormed else { throw SystemCallFailure("cannot create \(file)", code: EINVAL) }
         var changed = secret.changed
         if let present = changeTime(of: secret), present >= changed {
             if isCopy { return }
             changed = WallTime(seconds: present.seconds + 1, nanoseconds: present.nanoseconds)
         }
-        for folder in [path, "\(path)/\(secret.resource)"] { try makeFolder(folder, mode: 0o700) }
+        for folder in [path, "\(path)/\(secret.resource)"] {
+            try Directory.create(folder, mode: 0o700, parentMode: 0o750)
+        }
         if let value = secret.value {
-            try DurableFile.write(Array("\(value)\n".utf8), to: file)
-            try DurableFile.write(Array("\(md5Digest(of: Array(value.utf8)))\n".utf8), to: file + ".sign")
+            try replaceStoredFile(file, with: "\(value)\n")
+            try replaceStoredFile(file + ".sign", with: "\(md5Digest(of: Array(value.utf8)))\n")
         } else {
-            try DurableFile.write(Array("\(Self.deleted)\n".utf8), to: file + ".sign")
-            DurableFile.remove(file)
+            try replaceStoredFile(file + ".sign", with: "\(Self.deleted)\n")
+            unlink(file)
         }
         let time = timespec(tv_sec: Int(changed.seconds), tv_nsec: Int(changed.nanoseconds))
         for name in [file, file + ".sign"] { utimensat(AT_FDCWD, name, [time, time], 0) }
@@ -72,18 +75,9 @@ package struct SecretFolder: Sendable {
 
     private func file(_ secret: Secret) -> String { "\(path)/\(secret.resource)/\(secret.parameter)" }
 
-    /// Makes a folder and those above it, where they are not there.
-    private func makeFolder(_ folder: String, mode: mode_t) throws(StoreFailure) {
-        if access(folder, F_OK) == 0 { return }
-        if let end = folder.lastIndex(of: "/"), end > folder.startIndex {
-            try makeFolder(String(folder[..<end]), mode: 0o750)
-        }
-        guard mkdir(folder, mode) == 0 || errno == EEXIST else { throw StoreFailure("create", folder, errno) }
-    }
-
     /// The content without white space at its end, as the incumbent reads it.
     private func text(_ file: String) -> String? {
-        guard let bytes = (try? DurableFile.read(file)) ?? nil else { return nil }
+        guard let bytes = (try? readStoredFile(file)) ?? nil else { return nil }
         let end = bytes.lastIndex { $0 > 0x20 }.map { $0 + 1 } ?? 0
         return String(validating: bytes[..<end], as: UTF8.self)
     }

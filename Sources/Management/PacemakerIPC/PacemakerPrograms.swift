@@ -7,6 +7,7 @@ internal import Glibc
 internal import LocalIPC
 package import PacemakerServices
 package import ResourceManager
+internal import SystemAccess
 package import XMLTree
 
 /// Serves programs written for Pacemaker: the sockets of its daemons, as their libraries look for them.

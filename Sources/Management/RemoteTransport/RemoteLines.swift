@@ -2,6 +2,7 @@ package import EventLoop
 internal import Glibc
 internal import NetworkAddresses
 package import RemoteExecution
+internal import SystemAccess
 package import TLSSessions
 
 /// The lines to the daemons of remote nodes: sockets, TLS and messages, on one event loop; contains no decision.

@@ -142,7 +142,7 @@ package struct ResourceManagerNode: Sendable {
         if phase != .ended { pending.append(effect) }
     }
 
-    mutating func report(_ level: ReportLevel, _ text: String) { emit(.report(level, text)) }
+    mutating func report(_ level: LogLevel, _ text: String) { emit(.report(level, text)) }
 
     mutating func publish(_ kind: ClusterEvent.Kind) { emit(.publish(ClusterEvent(time: wallTime, kind: kind))) }
 

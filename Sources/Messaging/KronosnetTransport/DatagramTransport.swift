@@ -3,6 +3,7 @@ package import ClusterTypes
 package import EventLoop
 internal import Glibc
 internal import Kronosnet
+internal import SystemAccess
 
 /// Totem's packets in plain datagrams, as corosync sends them with `transport: udpu`, to each node, and `transport: udp`, to an
 /// address that all nodes listen to.

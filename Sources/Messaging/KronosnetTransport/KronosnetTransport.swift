@@ -2,6 +2,7 @@ package import ClusterTypes
 package import EventLoop
 internal import Glibc
 internal import Kronosnet
+internal import SystemAccess
 
 /// Our own kronosnet: the protocol of ``Kronosnet`` on UDP sockets of one event loop.
 ///
@@ -220,7 +221,7 @@ package final class KronosnetTransport: PacketTransport {
 
     /// - Returns: whether it was not said a moment ago.
     @discardableResult
-    func complain(_ text: String, _ severity: TransportEvent.Severity, _ now: Instant) -> Bool {
+    func complain(_ text: String, _ severity: LogLevel, _ now: Instant) -> Bool {
         guard complaints.admits(text, at: now) else { return false }
         receiver.pass(.reported(severity, text))
         return true
@@ -250,7 +251,7 @@ package final class KronosnetTransport: PacketTransport {
         case .linkChanged: receiver.pass(.linkChanged)
         case .formerLinksUnneeded(let node): forgetFormerLinks(to: node)
         case .mtuChanged(let bytes): receiver.pass(.mtuChanged(bytes))
-        case .report(let text): receiver.pass(.reported(.information, text))
+        case .report(let text): receiver.pass(.reported(.info, text))
         case .complain(let text): complain(text, .error, .now())
         }
     }

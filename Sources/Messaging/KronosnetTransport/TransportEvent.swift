@@ -16,8 +16,5 @@ package enum TransportEvent: Sendable, Equatable {
     case packetsUnreadable(from: NodeID)
     /// The largest packet, in bytes, that travels unfragmented to every node.
     case mtuChanged(Int)
-    case reported(Severity, String)
-
-    /// Who must act: an operator now, an operator some time, nobody, a developer.
-    package enum Severity: Sendable, Equatable { case error, warning, information, debugging }
+    case reported(LogLevel, String)
 }

@@ -27,6 +27,6 @@ final class CallbackRelay: Sendable {
 
     static let socketFailed: @convention(c) (UnsafeMutableRawPointer?, Int32, Int8, UInt8, Int32, Int32) -> Void = {
         context, _, _, _, error, code in
-        relay(context)?.events.post(.reported(.debugging, "kronosnet's data socket: result \(error), error \(code)"))
+        relay(context)?.events.post(.reported(.debug, "kronosnet's data socket: result \(error), error \(code)"))
     }
 }

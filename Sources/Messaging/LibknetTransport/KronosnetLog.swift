@@ -1,6 +1,8 @@
 internal import CKronosnet
+internal import ClusterTypes
 internal import Glibc
 internal import KronosnetTransport
+internal import SystemAccess
 
 /// The pipe through which kronosnet reports: a stream of `struct knet_log_msg`, each written atomically.
 final class KronosnetLog {
@@ -23,7 +25,7 @@ final class KronosnetLog {
     }
 
     struct Line {
-        var severity: TransportEvent.Severity
+        var severity: LogLevel
         var text: String
         /// The address whose machine says that nobody listens there.
         var refusedHost: String?
@@ -68,11 +70,11 @@ final class KronosnetLog {
 
     /// Kronosnet's levels are its developers': a link that changes is worth a line, its inner life is not, and that a
     /// node has no links left the transport says itself.
-    private func severity(_ message: knet_log_msg) -> TransportEvent.Severity {
+    private func severity(_ message: knet_log_msg) -> LogLevel {
         switch Int32(message.msglevel) {
         case KNET_LOG_ERR: .error
-        case KNET_LOG_INFO where [KNET_SUB_LINK, KNET_SUB_RX].contains(Int32(message.subsystem)): .information
-        default: .debugging
+        case KNET_LOG_INFO where [KNET_SUB_LINK, KNET_SUB_RX].contains(Int32(message.subsystem)): .info
+        default: .debug
         }
     }
 }

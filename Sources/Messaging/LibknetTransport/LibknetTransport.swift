@@ -119,8 +119,8 @@ package final class LibknetTransport: PacketTransport {
             let isWanted =
                 switch line.severity {
                 case .error: complaints.admits(line.text, at: now)
-                case .debugging: settings.isVerbose || !line.isFromDatagrams
-                case .warning, .information: true
+                case .debug: settings.isVerbose || !line.isFromDatagrams
+                case .warning, .notice, .info: true
                 }
             if isWanted { receiver.pass(.reported(line.severity, line.text)) }
         }

@@ -1,17 +1,15 @@
+package import ClusterTypes
 internal import Totem
 
 /// Something a person reading the log may want to know, in words.
 package struct MessagingReport: Sendable, Equatable, CustomStringConvertible {
-    /// Who must act: nobody (`debug`, `notice`), somebody soon (`warning`), somebody now (`error`).
-    package enum Level: Sendable, Equatable { case debug, notice, warning, error }
-
-    package let level: Level
+    package let level: LogLevel
     package let text: String
     /// Of a report that says who is in the ring now, and why others are not: for how long there had been no ring that worked. `nil`
     /// for all others, which are no part of the cluster's timeline.
     package let interruption: Duration?
 
-    package init(_ level: Level, _ text: String, interruption: Duration? = nil) {
+    package init(_ level: LogLevel, _ text: String, interruption: Duration? = nil) {
         self.level = level
         self.text = text
         self.interruption = interruption
@@ -22,7 +20,7 @@ package struct MessagingReport: Sendable, Equatable, CustomStringConvertible {
 
 extension MessagingReport {
     init(_ report: RingReport) {
-        let level: Level =
+        let level: LogLevel =
             switch report {
             case .gathering, .ringInstalled: .notice
             case .packetRejected, .tokenLate, .processPaused: .warning

@@ -1,15 +1,17 @@
 internal import ClusterConfiguration
+internal import ClusterTypes
 internal import EventLoop
 internal import Glibc
 internal import KronosnetTransport
+internal import SystemAccess
 
-/// The program `lockstepd`.
+/// The entry point of `lockstepd`.
 package enum Daemon {
     package static let version = "0.1.0"
 
-    /// Runs the program to its end.
+    /// Runs the daemon until it exits.
     ///
-    /// - Parameter arguments: the command line without the program's name.
+    /// - Parameter arguments: the command line without the program name.
     /// - Returns: the exit status.
     package static func main(_ arguments: [String]) -> Int32 {
         do {
@@ -18,7 +20,8 @@ package enum Daemon {
             case .help: print(DaemonOptions.helpText, terminator: "")
             case .version: print("lockstepd \(version)")
             case .schedulerWorker:
-                // It is the daemon's program, so `kill $(pidof lockstepd)` reaches it too; but a shutdown needs its schedules.
+                // The worker is the same executable, so `kill $(pidof lockstepd)` signals it too. It must survive,
+                // because a clean shutdown needs the scheduler.
                 try? EventLoop.blockSignals(Node.signals)
                 return WorkerProgram.run(inputFolder: options.inputFolder)
             case .check: try check(options)
@@ -51,13 +54,13 @@ package enum Daemon {
     }
 
     private static func run(_ options: DaemonOptions) throws(DaemonFailure) -> Int32 {
-        // A client or worker that went away must show as an error of the write, not end the daemon.
+        // Writing to a client or worker that has exited must fail with EPIPE instead of killing the daemon.
         signal(SIGPIPE, SIG_IGN)
         do { try EventLoop.blockSignals(Node.signals) } catch { throw DaemonFailure(.system, error.description) }
         let settings = try NodeSettings(options)
         do {
             for directory in settings.directory.directories {
-                try FileAccess.makeDirectory(directory.path, mode: directory.mode)
+                try Directory.create(directory.path, mode: directory.mode)
             }
         } catch { throw DaemonFailure(.system, error.description) }
         let lock = try NodeLock(path: settings.directory.lock)
@@ -66,7 +69,7 @@ package enum Daemon {
         defer { log.close() }
         do {
             try Node(settings, options: options, log: log).run()
-            log.notice("lockstepd \(version) ends")
+            log.notice("lockstepd \(version) has stopped")
             return 0
         } catch {
             log.error(error.description)
@@ -74,9 +77,9 @@ package enum Daemon {
         }
     }
 
-    /// Where a node with these settings reports.
+    /// Returns the log settings for a node.
     ///
-    /// - Parameter isInJournal: whether the journal has what is written to standard error.
+    /// - Parameter isInJournal: whether standard error is connected to the systemd journal.
     static func logSettings(
         _ settings: NodeSettings, isInJournal: Bool = JournalStream.takesStandardError
     ) -> Log.Settings {
@@ -87,13 +90,13 @@ package enum Daemon {
         log.timeline = settings.directory.timeline
         log.timestamp = logging.timestamp
         log.syslogFacility = logging.syslogFacility
-        log.fileLevel = logging.isVerbose ? .debugging : LogLevel(logging.logFilePriority)
+        log.fileLevel = logging.isVerbose ? .debug : LogLevel(logging.logFilePriority)
         log.usesStandardError = logging.toStandardError
         log.standardErrorLevel = log.fileLevel
-        // A node that is a directory shares the machine's syslog with others, and need not bother it.
+        // A node started with `--root` shares the host's syslog with other nodes, so it does not use it.
         log.usesSyslog = logging.toSyslog && settings.directory.root == nil
         log.syslogLevel = LogLevel(logging.syslogPriority)
-        // The journal takes both, and each line once is enough.
+        // The journal receives both syslog and standard error, so each line would appear twice.
         if isInJournal, log.usesSyslog, log.syslogLevel >= log.standardErrorLevel { log.usesStandardError = false }
         return log
     }

@@ -9,16 +9,20 @@ internal import Replication
 internal import ResourceManager
 
 extension Node {
-    /// What the resource manager and its agents are told of this node and its machine.
+    /// Builds the settings for the resource manager and its agents on this node.
     func managerSettings() -> ManagerSettings {
         let (cluster, name, root) = (settings.cluster, settings.local.name, settings.directory.root)
         let directories = AgentPlaces.directories(cluster.lockstep)
         let hasTools = AgentToolFolder.make(settings.directory.agentTools)
-        if !hasTools { log.warning("agents find no crm_attribute of ours: no lockstep program is beside lockstepd") }
+        if !hasTools {
+            log.warning(
+                "cannot provide crm_attribute and other tools to agents: the lockstep program is not installed "
+                    + "with lockstepd, or \(settings.directory.agentTools) is not writable")
+        }
         let environment =
             IncumbentVariables.present.inherited
             + (hasTools ? AgentTools.environment(folder: settings.directory.agentTools) : [])
-        // Agents write to syslog by themselves. Who reads the file looks for them there, too.
+        // Agents log to syslog themselves. `HA_LOGFILE` makes their messages appear in the daemon's log file as well.
         let agentLog = Daemon.logSettings(settings).file.map { [AgentInvocation.Variable("HA_LOGFILE", $0)] } ?? []
         var managerSettings = ManagerSettings(
             member: GroupMember(node: settings.local.id, processID: UInt32(getpid())), nodeName: name,
@@ -41,15 +45,15 @@ extension Node {
 }
 
 extension NodeSettings {
-    /// `nil` without `watchdog_fencing`, which only the built-in messaging carries out.
+    /// The watchdog timeouts, or `nil` without `watchdog_fencing`. Only the built-in messaging layer supports it.
     var watchdogLimits: WatchdogLimits? {
         guard transport != nil, let times = cluster.watchdogTimes else { return nil }
         return WatchdogLimits(
             timeout: times.timeout, shortestSetting: times.shortestSetting, shortestWait: times.shortestWait)
     }
 
-    /// The file that exists while a watchdog that other nodes count on is armed; `nil` without `watchdog_fencing`.
+    /// The path of a file that exists while the watchdog is armed for fencing, or `nil` without `watchdog_fencing`.
     ///
-    /// It lies in the run directory, which a reset empties.
+    /// The file is in the run directory, so a reboot removes it.
     var armedWatchdogMarker: String? { cluster.resources.fencesByWatchdog ? directory.run + "/watchdog-armed" : nil }
 }

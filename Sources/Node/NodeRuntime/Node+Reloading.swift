@@ -4,12 +4,13 @@ internal import CorosyncIPC
 internal import EventLoop
 internal import Glibc
 internal import ResourceManager
+internal import SystemAccess
 
-// A configuration that is read again, or changed through the map, while the node runs.
+// Configuration changes at run time, by reloading corosync.conf or through the configuration map.
 extension Node {
-    /// Reads the configuration again; what runs stays untouched when it is not usable.
+    /// Reloads the configuration. If it is invalid, the running configuration stays in effect.
     ///
-    /// - Parameter completion: called on the main thread, when the new configuration is in effect or was rejected.
+    /// - Parameter completion: called on the main thread once the new configuration has been applied or rejected.
     func reload(requester: UInt64, completion: @escaping () -> Void = {}) {
         let reply = loop.makeMailbox { [unowned self] (result: Result<NodeSettings, DaemonFailure>) in
             finishReload(result, requester: requester)
@@ -32,33 +33,33 @@ extension Node {
             liveChanges = LiveChanges()
             if let reloaded = Self.reloaded(changed) { messaging?.reloaded(.success(reloaded), requester) }
             manager?.post(.configured(Self.nodes(changed), watchdog: changed.watchdogLimits))
-            log.notice("\(changed.cluster.file) was read again and holds now")
+            log.notice("\(changed.cluster.file) was read again, and the new configuration is in effect")
         } catch {
-            log.error("the configuration stays as it was, since the file is not usable:")
+            log.error("reload failed, so the previous configuration stays in effect:")
             for problem in error.description.split(separator: "\n") { log.error(String(problem)) }
             messaging?.reloaded(.failure(error), requester)
         }
     }
 
-    /// Takes over settings that programs have changed in the configuration map, on top of what the file says.
+    /// Applies settings that clients have changed in the configuration map. They override corosync.conf.
     func tune(_ changes: LiveChanges) {
         do {
             let changed = try settings.tuned(by: changes)
             adopt(changed)
             messaging?.tuned(Self.reloaded(changed))
-            log.notice("a program has changed settings: \(changes.changes(since: liveChanges))")
+            log.notice("a client changed settings at run time: \(changes.changes(since: liveChanges))")
             liveChanges = changes
         } catch {
-            log.error("a program wanted settings that are not possible:")
+            log.error("a client requested a settings change that is not possible:")
             for problem in error.description.split(separator: "\n") { log.error(String(problem)) }
             messaging?.tuned(nil)
         }
     }
 
-    /// Changes this node's files as all members do, and reads them again; a rehearsal leaves everything as it is.
+    /// Applies a cluster-wide change to this node's corosync.conf or key, and reloads. A dry run changes nothing.
     func changeFiles(_ order: ClusterFileOrder) {
         let reply = loop.makeMailbox { [unowned self] (refusal: String?) in
-            if let refusal { log.error("this node's files cannot be changed: \(refusal)") }
+            if let refusal { log.error("cannot update corosync.conf or the key on this node: \(refusal)") }
             let answer: () -> Void = { [manager] in manager?.post(.filesChanged(order, refusal: refusal)) }
             if refusal == nil, !order.isRehearsal { reload(requester: 0, completion: answer) } else { answer() }
         }
@@ -66,36 +67,37 @@ extension Node {
             do {
                 let (path, content, isKey) = try Self.file(changedBy: order.change, settings)
                 if order.isRehearsal {
-                    // Whether the disk takes it.
-                    try FileAccess.replace(path + ".rehearsal", with: content, isSecret: true)
+                    // Checks that the file could be written.
+                    try File.replace(
+                        path + ".rehearsal", with: content, permissions: .preserved(orNew: 0o600, isSecret: true))
                     unlink(path + ".rehearsal")
                 } else {
-                    try FileAccess.replace(path, with: content, mode: 0o400, isSecret: isKey)
+                    try File.replace(path, with: content, permissions: .preserved(orNew: 0o400, isSecret: isKey))
                 }
                 reply.post(nil)
             } catch { reply.post("\(error)") }
         }
     }
 
-    /// The file that a change is about, and what it will hold.
+    /// Returns the file that a change affects, and its new content.
     private static func file(
         changedBy change: ClusterFileChange, _ settings: NodeSettings
     ) throws -> (path: String, content: [UInt8], isKey: Bool) {
         let file = settings.cluster.file
         guard settings.transport != nil else {
             throw ClusterFileFailure(
-                "corosync does the messaging here: change \(file) on all nodes, then type: corosync-cfgtool -R")
+                "this cluster uses Corosync for messaging. Edit \(file) on all nodes, then run: corosync-cfgtool -R")
         }
         if case .setAddresses(let node, let addresses) = change.step, node.id == settings.local.id {
             let own = Set(LocalMachine.addresses)
             let missing = addresses.filter { !own.contains($0) && own.isDisjoint(with: LocalMachine.addresses(of: $0)) }
             guard missing.isEmpty else {
                 throw ClusterFileFailure(
-                    "no interface has \(missing.joined(separator: ", ")): give it to one, beside the present address, first"
+                    "no interface has \(missing.joined(separator: ", ")): add the new address first, and keep the current one"
                 )
             }
         }
-        let text = String(decoding: try FileAccess.read(file, limit: NodeSettings.configurationLimit), as: UTF8.self)
+        let text = try File.readText(file, limit: NodeSettings.configurationLimit)
         let content = try ClusterSettings.text(text, file: file, after: change)
         if case .setKey(let key) = change.step { return (try settings.placeForNewKey(), key, true) }
         return (file, Array(content.utf8), false)
@@ -108,7 +110,7 @@ extension Node {
         log.change(Daemon.logSettings(changed))
     }
 
-    /// For our own messaging.
+    /// Returns the new settings for the built-in messaging layer, or `nil` when Corosync does the messaging.
     private static func reloaded(_ settings: NodeSettings) -> MessagingDriver.Reloaded? {
         settings.transport.map {
             .init(
@@ -121,7 +123,7 @@ extension Node {
         settings.cluster.nodes.map { NamedNode(id: $0.id, name: $0.name) }
     }
 
-    /// The configuration map that follows from the settings.
+    /// Builds the configuration map for the settings.
     static func map(_ settings: NodeSettings, isInitial: Bool) -> ConfigurationMap {
         let cluster = settings.cluster
         let access = AccessList(users: cluster.lockstep.allowedUsers, groups: cluster.lockstep.allowedGroups)

@@ -1,13 +1,14 @@
 internal import EventLoop
 
-// What the service manager learns of this node while it runs.
+// Status and liveness notifications to the service manager (systemd).
 extension Node {
-    /// How long a node may look for its first ring before those who wait for it go on.
+    /// How long the node waits for its first ring before it reports readiness anyway, so that dependent units can
+    /// start.
     private static let longestStart: Duration = .seconds(30)
 
     func beginReporting(to own: Mailbox<Message>) {
         _ = loop.schedule(after: Self.longestStart) { [unowned self] in
-            if !serviceManager.knowsRing { serviceManager.isReady("No ring yet") }
+            if !serviceManager.knowsRing { serviceManager.isReady("Waiting for the first cluster membership") }
         }
         callThreads(own)
     }
@@ -17,8 +18,8 @@ extension Node {
         if !hasBeenAskedToEnd { serviceManager.isReady(ring) }
     }
 
-    /// Calls the threads that carry the node, and says that it is alive as soon as all have answered: one that hangs would otherwise keep
-    /// services that nobody looks after.
+    /// Pings the messaging, resource manager and agent threads, and sends the systemd watchdog keep-alive once all have
+    /// replied. Otherwise a hung thread could leave resources running unmanaged.
     private func callThreads(_ own: Mailbox<Message>) {
         guard let patience = serviceManager.patience else { return }
         if serviceManager.awaitedAnswers == 0 {

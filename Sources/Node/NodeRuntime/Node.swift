@@ -17,28 +17,28 @@ internal import RemoteTransport
 internal import ResourceManager
 internal import TLSSessions
 
-/// A running node: its threads, and their beginning and end in the right order.
+/// A running node. It starts and stops the daemon's threads in the right order.
 ///
-/// | thread    | owns                                                                     |
-/// |-----------|--------------------------------------------------------------------------|
-/// | main      | signals, the decision to end                                             |
-/// | messaging | Totem, process groups, quorum, the links; real-time where permitted      |
-/// | manager   | resource manager, the scheduler's worker process                         |
-/// | agents    | the processes of agents, their output and timeouts                       |
-/// | watchdog  | the watchdog device, where the configuration names one                   |
-/// | ring disk | the stored ring sequence                                                 |
-/// | remote    | the lines to remote nodes; a further thread looks their names up          |
-/// | CIB disk  | the stored CIB                                                           |
-/// | work      | `WorkQueue`s: log outputs, secrets, configuration files, starts of agents |
-/// | API       | the local API's connections                                              |
-/// | programs  | the connections of programs written for Pacemaker                        |
+/// | thread    | owns                                                                      |
+/// |-----------|---------------------------------------------------------------------------|
+/// | main      | signals and the decision to exit                                          |
+/// | messaging | Totem, process groups, quorum and links; real-time where permitted        |
+/// | manager   | the resource manager and the scheduler's worker process                   |
+/// | agents    | agent processes, their output and their timeouts                          |
+/// | watchdog  | the watchdog device, if one is configured                                 |
+/// | ring disk | the stored ring sequence number                                           |
+/// | remote    | connections to remote nodes; a second thread resolves their names         |
+/// | CIB disk  | the stored CIB                                                            |
+/// | work      | `WorkQueue`s: log output, secrets, configuration files, starting agents   |
+/// | API       | local API connections                                                     |
+/// | programs  | connections from Pacemaker clients                                        |
 ///
-/// They share nothing and talk through mailboxes. Messaging never waits for any of the others, and main, messaging, manager
-/// and agents never wait for a disk once the node runs.
+/// The threads share no state and communicate through mailboxes. The messaging thread never waits for another thread.
+/// Once the node is running, the main, messaging, manager and agent threads never wait for a disk.
 final class Node {
-    /// What the other threads tell the main one.
+    /// Messages from other threads to the main thread.
     enum Message: Sendable {
-        /// The links cannot be opened, or corosync is not there.
+        /// The links cannot be opened, or Corosync is not running.
         case messagingFailed(String)
         case managerExited(ExitReason)
         case messagingStopped
@@ -48,18 +48,19 @@ final class Node {
         case changeFiles(ClusterFileOrder)
     }
 
-    /// The signals that the node takes as events. With the last three people ask the incumbents' daemons for their flight recorders and
-    /// statistics, which must not cost a node. A trap of the program itself ends it all the same.
+    /// The signals that the node handles as events. Administrators send the last three to Corosync and Pacemaker to get
+    /// blackbox dumps and statistics, so they must not kill the daemon. A real trap in the daemon still does.
     static let signals = [SIGTERM, SIGINT, SIGHUP, SIGUSR1, SIGUSR2, SIGTRAP]
-    /// How long the end may take once the resource manager is done: messages still to be sent, links to be closed.
+    /// The time allowed for sending the last messages and closing the links after the resource manager has finished.
     private static let endLimit: Duration = .seconds(5)
 
     var settings: NodeSettings
-    /// What the daemon was started with, to read the configuration again.
+    /// The command-line options, which are needed again for a reload.
     let options: DaemonOptions
     let log: Log
     let loop: EventLoop
-    /// Reads and writes corosync.conf and the key: the main thread answers systemd's watchdog and resets a fenced node.
+    /// Reads and writes corosync.conf and the key. The main thread must not block, because it serves the systemd
+    /// watchdog and resets a fenced node.
     let configurationDisk: WorkQueue
     var messaging: MessagingHandle?
     var manager: Mailbox<ManagerDriver.Message>?
@@ -67,7 +68,7 @@ final class Node {
     private var server: LocalServer?
     private var programs: Mailbox<PacemakerPrograms.Message>?
     private var threads: [EventLoopThread] = []
-    /// Settings that programs have changed since the configuration was read.
+    /// Settings that clients have changed since the configuration was last read.
     var liveChanges = LiveChanges()
     private var failure: DaemonFailure?
     private var hangDetector: HangDetector?
@@ -103,7 +104,7 @@ final class Node {
         if let failure { throw failure }
     }
 
-    // MARK: Beginning
+    // MARK: Startup
 
     private func start() throws {
         let own = loop.makeMailbox { [unowned self] (message: Message) in receive(message) }
@@ -112,9 +113,10 @@ final class Node {
         guard settings.cluster.lockstep.runsResourceManager else {
             guard let transport = settings.transport else {
                 throw DaemonFailure(
-                    .configuration, "with messaging: corosync and resource_manager: none nothing is left to run")
+                    .configuration,
+                    "nothing to run: corosync.conf sets both messaging: corosync and resource_manager: none")
             }
-            log.notice("no resource manager runs here: the configuration says so")
+            log.notice("the resource manager is disabled (resource_manager: none)")
             let messaging = try starter.startBuiltIn(
                 transport, own, deliver: { _ in }, ringFormed: { ring, _ in own.post(.ringFormed(ring)) })
             self.messaging = messaging
@@ -142,7 +144,7 @@ final class Node {
         beginReporting(to: own)
     }
 
-    /// The resource manager, its store and the local API.
+    /// Starts the resource manager, the CIB store and the local API.
     private func startManagement(
         _ station: sending Station<ManagerDriver.Message>, _ messaging: MessagingHandle, _ own: Mailbox<Message>
     ) throws {
@@ -221,7 +223,8 @@ final class Node {
         threads.append(try Station.start(station, name: "manager"))
     }
 
-    /// - Returns: the way to the agents' thread, and how any thread ends all that runs or waits there.
+    /// Starts the agent thread. Returns its mailbox, and a function that any thread can call to stop all running and
+    /// queued agents.
     private func startAgents(
         _ outlets: AgentDriver.Outlets
     ) throws -> (Mailbox<AgentDriver.Message>, stop: @Sendable () -> Void) {
@@ -238,32 +241,34 @@ final class Node {
         return (mailbox, stop)
     }
 
-    // MARK: End
+    // MARK: Shutdown
 
     private func take(signal: Int32) {
         switch signal {
         case SIGTERM, SIGINT: leave()
         case SIGHUP:
             log.reopen()
-            log.notice("asked to read the configuration again")
+            log.notice("SIGHUP received: reloading the configuration")
             reload(requester: 0)
-        default: log.notice("signal \(signal) has no meaning here; to see what has happened: crm history events")
+        default:
+            log.notice(
+                "ignoring signal \(signal), which has no meaning here. For recent events, run: crm history events")
         }
     }
 
     private func leave() {
         if hasBeenAskedToEnd {
-            log.warning("asked to end a second time: leaving at once; the other nodes may fence this one")
-            failure = DaemonFailure(.failure, "ended before the resources had moved away")
+            log.warning("second shutdown signal received: exiting without stopping resources. This node may be fenced.")
+            failure = DaemonFailure(.failure, "exited before all resources had stopped or moved")
             end()
         } else {
             hasBeenAskedToEnd = true
-            serviceManager.isEnding("Leaving the cluster after the resources have moved away")
+            serviceManager.isEnding("Stopping or moving resources before leaving the cluster")
             if let manager {
-                log.notice("asked to end: leaving the cluster after the resources have moved away")
+                log.notice("shutdown requested: stopping or moving resources before leaving the cluster")
                 manager.post(.shutDown)
             } else {
-                log.notice("asked to end: leaving the cluster")
+                log.notice("shutdown requested: leaving the cluster")
                 end()
             }
         }
@@ -282,12 +287,12 @@ final class Node {
         case .managerExited(.shutDown): end()
         case .managerExited(.fenced(let peer, let resetsMachine)):
             if resetsMachine {
-                log.error("this node was fenced by \(peer) and still runs: resetting the machine")
+                log.error("this node was fenced by \(peer) but is still running: resetting it now")
                 let reset = MachineReset(
                     trigger: settings.directory.machineReset,
                     action: settings.cluster.lockstep.panicAction ?? IncumbentVariables.present.panicAction ?? .reboot,
                     ownsMachine: settings.directory.root == nil)
-                log.error("the machine is not reset: \(reset.perform())")
+                log.error("cannot reset this node: \(reset.perform())")
             }
             failure = DaemonFailure(.fenced, "this node was fenced by \(peer)")
             end()

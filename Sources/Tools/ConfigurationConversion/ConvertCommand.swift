@@ -1,5 +1,6 @@
 internal import ClusterConfiguration
 internal import Glibc
+internal import SystemAccess
 
 /// `lockstep convert FILE [--output FILE]`: the new configuration goes to standard output, what has no counterpart to
 /// standard error.
@@ -25,7 +26,8 @@ package func runConvertCommand(arguments: [String]) -> Int32 {
         }
     }
     guard let input else { return complain(64, "expected a cluster.conf or an ha.cf; see lockstep convert --help") }
-    guard let text = contents(of: input) else { return complain(66, "\(input): \(String(cString: strerror(errno)))") }
+    let text: String
+    do { text = try File.readText(input, limit: 16 << 20) } catch { return complain(66, "\(input): \(error.reason)") }
     let converted: ConvertedConfiguration
     do throws(ConversionFailure) { converted = try ConvertedConfiguration(converting: text) } catch {
         return complain(65, "\(input): \(error)")
@@ -39,7 +41,10 @@ package func runConvertCommand(arguments: [String]) -> Int32 {
         print(converted.text, terminator: "")
         return 0
     }
-    return write(converted.text, to: output) ? 0 : complain(73, "\(output): \(String(cString: strerror(errno)))")
+    do throws(SystemCallFailure) {
+        try File(output, flags: O_WRONLY | O_CREAT | O_EXCL, mode: 0o666).write(Array(converted.text.utf8))
+    } catch { return complain(73, "\(output): \(error.reason)") }
+    return 0
 }
 
 private let convertHelp = """
@@ -59,23 +64,4 @@ private func tell(_ text: String) {
 private func complain(_ status: Int32, _ text: String) -> Int32 {
     tell(text)
     return status
-}
-
-private func contents(of path: String) -> String? {
-    guard let file = fopen(path, "re") else { return nil }
-    defer { fclose(file) }
-    var bytes: [UInt8] = []
-    var chunk = [UInt8](repeating: 0, count: 65_536)
-    while bytes.count < 16 << 20 {
-        let count = fread(&chunk, 1, chunk.count, file)
-        if count == 0 { break }
-        bytes += chunk[..<count]
-    }
-    return ferror(file) == 0 ? String(decoding: bytes, as: UTF8.self) : nil
-}
-
-private func write(_ text: String, to path: String) -> Bool {
-    guard let file = fopen(path, "wxe") else { return false }
-    let isWritten = fputs(text, file) >= 0
-    return fclose(file) == 0 && isWritten
 }

@@ -1,4 +1,5 @@
 internal import Glibc
+internal import SystemAccess
 
 /// `corosync-keygen`: makes the secret that the nodes of a cluster share.
 ///
@@ -69,45 +70,43 @@ private struct KeyTool {
 
     private func complain(_ text: String) { streams.complain("\(streams.shortName): \(text)") }
 
-    private func end(_ status: Int32, _ text: String) -> ToolEnd {
-        complain("\(text): \(systemError())")
-        return ToolEnd(status: status)
+    /// Runs one step. If it fails, reports `text` with the reason and exits with Corosync's `status` for that step.
+    private func step<Value: ~Copyable>(_ status: Int32, _ text: String, _ body: () throws -> Value) throws -> Value {
+        do { return try body() } catch let failure as SystemCallFailure {
+            complain("\(text): \(failure.reason)")
+            throw ToolEnd(status: status)
+        }
     }
 
     func generate() throws {
         streams.print("Corosync Cluster Engine Authentication key generator.")
         streams.print("Gathering \(size * 8) bits for key from \(source).")
-        let key = try gather()
-        let descriptor = open(path, O_CREAT | O_WRONLY | O_TRUNC | O_CLOEXEC, 0o600)
-        if descriptor < 0 { throw end(2, "Could not create \(path)") }
-        defer { close(descriptor) }
-        if fchmod(descriptor, 0o400) != 0 { throw end(3, "Failed to set key file permissions to 0400") }
+        let key = source == "/dev/urandom" ? randomBytes(size) : try readSource()
+        let file = try step(2, "Could not create \(path)") { try File.create(path, mode: 0o600) }
+        try step(3, "Failed to set key file permissions to 0400") { try file.setMode(0o400) }
         streams.print("Writing corosync key to \(path).")
-        if write(descriptor, key, key.count) != key.count { throw end(4, "Could not write \(path)") }
-        if fsync(descriptor) != 0, errno != EINVAL { throw end(5, "Could not close \(path)") }
+        try step(4, "Could not write \(path)") { try file.write(key) }
+        try step(5, "Could not close \(path)") {
+            // A pipe or terminal cannot be synced.
+            do throws(SystemCallFailure) { try file.sync() } catch { if error.code != EINVAL { throw error } }
+        }
+        try? Directory.sync(containing: path)
     }
 
-    private func gather() throws -> [UInt8] {
-        let descriptor = open(source, O_RDONLY | O_CLOEXEC)
-        if descriptor < 0 { throw end(1, "Failed to open random source") }
-        defer { close(descriptor) }
-        if source == "/dev/random" { streams.print("Press keys on your keyboard to generate entropy.") }
-        var key: [UInt8] = []
-        var buffer = [UInt8](repeating: 0, count: size)
-        while key.count < size {
-            let count = Glibc.read(descriptor, &buffer, size - key.count)
-            if count < 0, errno == EINTR { continue }
-            if count < 0 { throw end(1, "Could not read \(source)") }
-            if count == 0 {
-                complain("Unexpected end of \(source)")
-                throw ToolEnd.failure
-            }
-            key += buffer.prefix(count)
-            if key.count < size {
-                streams.print(
-                    "Press keys on your keyboard to generate entropy (\((size - key.count) * 8) bits still needed).")
+    /// Reads the key from the file given with `--random-file`.
+    private func readSource() throws -> [UInt8] {
+        let file = try step(1, "Failed to open random source") { try File(source, flags: O_RDONLY) }
+        let prompt = "Press keys on your keyboard to generate entropy"
+        if source == "/dev/random" { streams.print(prompt + ".") }
+        let key = try step(1, "Could not read \(source)") {
+            try file.read(upTo: size) { count in
+                if count < size { streams.print("\(prompt) (\((size - count) * 8) bits still needed).") }
                 streams.flush()
             }
+        }
+        guard key.count == size else {
+            complain("Unexpected end of \(source)")
+            throw ToolEnd.failure
         }
         return key
     }

@@ -3,6 +3,7 @@ internal import CorosyncClient
 package import CorosyncIPC
 internal import Glibc
 internal import LocalServices
+internal import SystemAccess
 
 /// `corosync-cmapctl`: reads, changes and follows the configuration map and the statistics.
 ///
@@ -127,22 +128,14 @@ struct MapTool {
     }
 
     private func readAll(_ path: String) throws -> [UInt8] {
-        let descriptor = path == "-" ? 0 : open(path, O_RDONLY | O_CLOEXEC)
-        if descriptor < 0 {
-            streams.complain("Can't open input file: \(systemError())")
+        do {
+            let file = try File.input(path)
+            // The map rejects a value that is too long, so there is no need to read all of it.
+            return (try? file.read(upTo: MapValue.lengthLimit + 1)) ?? []
+        } catch {
+            streams.complain("Can't open input file: \(error.reason)")
             throw ToolEnd.failure
         }
-        defer { if descriptor != 0 { close(descriptor) } }
-        var content: [UInt8] = []
-        var buffer = [UInt8](repeating: 0, count: 4096)
-        // What is longer than any value is refused by the map; it need not be read to its end.
-        while content.count <= MapValue.lengthLimit {
-            let count = read(descriptor, &buffer, buffer.count)
-            if count < 0, errno == EINTR { continue }
-            if count <= 0 { break }
-            content += buffer.prefix(count)
-        }
-        return content
     }
 
     private func delete(_ keys: [String]) throws {

@@ -1,5 +1,6 @@
 internal import CorosyncIPC
 internal import Glibc
+internal import SystemAccess
 
 /// Where a tool reaches the daemon, and writes: standard output is kept until it is full or flushed, standard error is written at once, as C programs do.
 final class ToolStreams {
@@ -42,16 +43,7 @@ final class ToolStreams {
 
     /// Writes as much as the descriptor takes.
     static func write(_ text: String, to descriptor: Int32) {
-        var text = text
-        text.withUTF8 { bytes in
-            var sent = 0
-            while sent < bytes.count {
-                let count = Glibc.write(descriptor, bytes.baseAddress.map { $0 + sent }, bytes.count - sent)
-                if count < 0, errno == EINTR { continue }
-                guard count > 0 else { return }
-                sent += count
-            }
-        }
+        writeAll(descriptor, Array(text.utf8))
     }
 }
 

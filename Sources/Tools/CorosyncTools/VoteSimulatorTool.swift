@@ -1,5 +1,6 @@
 internal import ClusterConfiguration
 internal import Glibc
+internal import SystemAccess
 internal import ToolReports
 internal import VoteSimulation
 
@@ -79,8 +80,8 @@ private struct VoteSimulatorTool {
 
     private func settings() throws -> ClusterSettings {
         let bytes: [UInt8]
-        do { bytes = try readFile(configuration) } catch {
-            streams.complain("\(error.path): \(error.reason)")
+        do { bytes = try File.input(configuration).readAll() } catch {
+            streams.complain("\(configuration): \(error.reason)")
             throw ToolEnd.failure
         }
         do {

@@ -1,5 +1,6 @@
 internal import ClusterConfiguration
 internal import Glibc
+internal import SystemAccess
 
 /// The two nodes of the demonstration in a directory of their own, with all that was started for them.
 struct DemoCluster: Sendable {
@@ -96,23 +97,12 @@ private func makeTemporaryDirectory() throws(DemoFailure) -> String {
 func write(_ text: String, to path: String) throws(DemoFailure) { try write(Array(text.utf8), to: path) }
 
 func write(_ bytes: [UInt8], to path: String) throws(DemoFailure) {
-    let descriptor = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
-    guard descriptor >= 0 else { throw DemoFailure("\(path) can't be written: \(String(cString: strerror(errno)))") }
-    defer { close(descriptor) }
-    guard Glibc.write(descriptor, bytes, bytes.count) == bytes.count else {
-        throw DemoFailure("\(path) can't be written whole: \(String(cString: strerror(errno)))")
-    }
+    do { try File.write(bytes, to: path, mode: 0o600) } catch { throw DemoFailure(error.description) }
 }
 
 /// Removes a directory with everything below it, without following symbolic links.
 private func removeTree(_ path: String) {
-    guard unlink(path) != 0, let directory = opendir(path) else { return }
-    while let entry = readdir(directory) {
-        let name = withUnsafePointer(to: &entry.pointee.d_name) { pointer in
-            pointer.withMemoryRebound(to: CChar.self, capacity: 256) { String(cString: $0) }
-        }
-        if name != "." && name != ".." { removeTree("\(path)/\(name)") }
-    }
-    closedir(directory)
+    guard unlink(path) != 0 else { return }
+    for name in Directory.names(in: path, followingLink: false) { removeTree("\(path)/\(name)") }
     rmdir(path)
 }

@@ -1,5 +1,5 @@
-internal import AgentRunner
 internal import Glibc
+internal import SystemAccess
 
 /// `lockstep demo [--messaging=KIND]`.
 package func runDemoCommand(arguments: [String]) -> Int32 {
@@ -60,17 +60,13 @@ private func becomeAbleToMount() throws(DemoFailure) {
             "--messaging=corosync needs root, or user namespaces: unshare --user --map-root-user fails here")
     }
     let program = try DemoPrograms().command
-    let words = namespace + [program, "demo", "--messaging=\(DemoMessaging.corosync.rawValue)"]
-    withCStrings(words) { _ = execvp(words[0], $0) }
-    throw DemoFailure("unshare can't be started: \(String(cString: strerror(errno)))")
+    let words = namespace.dropFirst() + [program, "demo", "--messaging=\(DemoMessaging.corosync.rawValue)"]
+    throw DemoFailure(Subprocess.execute(namespace[0], Array(words)).description)
 }
 
 /// Whether a program, looked for in PATH and the folders of administrators, ends well; what it says goes nowhere.
 private func succeeds(_ command: [String]) -> Bool {
     let path = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
     let process = NodeProcesses.start("/usr/bin/env", arguments: command, environment: [path], log: "/dev/null")
-    guard let process else { return false }
-    var status: Int32 = 0
-    while waitpid(process, &status, 0) < 0 && errno == EINTR {}
-    return status == 0
+    return process.flatMap { try? Subprocess.wait(for: $0) } == .exited(0)
 }

@@ -1,6 +1,7 @@
 internal import ClusterClient
 internal import ClusterConfiguration
 internal import Glibc
+internal import SystemAccess
 
 /// One node of the demonstration: a directory, a daemon, and what the daemon runs.
 struct DemoNode: Sendable {
@@ -42,11 +43,7 @@ struct DemoNode: Sendable {
         let pid = NodeProcesses.start(
             programs.command, arguments: ["--root", root] + words, environment: environment, log: output)
         guard let pid else { return (69, "\(programs.command) could not be started") }
-        var status: Int32 = 0
-        while waitpid(pid, &status, 0) < 0 && errno == EINTR {}
-        let text = String(decoding: readFile(output, limit: 1 << 20), as: UTF8.self)
-        // The wait status holds the exit code in its second byte, and a signal in the low seven bits.
-        return (status & 0x7F == 0 ? (status >> 8) & 0xFF : 128 + (status & 0x7F), text)
+        return ((try? Subprocess.wait(for: pid))?.shellStatus ?? 0, (try? File.readText(output)) ?? "")
     }
 
     /// Marks every process of this node, so that it can be found and ended.

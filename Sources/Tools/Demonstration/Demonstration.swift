@@ -2,6 +2,7 @@ internal import ClusterClient
 internal import ClusterConfiguration
 internal import ClusterTypes
 internal import Glibc
+internal import SystemAccess
 
 /// The story that `lockstep demo` tells: start a pair, lose the active node, watch the service come back, bring it home.
 ///
@@ -137,7 +138,7 @@ struct Demonstration {
     }
 
     private func copyKey() throws(DemoFailure) {
-        let key = readFile(first.directory.authKey, limit: 4096)
+        let key = (try? File.read(first.directory.authKey, limit: 4096)) ?? []
         guard !key.isEmpty else { throw DemoFailure("\(first.directory.authKey) was not made") }
         try write(key, to: second.directory.authKey)
     }
@@ -166,11 +167,11 @@ struct Demonstration {
 
     private func showLogs() {
         for node in cluster.nodes {
-            let lines = String(decoding: readFile(node.root + "/daemon.log", limit: 1 << 20), as: UTF8.self)
+            let lines = ((try? File.readText(node.root + "/daemon.log")) ?? "")
                 .split(whereSeparator: \.isNewline)
             output.note("the last messages of \(node.name):")
             for line in lines.suffix(25) { output.note("  " + line) }
-            let others = String(decoding: readFile(node.root + "/corosync.log", limit: 1 << 20), as: UTF8.self)
+            let others = (try? File.readText(node.root + "/corosync.log")) ?? ""
             for line in others.split(whereSeparator: \.isNewline).suffix(10) { output.note("  corosync: " + line) }
         }
     }

@@ -6,6 +6,7 @@ package import CorosyncIPC
 internal import EventLoop
 internal import Glibc
 package import Supervision
+internal import SystemAccess
 
 /// Runs a command under a ``Supervisor`` until that is done: the edge that starts processes, keeps timers and talks to the daemon.
 package final class ProcessSupervisor {

@@ -1,9 +1,9 @@
-internal import AgentRunner
 internal import CLinux
 internal import ClusterTypes
 internal import EventLoop
 internal import Glibc
 internal import Supervision
+internal import SystemAccess
 
 /// One instance of the command: its process, its heartbeat, and the end of everything that it has started.
 final class SupervisedInstance {
@@ -43,15 +43,14 @@ final class SupervisedInstance {
         var ends: [Int32] = [-1, -1]
         if hasHeartbeat, lockstep_pipe(&ends) != 0 { return ("pipe2: \(describeError())", 126) }
         defer { if ends[1] >= 0 { close(ends[1]) } }
-        var process: pid_t = 0
-        let code = withCStrings(command) { arguments in
-            withCStrings(environment.map { "\($0.key)=\($0.value)" }) { environment in
-                lockstep_spawn_attached(name, arguments, environment, ends[1], Self.heartbeatDescriptor, &process)
-            }
-        }
-        guard code == 0 else {
+        let variables = environment.map { "\($0.key)=\($0.value)" }
+        var child = Subprocess(name, Array(command.dropFirst()), environment: variables, mode: .supervised)
+        child.searchesPath = true
+        if hasHeartbeat { child.extraDescriptor = .descriptor(ends[1]) }
+        let process: pid_t
+        do { process = try child.start() } catch {
             if ends[0] >= 0 { close(ends[0]) }
-            return ("\(name): \(String(cString: strerror(code)))", code == ENOENT ? 127 : 126)
+            return (error.description, error.code == ENOENT ? 127 : 126)
         }
         if hasHeartbeat { listen(to: ends[0]) }
         let descriptor = lockstep_pidfd_open(process)
@@ -81,10 +80,11 @@ final class SupervisedInstance {
         loop.unwatch(descriptor)
         close(descriptor)
         stopListening()
-        var status: Int32 = 0
-        while waitpid(process, &status, 0) < 0 && errno == EINTR {}
-        let signal = status & 0x7f
-        let end = signal == 0 ? InstanceEnd.exited((status >> 8) & 0xff) : .killed(signal: signal)
+        let end: InstanceEnd =
+            switch (try? Subprocess.wait(for: process)) ?? .exited(0) {
+            case .exited(let code): .exited(code)
+            case .signalled(let signal): .killed(signal: signal)
+            }
         state = .sweeping(end, until: .now() + Self.vanishGrace)
         commandEnded()
         sweep()

@@ -1,15 +1,17 @@
 internal import CIB
 internal import Glibc
 internal import Scheduler
+internal import SystemAccess
 internal import ToolReports
 internal import XMLTree
 
 /// Schedules every CIB of a directory, the last name first, and says how much processor time each took.
 func profile(_ directory: String, _ options: SimulateOptions, _ output: inout ToolOutput) {
-    guard isDirectory(directory) else { return }
+    guard Directory.exists(directory) else { return }
     output.begin("Timings", XMLElement("timings"))
     defer { output.end() }
-    for path in files(in: directory, suffix: ".xml").reversed() {
+    let paths = Directory.regularFiles(in: directory).filter { $0.hasSuffix(".xml") && !$0.hasPrefix(directory + "/.") }
+    for path in paths.reversed() {
         do throws(InputFailure) {
             let document = CIBDocument.presentRoot(of: try readInput(.file(path)))
             let start = clock()

@@ -1,6 +1,7 @@
 internal import CIB
 internal import ClusterTypes
 internal import Scheduler
+internal import SystemAccess
 internal import ToolReports
 internal import TransitionGraph
 internal import XMLTree
@@ -47,22 +48,22 @@ private func write(_ document: XMLElement, to path: String) -> ExitCode? {
 
 /// Writes a file, and says why when it cannot.
 private func write(_ bytes: [UInt8], to path: String) -> ExitCode? {
-    report { () throws(FileFailure) in try writeFile(path, bytes) }
+    report(path) { () throws(SystemCallFailure) in try File.write(bytes, to: path) }
 }
 
 private func write(_ graph: TransitionGraph, to path: String) -> ExitCode? {
-    report { () throws(FileFailure) in
-        let file = try OutputFile(path)
-        try graph.writeDocument { (piece: inout [UInt8]) throws(FileFailure) in try file.write(piece) }
+    report(path) { () throws(SystemCallFailure) in
+        let file = try File.create(path, mode: 0o644)
+        try graph.writeDocument { (piece: inout [UInt8]) throws(SystemCallFailure) in try file.write(piece) }
     }
 }
 
-private func report(_ writing: () throws(FileFailure) -> Void) -> ExitCode? {
-    do throws(FileFailure) {
+private func report(_ path: String, _ writing: () throws(SystemCallFailure) -> Void) -> ExitCode? {
+    do throws(SystemCallFailure) {
         try writing()
         return nil
     } catch {
-        complain("Could not create '\(error.path)': \(error.reason)")
+        complain("Could not create '\(path)': \(error.reason)")
         return ExitCode(systemError: error.code)
     }
 }

@@ -1,6 +1,7 @@
 internal import ClusterTypes
 internal import Glibc
 internal import Scheduler
+internal import SystemAccess
 package import ToolReports
 internal import XMLTree
 
@@ -26,7 +27,7 @@ package func runSimulateCommand(arguments: [String]) -> Int32 {
         return ExitCode.noSuchObject.rawValue
     }
     let descriptor: Int32
-    do throws(FileFailure) {
+    do throws(SystemCallFailure) {
         descriptor = try openOutput(options.outputFile)
     } catch {
         let name = options.outputFormat ?? "text"
@@ -88,10 +89,10 @@ private func sayVersion(_ output: inout ToolOutput) -> ExitCode {
     return .ok
 }
 
-private func openOutput(_ path: String?) throws(FileFailure) -> Int32 {
+private func openOutput(_ path: String?) throws(SystemCallFailure) -> Int32 {
     guard let path, path != "-" else { return 1 }
     let descriptor = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o644)
-    guard descriptor >= 0 else { throw FileFailure(path: path, code: errno) }
+    guard descriptor >= 0 else { throw .latest(path) }
     return descriptor
 }
 

@@ -1,5 +1,6 @@
 import CIB
 import Glibc
+import SystemAccess
 import Testing
 import XMLTree
 
@@ -16,18 +17,18 @@ final class TemporaryDirectory {
     }
 
     deinit {
-        for name in DurableFile.names(in: path) { unlink(path + "/" + name) }
+        for name in Directory.names(in: path) { unlink(path + "/" + name) }
         rmdir(path)
     }
 
-    var names: [String] { DurableFile.names(in: path) }
+    var names: [String] { Directory.names(in: path) }
 
     func overwrite(_ name: String, _ text: String) throws {
-        try DurableFile.write(Array(text.utf8), to: path + "/" + name)
+        try replaceStoredFile(path + "/" + name, with: text)
     }
 
     func text(_ name: String) throws -> String {
-        String(decoding: try #require(try DurableFile.read(path + "/" + name)), as: UTF8.self)
+        String(decoding: try #require(try readStoredFile(path + "/" + name)), as: UTF8.self)
     }
 }
 
@@ -145,7 +146,7 @@ private func document(_ epoch: Int) throws -> CIBDocument {
         var store = DocumentStore(directory: directory.path + "/gone")
         let document = try document(1)
         #expect { try store.store(document) } throws: { error in
-            (error as? StoreFailure)?.message.contains("/gone/cib.raw.sig.new: No such file") == true
+            (error as? SystemCallFailure)?.description.contains("/gone/cib.raw.sig.new: No such file") == true
         }
         #expect(store.load().document == nil)
     }
@@ -157,8 +158,8 @@ private func document(_ epoch: Int) throws -> CIBDocument {
         close(descriptor)
         #expect(symlink("/dev/full", directory.path + "/value.new") == 0)
         try directory.overwrite("other", "kept")
-        #expect { try DurableFile.write([1, 2], to: directory.path + "/value") } throws: { error in
-            (error as? StoreFailure)?.code == .full
+        #expect { try replaceStoredFile(directory.path + "/value", with: "12") } throws: { error in
+            (error as? SystemCallFailure)?.code == ENOSPC
         }
         #expect(try directory.text("other") == "kept" && !directory.names.contains("value"))
     }

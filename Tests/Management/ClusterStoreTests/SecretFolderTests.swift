@@ -1,6 +1,7 @@
 import Agents
 import ClusterTypes
 import Glibc
+import SystemAccess
 import Testing
 
 @testable import ClusterStore
@@ -64,7 +65,7 @@ import Testing
     @Test func aSecretThatDoesNotFitItsDigestIsNone() throws {
         try withFolder { folder, path in
             try folder.store(secret("x", at: 20), isCopy: true)
-            try DurableFile.write(Array("y\n".utf8), to: path + "/d/passwd")
+            try replaceStoredFile(path + "/d/passwd", with: "y\n")
             #expect(folder.value(of: "passwd", ofResource: "d") == nil)
         }
     }
@@ -72,6 +73,6 @@ import Testing
     @Test(arguments: [("..", "a"), ("a", "../b"), ("a", ""), ("a", "b.sign"), ("a/b", "c")])
     func whatIsNoNameReachesNoFile(resource: String, parameter: String) {
         let secret = Secret(resource: resource, parameter: parameter, value: "x", changed: WallTime(seconds: 1))
-        #expect(throws: StoreFailure.self) { try SecretFolder(path: "/nonexistent").store(secret, isCopy: false) }
+        #expect(throws: SystemCallFailure.self) { try SecretFolder(path: "/nonexistent").store(secret, isCopy: false) }
     }
 }

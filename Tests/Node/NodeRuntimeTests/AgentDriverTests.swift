@@ -5,6 +5,7 @@ import EventLoop
 import Glibc
 import ResourceManager
 import Synchronization
+import SystemAccess
 import Testing
 
 @testable import NodeRuntime
@@ -73,13 +74,13 @@ private final class Bench {
     @Test func agentsGetASecretWhoseWriteHangs() throws {
         let bench = try Bench()
         let fifo = bench.folder.path + "/secrets/db/password.new"
-        try FileAccess.makeDirectory(bench.folder.path + "/secrets/db", mode: 0o700)
+        try Directory.create(bench.folder.path + "/secrets/db", mode: 0o700)
         try #require(mkfifo(fifo, 0o600) == 0)
         bench.store(password: "new-word")
         bench.run(1, "test $OCF_RESKEY_password = new-word")
         #expect(bench.outcome().ending == .exited(0))
         // Lets the write go on, and reads until it has ended.
-        _ = try FileAccess.read(fifo, limit: 100)
+        _ = try File.read(fifo, limit: 100)
     }
 
     /// The manager does not wait for the driver, so it may give up a run that has already answered.

@@ -45,7 +45,7 @@ import Testing
 
     @Test func whatIsUnknownOrUnreadableIsNamed() {
         #expect(
-            variables(["PCMK_logfiel": "/log"]).remarks == ["PCMK_logfiel has no effect: nobody knows such a variable"])
+            variables(["PCMK_logfiel": "/log"]).remarks == ["PCMK_logfiel has no effect: unknown variable"])
         #expect(
             variables(["PCMK_remote_port": "many"]).remarks == ["PCMK_remote_port=many has no effect: expected a port"])
         #expect(variables(["HOME": "/root", "PCMK_logfile": ""]) == variables([:]))
@@ -69,6 +69,6 @@ import Testing
             """
         let settings = try ClusterSettings.parse(text, file: "c", logging: read.logging).settings.logging
         #expect(settings.logFile == "/other" && settings.syslogFacility == .local3 && settings.isVerbose)
-        #expect(read.overruled(by: settings) == ["PCMK_logfile has no effect: corosync.conf has logfile"])
+        #expect(read.overruled(by: settings) == ["PCMK_logfile has no effect: logfile in corosync.conf overrides it"])
     }
 }

@@ -1,5 +1,6 @@
 import ClusterConfiguration
 import Glibc
+import SystemAccess
 import Testing
 
 @testable import NodeRuntime
@@ -12,8 +13,8 @@ import Testing
         let trigger = NodeDirectory(root: root.path).machineReset
         try #require(trigger.hasPrefix(root.path))
         #expect(MachineReset(trigger: trigger, action: action).perform() == "\(trigger): No such file or directory")
-        try FileAccess.makeDirectory(NodeDirectory(root: root.path).run, mode: 0o700)
-        #expect(MachineReset(trigger: trigger, action: action).perform() == "\(trigger) has had no effect")
-        #expect(try FileAccess.read(trigger, limit: 10) == Array(order.utf8))
+        try Directory.create(NodeDirectory(root: root.path).run, mode: 0o700)
+        #expect(MachineReset(trigger: trigger, action: action).perform() == "writing to \(trigger) had no effect")
+        #expect(try File.read(trigger, limit: 10) == Array(order.utf8))
     }
 }

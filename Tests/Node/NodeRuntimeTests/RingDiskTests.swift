@@ -1,6 +1,7 @@
 import EventLoop
 import Glibc
 import Synchronization
+import SystemAccess
 import Testing
 import Totem
 
@@ -43,7 +44,7 @@ struct RingDiskTests {
     @Test func aNumberIsWrittenInPlaceOnceItsFileIsThere() throws {
         let directory = try TemporaryDirectory()
         let number = StoredNumber(path: directory.path + "/sequence", meaning: "a number", remedy: "none")
-        try FileAccess.replace(number.path, with: Array("45\n".utf8))
+        try File.replace(number.path, with: Array("45\n".utf8))
         #expect(try number.load() == 45, "as older versions wrote it")
         try number.store(300)
         try #require(mkdir(number.path + ".new", 0o700) == 0)
@@ -58,7 +59,7 @@ struct RingDiskTests {
         arguments: ["", "x", String(repeating: "\0", count: 21), "\(UInt64.max)\n"])
     func damaged(content: String) throws {
         let directory = try TemporaryDirectory()
-        try FileAccess.replace(directory.path + "/sequence", with: Array(content.utf8))
+        try File.replace(directory.path + "/sequence", with: Array(content.utf8))
         var warnings: [String] = []
         let stored = try RingDisk(folder: directory.path).load { warnings.append($0) }
         #expect(RingSettings.newNodeSequences.contains(stored.ringSequence) && warnings.count == 1)

@@ -1,4 +1,4 @@
-// Linux system calls that Swift's Glibc overlay does not offer, as plain functions; no logic.
+// Thin wrappers for Linux system calls that Swift's Glibc overlay does not provide.
 #pragma once
 #include <stddef.h>
 #include <stdint.h>
@@ -13,18 +13,16 @@
 #include "lockstep_datagrams.h"
 #include "lockstep_shared_memory.h"
 #include "lockstep_spawn.h"
-#include "lockstep_spawn_attached.h"
 #include "lockstep_watchdog.h"
 
-/// A file descriptor that becomes readable when the process ends; -1 and errno on failure. pidfd_open(2).
+/// Returns a descriptor that becomes readable when the process exits, or -1 with errno. See pidfd_open(2).
 int lockstep_pidfd_open(pid_t pid);
 
-/// The credentials of the process at the other end of a Unix socket; 0 or -1 and errno. unix(7), SO_PEERCRED.
+/// Gets the credentials of a Unix socket's peer. Returns 0, or -1 with errno. See SO_PEERCRED in unix(7).
 int lockstep_peer_credentials(int socket, pid_t *_Nonnull pid, uid_t *_Nonnull uid, gid_t *_Nonnull gid);
 
-/// The next program that connects to a listening socket, as a descriptor that does not block and is not inherited; -1 and errno.
-/// accept4(2).
+/// Accepts a connection as a non-blocking, close-on-exec descriptor. Returns -1 with errno on failure. See accept4(2).
 int lockstep_accept(int listener);
 
-/// Names the calling thread, as ps(1) shows it; cut to 15 bytes. prctl(2), PR_SET_NAME.
+/// Sets the calling thread's name as shown by ps(1), truncated to 15 bytes. See PR_SET_NAME in prctl(2).
 void lockstep_name_thread(const char *_Nonnull name);

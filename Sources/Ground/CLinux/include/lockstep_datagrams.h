@@ -1,56 +1,58 @@
-// Many datagrams with one call of the system; no logic beyond that.
+// Thin wrappers that send and receive many datagrams per system call.
 #pragma once
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/socket.h>
 #include <sys/types.h>
 
-/// Prepares a bound or unbound UDP socket of the family: not blocking, not inherited, errors of the network are reported, packets
-/// are never fragmented by IP, and of interactive priority. `buffer`: bytes wanted for sending and receiving each, beyond the
-/// system's limit where permitted. Returns the descriptor, or -1 and errno.
+/// Creates a UDP socket that is non-blocking and close-on-exec, reports network errors, never uses IP fragmentation and
+/// has interactive priority. `buffer` is the size of the send and receive buffers in bytes; it may exceed the system
+/// limit if the process is privileged. Returns the descriptor, or -1 with errno.
 int lockstep_open_datagrams(int family, int buffer);
 
-/// The class of service of what is sent: the byte of IPv4's type of service, or of IPv6's traffic class; 0 or -1 and errno.
+/// Sets the IPv4 type of service or IPv6 traffic class of outgoing packets. Returns 0, or -1 with errno.
 int lockstep_mark_datagrams(int socket, int family, int value);
 
-/// Whether the kernel may hand over several datagrams of a sender at once. udp(7), UDP_GRO.
+/// Lets the kernel coalesce several datagrams from one sender. See UDP_GRO in udp(7).
 int lockstep_join_datagrams(int socket);
 
-/// Datagrams of one sender, each but the last `segment` bytes long.
+/// Consecutive datagrams from one sender. All but the last are `segment` bytes long.
 struct lockstep_datagrams {
     void *_Nonnull buffer;
     size_t size;
     struct sockaddr_storage source;
-    /// Bytes received, of all datagrams together.
+    /// The total number of bytes received.
     size_t length;
-    /// The length of each but the last; that of the only one.
+    /// The length of every datagram except the last, or the length of the only datagram.
     size_t segment;
 };
 
-/// The most that one call receives.
+/// The maximum number of entries that one call receives.
 #define LOCKSTEP_DATAGRAMS_LIMIT 16
 
-/// Fills up to `count` entries with what has arrived; how many, or -1 and errno. recvmmsg(2).
+/// Receives into at most `count` entries. Returns how many were filled, or -1 with errno. See recvmmsg(2).
 int lockstep_receive_datagrams(int socket, struct lockstep_datagrams *_Nonnull list, int count);
 
-/// Sends `length` bytes as datagrams of `segment` bytes, the last of which may be shorter: with one call where the kernel can cut
-/// them (`cuts`; udp(7), UDP_SEGMENT), with one for many otherwise. Returns the bytes sent, in whole datagrams, or -1 and errno.
+/// Sends `length` bytes as datagrams of `segment` bytes; the last may be shorter. If `cuts` is set, the kernel segments
+/// the data (UDP_SEGMENT in udp(7)); otherwise sendmmsg(2) is used. Returns the bytes sent, in whole datagrams, or -1
+/// with errno.
 ssize_t lockstep_send_datagrams(
     int socket, const void *_Nonnull bytes, size_t length, size_t segment, int cuts, const void *_Nonnull address,
     socklen_t address_length);
 
-/// What the network said of a datagram sent before. ip(7), IP_RECVERR.
+/// An error that the network reported for an earlier datagram. See IP_RECVERR in ip(7).
 struct lockstep_datagram_error {
     int code;
-    /// Nobody but this machine's kernel said it.
+    /// Whether the error came from the local kernel.
     int is_local;
-    /// The MTU, where the code is EMSGSIZE.
+    /// The MTU, if the code is EMSGSIZE.
     uint32_t limit;
-    /// Where the datagram was sent.
+    /// The datagram's destination.
     struct sockaddr_storage destination;
-    /// Whose ICMP message it was: the destination's machine, or a router or a firewall on the way. Without a family where unknown.
+    /// The sender of the ICMP message: the destination host, or a router or firewall on the path. The family is unset
+    /// if unknown.
     struct sockaddr_storage reporter;
 };
 
-/// Takes the next one; 1, or 0 when there is none.
+/// Takes the next queued error. Returns 1, or 0 if there is none.
 int lockstep_take_datagram_error(int socket, struct lockstep_datagram_error *_Nonnull error);

@@ -1,29 +1,30 @@
-// Memory shared with processes that are not trusted: single words read and written in order, and pages that may vanish.
+// Helpers for memory shared with untrusted processes: ordered access to single words, and protection against pages that
+// vanish.
 #pragma once
 #include <stddef.h>
 #include <stdint.h>
 
-/// The word now; what the other side wrote before it is seen too.
+/// Loads a word with acquire ordering, so the peer's earlier writes are visible too.
 static inline uint32_t lockstep_load_word(const void *_Nonnull word) {
     return __atomic_load_n((const uint32_t *)word, __ATOMIC_ACQUIRE);
 }
 
-/// Everything written before becomes visible no later than this.
+/// Stores a word with release ordering, so all earlier writes become visible first.
 static inline void lockstep_store_word(void *_Nonnull word, uint32_t value) {
     __atomic_store_n((uint32_t *)word, value, __ATOMIC_RELEASE);
 }
 
-/// Makes an access to a page of this range that the file behind it no longer has read as zeros, instead of ending the process:
-/// whoever shares the file may shorten it, and memory for it may run out. Returns a ticket, or -1 when too many are guarded.
+/// Makes pages of this range that have lost their backing file read as zeros instead of raising SIGBUS. The peer can
+/// truncate the file, and shared memory can run out. Returns a ticket, or -1 if too many ranges are guarded.
 int lockstep_guard_range(void *_Nonnull start, size_t length);
 
-/// Ends the guarding, before the range is unmapped.
+/// Stops guarding a range. Call it before unmapping the range.
 void lockstep_unguard_range(int ticket);
 
-/// A semaphore in shared memory, as sem_overview(7): set up with value 0, raised by one, lowered by one when it is above 0.
+/// A semaphore in shared memory (sem_overview(7)): initialise it to 0, increment it, or decrement it if it is positive.
 int lockstep_semaphore_init(void *_Nonnull semaphore);
 void lockstep_semaphore_post(void *_Nonnull semaphore);
 void lockstep_semaphore_take(void *_Nonnull semaphore);
 
-/// Waits until the semaphore is above 0 and lowers it; 0, or -1 when that did not happen in time.
+/// Waits until the semaphore is positive and decrements it. Returns 0, or -1 on timeout.
 int lockstep_semaphore_wait(void *_Nonnull semaphore, int milliseconds);

@@ -1,16 +1,16 @@
-// The kernel's watchdog devices; no logic. Documentation/watchdog/watchdog-api.rst of Linux.
+// Thin wrappers for kernel watchdog devices. See Documentation/watchdog/watchdog-api.rst in the Linux sources.
 #pragma once
 
-/// Room for the name of a device with its closing zero.
+/// The buffer size for a device name, including the terminating NUL.
 #define LOCKSTEP_WATCHDOG_NAME_SIZE 33
 
-/// Asks what the device is, and writes its name; -1 and errno when it is no watchdog. WDIOC_GETSUPPORT.
+/// Gets the device's name. Returns -1 with errno if the file is not a watchdog. WDIOC_GETSUPPORT.
 int lockstep_watchdog_identify(int device, char *_Nonnull name);
 
-/// Sets the timeout in seconds; -1 and errno when the device does not let it be set. WDIOC_SETTIMEOUT.
+/// Sets the timeout in seconds. Returns -1 with errno if the device refuses. WDIOC_SETTIMEOUT.
 int lockstep_watchdog_set_timeout(int device, int seconds);
 
-/// The timeout that holds, in seconds; -1 and errno when the device does not say. WDIOC_GETTIMEOUT.
+/// Returns the current timeout in seconds, or -1 with errno if the device does not report it. WDIOC_GETTIMEOUT.
 int lockstep_watchdog_timeout(int device);
 
 /// WDIOC_SETOPTIONS, WDIOS_ENABLECARD.

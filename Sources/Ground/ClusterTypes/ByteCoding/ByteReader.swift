@@ -1,7 +1,7 @@
-/// What is wrong with the bytes of a message, and where.
+/// An error in a binary message, with its position.
 package struct DecodingFailure: Error, Sendable, Equatable, CustomStringConvertible {
     package var message: String
-    /// Bytes from the start.
+    /// The position in bytes from the start of the message.
     package var offset: Int
 
     package init(message: String, offset: Int) {
@@ -12,33 +12,53 @@ package struct DecodingFailure: Error, Sendable, Equatable, CustomStringConverti
     package var description: String { "\(message) at byte \(offset)" }
 }
 
-/// Reads what `ByteWriter` wrote; trusts nothing: every length is checked against what is left.
+/// Reads untrusted binary data, checking every length against the remaining bytes.
+///
+/// The throwing methods decode what `ByteWriter` wrote. The decoders for Corosync's formats build on `integer` and
+/// `take`.
 package struct ByteReader: Sendable {
     @usableFromInline let bytes: ArraySlice<UInt8>
     @usableFromInline var position: Int
 
-    package init(_ bytes: ArraySlice<UInt8>) {
+    @inlinable package init(_ bytes: ArraySlice<UInt8>) {
         self.bytes = bytes
         position = bytes.startIndex
     }
 
-    package var remaining: ArraySlice<UInt8> { bytes[position...] }
+    /// The number of bytes read so far.
+    @inlinable package var offset: Int { position - bytes.startIndex }
+    @inlinable package var remainingCount: Int { bytes.endIndex - position }
+    @inlinable package var remaining: ArraySlice<UInt8> { bytes[position...] }
 
     @usableFromInline package func failure(_ message: String) -> DecodingFailure {
-        DecodingFailure(message: message, offset: position - bytes.startIndex)
+        DecodingFailure(message: message, offset: offset)
     }
 
-    // Inlined, since other modules read thousands of numbers of types that are known there.
+    /// Reads an integer in the given byte order. Returns `nil`, consuming nothing, if too few bytes remain.
+    ///
+    /// Inlinable so that it is specialised in other modules, which read thousands of numbers.
+    @inlinable package mutating func integer<Number: FixedWidthInteger & BitwiseCopyable>(isBigEndian: Bool) -> Number?
+    {
+        guard remainingCount >= MemoryLayout<Number>.size else { return nil }
+        let start = offset
+        position += MemoryLayout<Number>.size
+        let raw = bytes.withUnsafeBytes { $0.loadUnaligned(fromByteOffset: start, as: Number.self) }
+        return isBigEndian ? Number(bigEndian: raw) : Number(littleEndian: raw)
+    }
+
+    /// Reads `count` bytes. Returns `nil`, consuming nothing, if `count` is negative or too few bytes remain.
+    @inlinable package mutating func take(_ count: Int) -> ArraySlice<UInt8>? {
+        guard count >= 0, count <= remainingCount else { return nil }
+        position += count
+        return bytes[position - count..<position]
+    }
+
+    /// Reads a little-endian integer.
     @inlinable package mutating func read<Number: FixedWidthInteger & BitwiseCopyable>(
         _: Number.Type = Number.self
     ) throws(DecodingFailure) -> Number {
-        let width = MemoryLayout<Number>.size
-        guard bytes.endIndex - position >= width else {
-            throw failure("the message ends inside a number of \(width) bytes")
-        }
-        let offset = position - bytes.startIndex
-        position += width
-        return Number(littleEndian: bytes.withUnsafeBytes { $0.loadUnaligned(fromByteOffset: offset, as: Number.self) })
+        if let number: Number = integer(isBigEndian: false) { return number }
+        throw failure("the message ends inside a \(MemoryLayout<Number>.size)-byte number")
     }
 
     package mutating func readFlag() throws(DecodingFailure) -> Bool {
@@ -51,11 +71,11 @@ package struct ByteReader: Sendable {
 
     package mutating func readText() throws(DecodingFailure) -> String {
         let length = try read(UInt32.self)
-        guard let count = Int(exactly: length), count <= bytes.endIndex - position else {
-            throw failure("a text of \(length) bytes goes beyond the end of the message")
+        guard let count = Int(exactly: length), count <= remainingCount else {
+            throw failure("a string of \(length) bytes extends past the end of the message")
         }
         guard let text = try? UTF8Span(validating: bytes[position..<position + count].span) else {
-            throw failure("a text is not UTF-8")
+            throw failure("a string is not UTF-8")
         }
         position += count
         return String(copying: text)
@@ -67,12 +87,12 @@ package struct ByteReader: Sendable {
 
     package mutating func readDuration() throws(DecodingFailure) -> Duration { .nanoseconds(try read(Int64.self)) }
 
-    /// A number of things that follow, each of at least `size` bytes: refused before anything is stored when it goes
-    /// beyond the end.
+    /// Reads the length of a list whose elements have at least `size` bytes each. Fails before any allocation if they
+    /// cannot fit.
     package mutating func readCount(eachAtLeast size: Int) throws(DecodingFailure) -> Int {
         let number = try read(UInt32.self)
-        guard let count = Int(exactly: number), count <= (bytes.endIndex - position) / size else {
-            throw failure("\(number) elements go beyond the end of the message")
+        guard let count = Int(exactly: number), count <= remainingCount / size else {
+            throw failure("\(number) elements extend past the end of the message")
         }
         return count
     }
@@ -87,6 +107,6 @@ package struct ByteReader: Sendable {
     }
 
     package func expectEnd() throws(DecodingFailure) {
-        guard position == bytes.endIndex else { throw failure("\(bytes.endIndex - position) bytes too many") }
+        guard position == bytes.endIndex else { throw failure("\(remainingCount) bytes too many") }
     }
 }

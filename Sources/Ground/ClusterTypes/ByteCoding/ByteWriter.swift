@@ -1,8 +1,6 @@
-/// Writes the fields of a message between our own daemons: numbers in little-endian order, texts and lists with their
-/// length in front.
+/// Encodes messages between Lockstep daemons. Numbers are little-endian, and strings and lists have a length prefix.
 ///
-/// The formats of Corosync have their own readers and writers in `Totem` and `Messaging`: those differ in byte order,
-/// alignment and padding.
+/// Corosync's formats differ in byte order, alignment and padding, so `Totem` and `Messaging` have their own encoders.
 package struct ByteWriter: Sendable {
     @usableFromInline package internal(set) var bytes: [UInt8] = []
 
@@ -14,7 +12,7 @@ package struct ByteWriter: Sendable {
 
     package mutating func write(_ flag: Bool) { bytes.append(flag ? 1 : 0) }
 
-    /// - Precondition: the text is shorter than 4 GiB, as everything that was parsed here is.
+    /// - Precondition: the string is shorter than 4 GiB, which every parser guarantees.
     package mutating func write(_ text: String) {
         let utf8 = text.utf8
         write(UInt32(utf8.count))

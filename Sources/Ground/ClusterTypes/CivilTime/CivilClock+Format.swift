@@ -1,10 +1,11 @@
 extension CivilClock {
-    /// The moment in its zone, in a form that strftime(3) understands; names are English.
+    /// Formats the time in its zone as strftime(3) does, with English names.
     ///
-    /// Also `%N`, the fraction of the second, with as many digits as its width says: `%3N`, `%06N`; 6 at most, and without a
-    /// width. What is no conversion stays as it is.
+    /// `%N` is the fraction of the second, with as many digits as its width specifies (`%3N`, `%06N`); the default and
+    /// maximum is 6. Unknown conversions are copied unchanged.
     ///
-    /// - Source: strftime(3), date(1); behaviour of Pacemaker 2.1.5's alerts, where `%N` without a width is nothing.
+    /// - Source: strftime(3), date(1); behaviour of Pacemaker 2.1.5's alerts, where `%N` without a width prints
+    ///   nothing.
     package func text(format: String) -> String {
         var text = ""
         var rest = format[...]
@@ -23,7 +24,7 @@ extension CivilClock {
     }
 }
 
-/// What can stand between `%` and the letter of a conversion.
+/// The flag and width between `%` and the conversion letter.
 private struct TimeConversion {
     /// `_`, `-`, `0`, `^` or `#`.
     var flag: Character?
@@ -39,7 +40,7 @@ private struct TimeConversion {
         let digits = rest.prefix { $0.isASCII && $0.isNumber }
         conversion.width = digits.isEmpty ? nil : min(Int(digits) ?? 64, 64)
         rest = rest.dropFirst(digits.count)
-        // Other calendars and digits, which English does not have.
+        // The `E` and `O` modifiers select alternative calendars and digits, which English does not have.
         if let modifier = rest.first, "EO".contains(modifier) { rest = rest.dropFirst() }
         return rest.first.map { (conversion, $0, rest.dropFirst()) }
     }
@@ -64,7 +65,7 @@ private struct TimeConversion {
 private enum TimeField {
     case text(String)
     case number(Int64, width: Int = 2, padding: Character = "0")
-    /// Of a second; already as wide as it is to be.
+    /// A fraction of a second, already at its final width.
     case fraction(String)
 }
 
@@ -90,7 +91,7 @@ extension CivilClock {
     private func dayField(_ letter: Character) -> TimeField? {
         let time = time
         let date = time.date
-        // From Sunday, as C counts them.
+        // Counted from Sunday, as in C.
         let weekDay = time.weekDay % 7
         switch letter {
         case "a": return .text(String(Self.weekDays[Int(weekDay)].prefix(3)))
@@ -135,13 +136,13 @@ extension CivilClock {
         case "S": return .number(time.second)
         case "T", "X": return .text(text(format: "%H:%M:%S"))
         case "z": return .text(zone)
-        // The names of other zones are known to the system only.
+        // Only the operating system knows the names of other zones.
         case "Z": return .text(offset == 0 ? "UTC" : zone)
         default: return nil
         }
     }
 
-    /// `+0100`.
+    /// The UTC offset, such as `+0100`.
     private var zone: String {
         let minutes = abs(time.offset) / 60
         return (time.offset < 0 ? "-" : "+") + String(10_000 + minutes / 60 * 100 + minutes % 60).dropFirst()

@@ -1,9 +1,9 @@
-/// A day of the proleptic Gregorian calendar.
+/// A date in the proleptic Gregorian calendar.
 ///
-/// - Source: Howard Hinnant, "chrono-Compatible Low-Level Date Algorithms": years begin in March there.
+/// - Source: Howard Hinnant, "chrono-Compatible Low-Level Date Algorithms", whose years start in March.
 package struct CivilDate: Sendable, Equatable {
     package var year: Int64
-    /// 1 to 12; others carry into the year when days are counted.
+    /// 1 to 12. `dayNumber` carries other values over into the year.
     package var month: Int64
     package var day: Int64
 
@@ -13,7 +13,7 @@ package struct CivilDate: Sendable, Equatable {
         self.day = day
     }
 
-    /// The date of a day counted from 1970-01-01.
+    /// Creates the date that is `dayNumber` days after 1970-01-01.
     package init(dayNumber: Int64) {
         let shifted = dayNumber + 719_468
         let era = (shifted >= 0 ? shifted : shifted - 146_096) / 146_097
@@ -39,7 +39,7 @@ package struct CivilDate: Sendable, Equatable {
         return era * 146_097 + yearOfEra * 365 + yearOfEra / 4 - yearOfEra / 100 + dayOfYear - 719_468
     }
 
-    /// The day before the year begins, as a number of days from 1970-01-01: where days of the year are counted from.
+    /// Returns the day number of 31 December of the previous year, which is the base for ordinal dates.
     package static func eve(ofYear year: Int64) -> Int64 { CivilDate(year: year, month: 1, day: 1).dayNumber - 1 }
 
     package static func daysIn(month: Int64, of year: Int64) -> Int64 {
@@ -49,7 +49,7 @@ package struct CivilDate: Sendable, Equatable {
 
     package static func daysIn(year: Int64) -> Int64 { eve(ofYear: year + 1) - eve(ofYear: year) }
 
-    /// 52 or 53: a year has the weeks whose Thursdays it has.
+    /// Returns 52 or 53. A week belongs to the year that contains its Thursday.
     package static func weeksIn(year: Int64) -> Int64 {
         let newYear = weekDay(ofDay: eve(ofYear: year) + 1)
         return newYear == 4 || weekDay(ofDay: eve(ofYear: year + 1) + 1) == 5 ? 53 : 52

@@ -1,15 +1,16 @@
 extension CivilDuration {
-    /// Reads `P1Y2M3W4DT5H6M7S`, in any order and with signs, up to white space or `/`; the `T` matters only for an `M`.
+    /// Parses `P1Y2M3W4DT5H6M7S`, up to white space or `/`. Units may be signed and in any order; `T` only affects the
+    /// meaning of `M`.
     ///
-    /// Units given twice add up, except years and months, of which the last counts.
+    /// Repeated units are added, except years and months, where the last value wins.
     ///
-    /// - Throws: the reason, as the incumbents word it: malformed, beyond the range of `Int32`, or without any length.
+    /// - Throws: with Pacemaker's message if the text is malformed, exceeds the range of `Int32`, or has no length.
     package init(reading text: some StringProtocol) throws(CivilTimeFailure) {
         var reader = CivilDurationReader(text: String(text))
         self = try reader.read()
     }
 
-    /// As `init(reading:)`; `nil` when the text cannot be read.
+    /// Like `init(reading:)`, but returns `nil` for invalid text.
     package init?(_ text: some StringProtocol) {
         guard let duration = try? CivilDuration(reading: text) else { return nil }
         self = duration

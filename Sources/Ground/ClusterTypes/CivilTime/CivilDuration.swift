@@ -22,10 +22,10 @@ package struct CivilDuration: Sendable, Equatable {
 }
 
 extension CivilTime {
-    /// Adds the years, then the months with the day clipped to the month, then days and seconds.
+    /// Adds the years, then the months (clamping the day to the month), then the days and seconds.
     ///
-    /// A year keeps the number of the day in the year, so 29 February plus a year is 1 March, and the 366th day plus a year
-    /// is 31 December: the incumbents' arithmetic.
+    /// As in Pacemaker, adding years preserves the day of the year. So 29 February plus one year is 1 March, and day
+    /// 366 plus one year is 31 December.
     package func adding(_ duration: CivilDuration) -> CivilTime {
         let start = local
         let year = max(1, min(date.year + duration.years, Int64(Int32.max)))
@@ -34,7 +34,7 @@ extension CivilTime {
             seconds: duration.days * 86_400 + start.second + duration.seconds)
     }
 
-    /// Goes back by the years, the months, then days and seconds; see `adding(_:)`.
+    /// Subtracts the years, then the months, then the days and seconds. See `adding(_:)`.
     package func subtracting(_ duration: CivilDuration) -> CivilTime {
         let start = local
         let year = max(1, min(date.year - duration.years, Int64(Int32.max)))

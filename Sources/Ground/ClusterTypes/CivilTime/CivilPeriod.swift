@@ -1,16 +1,16 @@
-/// A stretch of time between two moments.
+/// The period between two points in time.
 ///
 /// - Source: ISO 8601 intervals: `start/end`, `start/duration`, `duration/end`.
 package struct CivilPeriod: Sendable, Equatable {
     package var start: CivilTime
     package var end: CivilTime
 
-    /// Reads a period; a duration alone begins now.
+    /// Parses a period. A duration on its own starts now.
     ///
-    /// - Throws: the reason, as the incumbents word it.
+    /// - Throws: with Pacemaker's message.
     package init(reading text: String, clock: CivilClock) throws(CivilTimeFailure) {
         guard !text.isEmpty else { throw CivilTimeFailure(.period, "No ISO 8601 time period given") }
-        // Each half is read where it begins and ignores what follows it.
+        // The parser for each half ignores any text that follows it.
         let second = text.firstIndex(of: "/").map { text[text.index(after: $0)...] }
         func refusal(_ reason: String) -> CivilTimeFailure {
             CivilTimeFailure(.period, "'\(text)' is not a valid ISO 8601 time period because \(reason)")

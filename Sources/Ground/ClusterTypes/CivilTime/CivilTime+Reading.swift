@@ -1,18 +1,18 @@
 extension CivilTime {
-    /// Reads a date with optional time and offset, a time alone, or `epoch`.
+    /// Parses a date with optional time and offset, a time on its own, or `epoch`.
     ///
-    /// Dates: `2014-05-07`, `20140507`, `2005-020`, `2009-W53-7`. A time follows after a space or `T`: `12`, `12:30`,
-    /// `12:30:15`, `1230`, `123015`, `24:00`; then `Z` or an offset, also after a space: `+02:00`, `-0530`. What follows is ignored,
-    /// so that the first half of a period can be read.
+    /// Dates: `2014-05-07`, `20140507`, `2005-020`, `2009-W53-7`. A time follows a space or `T`: `12`, `12:30`,
+    /// `12:30:15`, `1230`, `123015`, `24:00`. Then comes `Z` or an offset, optionally after a space: `+02:00`, `-0530`.
+    /// Trailing text is ignored, so that the first half of a period can be parsed.
     ///
-    /// - Parameter clock: the day of a time without date, and the offset of a time without zone; a date without time is in UTC.
-    /// - Throws: the reason, as the incumbents word it.
+    /// - Parameter clock: supplies the date and the offset for a time that lacks them. A date without a time is in UTC.
+    /// - Throws: with Pacemaker's message.
     package init(reading text: some StringProtocol, clock: CivilClock) throws(CivilTimeFailure) {
         let reader = CivilTimeReader(text: String(text), clock: clock)
         self = try reader.read()
     }
 
-    /// As `init(reading:clock:)`; `nil` when the text cannot be read.
+    /// Like `init(reading:clock:)`, but returns `nil` for invalid text.
     package init?(_ text: some StringProtocol, clock: CivilClock = CivilClock(now: WallTime(seconds: 0))) {
         guard let time = try? CivilTime(reading: text, clock: clock) else { return nil }
         self = time

@@ -1,5 +1,5 @@
 extension CivilTime {
-    /// How a moment is written.
+    /// The output format of a time.
     package enum Style: Sendable, Equatable {
         /// `2014-05-07 00:28:00Z`
         case calendar
@@ -13,9 +13,9 @@ extension CivilTime {
         case epoch
     }
 
-    /// The moment as text, as the incumbents print it.
+    /// Formats the time as Pacemaker does.
     ///
-    /// - Parameter showsOffset: whether it is shown in its own zone (`12:00:00 +02:00`) rather than in UTC.
+    /// - Parameter showsOffset: whether to use the time's own zone (`12:00:00 +02:00`) instead of UTC.
     package func text(_ style: Style = .calendar, showsOffset: Bool = false) -> String {
         let shown = showsOffset ? self : CivilTime(epoch: epoch)
         let day: String
@@ -38,7 +38,7 @@ extension CivilTime {
         return (offset < 0 ? " -" : " +") + padded(size / 3600, 2) + ":" + padded(size / 60 % 60, 2)
     }
 
-    /// The moment in its own zone: `2014-05-07 00:28:00Z`.
+    /// The time in its own zone: `2014-05-07 00:28:00Z`.
     package var description: String { text(showsOffset: true) }
 
     /// `Wed Oct  2 13:07:16 2013` in UTC, as asctime(3) writes it.
@@ -55,7 +55,8 @@ extension CivilTime {
 }
 
 extension CivilDuration {
-    /// The length in words, as the incumbents print it: `   1 year  2 months  3 days 90 seconds (1 minute 30 seconds)`.
+    /// The duration as Pacemaker prints it, such as `90 seconds (1 minute 30 seconds)`, after any padded years, months
+    /// and days.
     package var text: String {
         func counted(_ count: Int64, _ unit: String) -> String { "\(count) \(unit)\(count == 1 ? "" : "s")" }
         func spaced(_ text: String, _ width: Int, _ count: Int64) -> String {

@@ -1,6 +1,6 @@
-/// A calendar date and time of day with its offset from UTC: what rules compare, and what people read.
+/// A date and time of day with a UTC offset, as used in rules and shown to users.
 ///
-/// Years are 1 to 2,147,483,647, as the incumbents have them.
+/// Years range from 1 to 2,147,483,647, as in Pacemaker.
 ///
 /// - Source: ISO 8601; the forms that Pacemaker Explained allows in date expressions.
 package struct CivilTime: Sendable, Equatable {
@@ -10,14 +10,14 @@ package struct CivilTime: Sendable, Equatable {
     package var offset: Int64
 
     /// - Parameters:
-    ///   - epoch: taken to the nearest second within the years above.
-    ///   - offset: at most a day in either direction.
+    ///   - epoch: clamped to the supported range of years.
+    ///   - offset: clamped to one day in either direction.
     package init(epoch: Int64, offset: Int64 = 0) {
         self.epoch = max(Self.earliest, min(epoch, Self.latest))
         self.offset = max(-86_400, min(offset, 86_400))
     }
 
-    /// The moment on a day, counted from 1970-01-01, and a second of it in local time.
+    /// Creates a time from a day since 1970-01-01 and a second of that day in local time.
     init(dayNumber: Int64, second: Int64, offset: Int64) {
         self.init(epoch: dayNumber * 86_400 + second - offset, offset: offset)
     }
@@ -45,7 +45,7 @@ extension CivilTime {
     /// 1 is Monday, 7 Sunday.
     package var weekDay: Int64 { CivilDate.weekDay(ofDay: local.day) }
 
-    /// The ISO week and the year it belongs to: that of its Thursday.
+    /// The ISO week and its year, which is the year of the week's Thursday.
     package var week: (year: Int64, week: Int64) {
         let thursday = local.day - (weekDay - 1) + 3
         let year = CivilDate(dayNumber: thursday).year
@@ -53,11 +53,11 @@ extension CivilTime {
     }
 }
 
-/// What a time without date, or without zone, refers to.
+/// The defaults for a time that is given without a date or without a zone.
 package struct CivilClock: Sendable, Equatable {
-    /// Where a time without date falls: on this day.
+    /// The current time, which supplies the default date.
     package var now: WallTime
-    /// Seconds east of UTC of a time that names no zone.
+    /// The default offset, in seconds east of UTC.
     package var offset: Int64
 
     package init(now: WallTime, offset: Int64 = 0) {
@@ -65,6 +65,6 @@ package struct CivilClock: Sendable, Equatable {
         self.offset = offset
     }
 
-    /// The present as a civil time in the local zone.
+    /// The current time in the local zone.
     package var time: CivilTime { CivilTime(epoch: now.seconds, offset: offset) }
 }

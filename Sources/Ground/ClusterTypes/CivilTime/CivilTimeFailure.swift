@@ -1,10 +1,10 @@
-/// Why a text is no date, time, duration or period.
+/// An error in the text of a date, time, duration or period.
 package struct CivilTimeFailure: Error, Sendable, Equatable, CustomStringConvertible {
-    /// What was being read.
+    /// The kind of value that was being parsed.
     package enum Subject: Sendable, Equatable { case date, time, duration, period }
 
     package var subject: Subject
-    /// The whole sentence, as the incumbents log it.
+    /// The complete message, as Pacemaker logs it.
     package var message: String
 
     init(_ subject: Subject, _ message: String) {

@@ -1,7 +1,7 @@
-/// Takes numbers out of a text as scanf(3) does: white space and a sign before a number are allowed.
+/// Scans numbers as scanf(3) does, allowing white space and a sign before each.
 struct DateScanner {
     enum Piece {
-        /// A number of at most so many characters, sign included.
+        /// A number of at most this many characters, including the sign.
         case number(Int)
         case literal(UInt8)
 
@@ -13,7 +13,7 @@ struct DateScanner {
 
     init(_ bytes: ArraySlice<UInt8>) { rest = bytes }
 
-    /// The numbers of the pattern, up to where the text stops fitting it.
+    /// Returns the numbers that the pattern matches before the first mismatch.
     static func numbers(_ pattern: [Piece], in bytes: ArraySlice<UInt8>) -> [Int64] {
         var scanner = DateScanner(bytes)
         var numbers: [Int64] = []
@@ -30,7 +30,7 @@ struct DateScanner {
         return numbers
     }
 
-    /// The next number, saturated at the range of `Int32` plus one, so that what is too large stays too large.
+    /// Scans the next number. It saturates at `Int32.max + 1`, so that callers can still detect an overflow.
     mutating func number(width: Int) -> Int64? {
         rest = rest.drop(while: Self.isSpace)
         var width = width

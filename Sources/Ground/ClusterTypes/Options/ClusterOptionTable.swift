@@ -1,171 +1,173 @@
 extension OptionTable {
-    /// The options of the whole cluster, by any of their names.
+    /// All cluster options, by current or legacy name.
     ///
-    /// - Source: pacemaker-schedulerd(7), pacemaker-controld(7), pacemaker-based(7) of 2.1.5, and the names of 3.0.2.
+    /// - Source: pacemaker-schedulerd(7), pacemaker-controld(7) and pacemaker-based(7) of 2.1.5, with the names of
+    ///   3.0.2.
     package static let cluster = OptionTable(schedulerOptions + controllerOptions + storeOptions)
 
-    /// What the scheduler obeys, in the order in which the incumbent's looks at it.
+    /// The options that the scheduler uses, in the order in which Pacemaker's scheduler reads them.
     package static let schedulerOptions: [ConfigurationOption] = [
         .init(
             "no-quorum-policy", .choice(["stop", "freeze", "ignore", "demote", "suicide", "fence"]), "stop",
             for: "What a partition without quorum does with its resources"),
         .init(
             "symmetric-cluster", .flag, "true",
-            for: "Whether a resource may run on every node that no constraint excludes"),
+            for: "Whether resources may run on any node unless a constraint forbids it"),
         .init(
             "maintenance-mode", .flag, "false",
-            for: "Whether the cluster leaves all resources alone, so that people can work on them"),
+            for: "Whether the cluster stops monitoring, starting and stopping all resources"),
         .init(
             "start-failure-is-fatal", .flag, "true",
-            for: "Whether a failed start keeps a resource off the node; else migration-threshold counts"),
+            for: "Whether one failed start bans a resource from the node; if false, migration-threshold applies"),
         .init(
             "enable-startup-probes", .flag, "true",
-            for: "Whether a node that comes is asked which resources run there already"),
+            for: "Whether a joining node is probed for resources that are already running"),
         .init(
             "shutdown-lock", .flag, "false",
-            for: "Whether resources of a node that is stopped cleanly wait for its return"),
+            for: "Whether resources stay stopped until a node that was shut down cleanly returns"),
         .init(
             "shutdown-lock-limit", .interval, "0",
-            for: "How long they wait at most; 0 for ever"),
+            for: "How long a shutdown lock lasts at most; 0 means no limit"),
         .init(
             "fencing-enabled", .flag, "true", formerly: ["stonith-enabled"],
-            for: "Whether lost nodes are fenced before their resources start elsewhere; without it, data can be lost"),
+            for: "Whether unclean nodes are fenced before their resources are recovered; disabling this risks data loss"
+        ),
         .init(
             "fencing-action", .choice(["reboot", "off", "poweroff"]), "reboot", formerly: ["stonith-action"],
-            for: "What is done to a node that has to be fenced"),
+            for: "The action used to fence a node"),
         .init(
             "fencing-timeout", .interval, "60s", formerly: ["stonith-timeout"],
-            for: "How long fencing a node may take, where the device says nothing else"),
+            for: "How long a fencing action may take, unless the device sets its own timeout"),
         .init(
             "have-watchdog", .flag, "false",
-            for: "Whether nodes have a watchdog that fences them; set by the cluster"),
+            for: "Whether watchdog fencing is available; set by the cluster"),
         .init(
             "concurrent-fencing", .flag, "true",
             for: "Whether several nodes may be fenced at the same time"),
         .init(
             "startup-fencing", .flag, "true",
-            for: "Whether nodes that nobody has seen since the start are fenced; without it, data can be lost"),
+            for: "Whether nodes not seen since the cluster started are fenced; disabling this risks data loss"),
         .init(
             "priority-fencing-delay", .interval, "0",
-            for: "How much longer the node with the more important resources has before it is fenced"),
+            for: "The extra delay before fencing the node that runs the higher-priority resources"),
         .init(
             "cluster-delay", .interval, "60s",
-            for: "How long the answer of a node may take beyond the timeout of its action"),
+            for: "How long to wait for a node's result after the action's own timeout"),
         .init(
             "batch-limit", .score, "0",
-            for: "How many actions may run at the same time in the whole cluster; 0 for any number"),
+            for: "The maximum number of parallel actions in the whole cluster; 0 means no limit"),
         .init(
             "migration-limit", .score, "-1",
-            for: "How many resources may migrate live to or from a node at the same time; -1 for any number"),
+            for: "The maximum number of parallel live migrations to or from a node; -1 means no limit"),
         .init(
             "stop-all-resources", .flag, "false",
             for: "Whether all resources are stopped"),
         .init(
             "stop-removed-resources", .flag, "true", formerly: ["stop-orphan-resources"],
-            for: "Whether resources that the configuration no longer has are stopped"),
+            for: "Whether resources that were removed from the configuration are stopped"),
         .init(
             "cancel-removed-actions", .flag, "true", formerly: ["stop-orphan-actions"],
-            for: "Whether recurring actions that the configuration no longer has are ended"),
+            for: "Whether recurring operations that were removed from the configuration are cancelled"),
         .init(
             "remove-after-stop", .flag, "false",
-            for: "Whether stopped resources are forgotten by their nodes"),
+            for: "Whether a resource's history is removed from a node after it stops there"),
         .init(
             "pe-error-series-max", .score, "-1",
-            for: "How many inputs of schedules with errors are kept; -1 for all"),
+            for: "How many scheduler inputs with errors are saved; -1 saves all"),
         .init(
             "pe-warn-series-max", .score, "5000",
-            for: "How many inputs of schedules with warnings are kept; -1 for all"),
+            for: "How many scheduler inputs with warnings are saved; -1 saves all"),
         .init(
             "pe-input-series-max", .score, "4000",
-            for: "How many inputs of other schedules are kept; -1 for all"),
+            for: "How many scheduler inputs without errors or warnings are saved; -1 saves all"),
         .init(
             "node-health-strategy", .choice(["none", "migrate-on-red", "only-green", "progressive", "custom"]), "none",
-            for: "What the cluster does about attributes that tell of a node's health"),
+            for: "How the cluster reacts to node health attributes"),
         .init(
             "node-health-base", .score, "0",
-            for: "The score that each node begins with, for the strategy progressive"),
+            for: "The base health score of each node, for the progressive strategy"),
         .init(
             "node-health-green", .score, "0",
-            for: "The score of the word green, for the strategies progressive and custom"),
+            for: "The score of a green health attribute, for the progressive and custom strategies"),
         .init(
             "node-health-yellow", .score, "0",
-            for: "The score of the word yellow, for the strategies progressive and custom"),
+            for: "The score of a yellow health attribute, for the progressive and custom strategies"),
         .init(
             "node-health-red", .score, "-INFINITY",
-            for: "The score of the word red, for the strategies progressive and custom"),
+            for: "The score of a red health attribute, for the progressive and custom strategies"),
         .init(
             "placement-strategy", .choice(["default", "utilization", "minimal", "balanced"]), "default",
-            for: "How load is spread, and whether the capacity of nodes counts"),
-        // Not known to 2.1.5.
+            for: "How resources are spread over the nodes, and whether utilization is considered"),
+        // Pacemaker 2.1.5 does not have the following options.
         .init(
             "node-pending-timeout", .interval, "0",
-            for: "How long a node may take to join before it is fenced; 0 for ever"),
+            for: "How long a node may take to join before it is fenced; 0 means no limit"),
         .init(
             "fence-remote-without-quorum", .flag, "false",
-            for: "Whether remote nodes are fenced by a partition without quorum"),
+            for: "Whether a partition without quorum may fence remote nodes"),
     ]
 
-    /// What others obey, or write for people to see.
+    /// The options that the controller uses, and informational ones that it sets.
     package static let controllerOptions: [ConfigurationOption] = [
         .init(
             "dc-version", .text,
-            for: "The software of the designated controller; set by the cluster"),
+            for: "The software version on the DC; set by the cluster"),
         .init(
             "cluster-infrastructure", .text,
-            for: "What the nodes talk with; set by the cluster"),
+            for: "The messaging layer in use; set by the cluster"),
         .init(
             "cluster-name", .text,
-            for: "A name for people, and for rules"),
+            for: "The name of the cluster, for display and for use in rules"),
         .init(
             "dc-deadtime", .interval, "20s",
-            for: "How long a node that starts waits for others"),
+            for: "How long a starting node waits for the other nodes"),
         .init(
             "cluster-recheck-interval", .interval, "15min",
-            for: "How often the state is looked at anew when nothing happens"),
+            for: "How often the scheduler runs when nothing has changed"),
         .init(
             "load-threshold", .text, "80%",
-            for: "How busy a machine may be before fewer actions run there at the same time"),
+            for: "The system load above which a node runs fewer actions in parallel"),
         .init(
             "node-action-limit", .number, "0",
-            for: "How many actions may run at the same time on a node; 0 for twice its processors, but at least 16"),
+            for: "The maximum number of parallel actions on a node; 0 means twice its CPU count, but at least 16"),
         .init(
             "fencing-reaction", .choice(["stop", "panic"]), "stop", formerly: ["fence-reaction"],
-            for: "What a node does that hears of its own fencing"),
+            for: "How a node reacts when it learns that it has been fenced"),
         .init(
             "election-timeout", .interval, "2min",
-            for: "Not needed here: nobody is elected"),
+            for: "Ignored: Lockstep chooses the DC without an election"),
         .init(
             "shutdown-escalation", .interval, "20min",
-            for: "How long a node may take to stop before it ends by force"),
+            for: "How long a node may take to shut down cleanly before it is forced to exit"),
         .init(
             "join-integration-timeout", .interval, "3min",
-            for: "Not needed here: nodes join in one step"),
+            for: "Ignored: Lockstep nodes join in a single step"),
         .init(
             "join-finalization-timeout", .interval, "30min",
-            for: "Not needed here: nodes join in one step"),
+            for: "Ignored: Lockstep nodes join in a single step"),
         .init(
             "transition-delay", .interval, "0s",
-            for: "How long the cluster waits for more events before it acts"),
-        // Negative for twice the watchdog's own timeout.
+            for: "How long the cluster waits for further events before it starts a transition"),
+        // A negative value means twice the watchdog's own timeout.
         .init(
             "fencing-watchdog-timeout", .text, "0", formerly: ["stonith-watchdog-timeout"],
-            for: "After which time a lost node counts as fenced by its own watchdog; 0 for never"),
+            for: "How long until a lost node is assumed to have been reset by its watchdog; 0 disables this"),
         .init(
             "fencing-max-attempts", .score, "10", formerly: ["stonith-max-attempts"],
-            for: "After how many failures in a row fencing a node is tried less often"),
-        // When somebody last asked for all states anew; the crm shell writes it.
+            for: "How many consecutive failures to fence a node are allowed before retries slow down"),
+        // The crm shell sets this when it requests a refresh.
         .init(
             "last-lrm-refresh", .text,
-            for: "When all states were last asked for anew"),
+            for: "When a refresh of all resources was last requested"),
     ]
 
-    /// What those obey who keep the configuration and give it out.
+    /// The options that the CIB manager uses.
     package static let storeOptions: [ConfigurationOption] = [
         .init(
             "enable-acl", .flag, "false",
-            for: "Whether access rules hold for users who are neither root nor the cluster's own"),
+            for: "Whether ACLs are enforced for users other than root and hacluster"),
         .init(
             "cluster-ipc-limit", .number, "500",
-            for: "How many messages may wait for a program of the cluster before it is disconnected"),
+            for: "How many messages may be queued for a cluster client before it is disconnected"),
     ]
 }

@@ -1,28 +1,29 @@
-/// Something that can be set by name in a CIB: what it is called, what its value can be, and what holds when it is not set.
+/// An option that can be set in the CIB: its names, type and default value.
 package struct ConfigurationOption: Sendable {
-    /// What a value can be.
+    /// The type of an option's value.
     package enum Kind: Sendable {
-        /// Yes or no; see `Bool.init(flagText:)`.
+        /// A boolean; see `Bool.init(flagText:)`.
         case flag
         /// See `Duration.init(intervalText:)`.
         case interval
         /// See `Duration.init(timeText:)`.
         case timeout
         case number
-        /// A whole number, `INFINITY`, `-INFINITY`, or the colour of a node's health.
+        /// An integer, `INFINITY`, `-INFINITY`, or a node health colour.
         case score
-        /// One of these words, in either case.
+        /// One of these words, ignoring case.
         case choice([String])
         case text
     }
 
     package var name: String
-    /// Names that mean the same in older configurations; the present name counts first.
+    /// Legacy names for the option. The current name takes precedence.
     package var formerNames: [String]
     package var kind: Kind
-    /// `nil` when there is none, or when it depends on other options.
+    /// The default, or `nil` if there is none or it depends on other options.
     package var defaultValue: String?
-    /// What it decides, in a sentence without full stop; empty where nobody asks for it yet.
+    /// A description for the help, without a final period. It is empty for options whose description is not shown
+    /// anywhere.
     package var purpose: String
 
     init(
@@ -46,15 +47,13 @@ extension ConfigurationOption.Kind {
         case .interval: Duration(intervalText: text) != nil
         case .timeout: Duration(timeText: text) != nil
         case .number: Int(text) != nil
-        case .score:
-            Int(text) != nil
-                || ["INFINITY", "+INFINITY", "-INFINITY", "red", "yellow", "green"].contains(text)
+        case .score: Score(parsing: text) != nil || ["red", "yellow", "green"].contains(text)
         case .choice(let words): words.contains { $0.lowercased() == text.lowercased() }
         case .text: true
         }
     }
 
-    /// What is expected, for messages.
+    /// A description of the valid values, for error messages.
     package var description: String {
         switch self {
         case .flag: "true or false"
@@ -62,12 +61,12 @@ extension ConfigurationOption.Kind {
         case .number: "a whole number"
         case .score: "a whole number, INFINITY or -INFINITY"
         case .choice(let words): words.joined(separator: ", ")
-        case .text: "a text"
+        case .text: "a string"
         }
     }
 }
 
-/// The options that can be set in one place, found by any of their names.
+/// The options that are valid in one context, indexed by current and legacy names.
 package struct OptionTable: Sendable {
     package let options: [ConfigurationOption]
     private let indices: [String: Int]
@@ -82,7 +81,8 @@ package struct OptionTable: Sendable {
 
     package var names: [String] { options.flatMap(\.names) }
 
-    /// What holds for an option: the value it is given under its first name that is used, when that can be read; else its default.
+    /// Returns an option's effective value: the value under the first of its names that is set, or the default if that
+    /// is missing or invalid.
     package func value(_ name: String, in values: [String: String]) -> String? {
         guard let option = self[name] else { return values[name] }
         let given = option.names.lazy.compactMap { values[$0] }.first

@@ -1,5 +1,5 @@
 extension OptionTable {
-    /// The meta-attributes of resources of every kind.
+    /// The meta-attributes of all kinds of resources.
     ///
     /// - Source: Pacemaker Explained, "Resource Options", "Clone Options", "Guest Node Options".
     package static let resourceMeta = OptionTable([
@@ -21,21 +21,21 @@ extension OptionTable {
         .init("restart-type", .text),
         .init("container", .text),
         .init("description", .text),
-        // Of groups and clones.
+        // For groups and clones.
         .init("ordered", .flag), .init("collocated", .flag),
         .init("clone-max", .number), .init("clone-node-max", .number, "1"), .init("clone-min", .number, "0"),
         .init("globally-unique", .flag, "false"), .init("notify", .flag, "false"), .init("interleave", .flag, "false"),
         .init("promotable", .flag, "false"),
         .init("promoted-max", .number, "1", formerly: ["master-max"]),
         .init("promoted-node-max", .number, "1", formerly: ["master-node-max"]),
-        // Of what runs a guest node.
+        // For resources that run a guest node.
         .init("remote-node", .text), .init("remote-addr", .text), .init("remote-port", .number, "3121"),
         .init("remote-connect-timeout", .timeout, "60s"), .init("remote-allow-migrate", .flag, "true"),
-        // Of fence devices.
+        // For fence devices.
         .init("provides", .text),
     ])
 
-    /// The meta-attributes of operations; most can be attributes of the element as well.
+    /// The meta-attributes of operations. Most can also be attributes of the `op` element.
     ///
     /// - Source: Pacemaker Explained, "Operation Properties".
     package static let operationMeta = OptionTable([
@@ -65,48 +65,48 @@ extension OptionTable {
         .init("timestamp-format", .text, "%H:%M:%S.%06N"),
     ])
 
-    /// The parameters that every fence device has besides those of its agent.
+    /// The parameters that every fence device has in addition to its agent's.
     ///
     /// - Source: pacemaker-fenced(7).
     package static let fenceDevice = OptionTable(
         [
             .init(
                 "pcmk_host_argument", .text, "port", formerly: ["pcmk_arg_map"],
-                for: "The parameter in which the agent gets the node's name or port"),
+                for: "The agent parameter that receives the target's name or port"),
             .init(
                 "pcmk_host_map", .text,
-                for: "What the device calls the nodes, as in n1:1;n2:2,3"),
+                for: "Maps node names to the device's ports, as in n1:1;n2:2,3"),
             .init(
                 "pcmk_host_list", .text,
                 for: "The nodes that the device can fence"),
             .init(
                 "pcmk_host_check", .choice(["dynamic-list", "static-list", "status", "none"]),
-                for: "How it is known which nodes the device can fence"),
+                for: "How the cluster determines which nodes the device can fence"),
             .init(
                 "pcmk_delay_max", .interval, "0s",
-                for: "The longest random delay before the device is used, so that two nodes do not fence each other"),
-            // A time, or one for each node: `n1:0;n2:5s`.
+                for: "The maximum random delay before fencing, so that two nodes do not fence each other"),
+            // Either one duration or one per node: `n1:0;n2:5s`.
             .init(
                 "pcmk_delay_base", .text, "0s",
-                for: "A fixed delay before the device is used; one for each node as in n1:0;n2:5s"),
+                for: "A fixed delay before fencing; can be set per node, as in n1:0;n2:5s"),
             .init(
                 "pcmk_action_limit", .number, "1",
-                for: "How many actions the device takes at the same time; -1 for any number"),
+                for: "The maximum number of parallel actions on the device; -1 means no limit"),
         ]
             + ["reboot", "off", "on", "list", "monitor", "status"].flatMap {
                 (action: String) -> [ConfigurationOption] in
                 [
                     .init(
                         "pcmk_\(action)_action", .text, action, formerly: ["pcmk_\(action)_cmd"],
-                        for: "What the agent calls the action \(action)"),
-                    .init("pcmk_\(action)_timeout", .timeout, "60s", for: "How long the action \(action) may take"),
+                        for: "The agent action to run instead of \(action)"),
+                    .init("pcmk_\(action)_timeout", .timeout, "60s", for: "The timeout for the \(action) action"),
                     .init(
                         "pcmk_\(action)_retries", .number, "2",
-                        for: "How often a failed \(action) is tried again in that time"),
+                        for: "How many times a failed \(action) action is retried within its timeout"),
                 ]
             })
 
-    /// The attributes of nodes that the cluster itself obeys; people and agents set others of their own.
+    /// The node attributes that the cluster itself interprets. Users and agents may set others.
     ///
     /// - Source: Pacemaker Explained, "Node Attributes".
     package static let node = OptionTable([

@@ -7,7 +7,7 @@ package struct XPathDocument: Sendable {
         static let document = Node(element: -1)
         static let textPart = Int32.max
 
-        /// The number in document order of the element that the node is or belongs to.
+        /// The document-order index of the element that this node is or belongs to.
         var element: Int32
         /// 0 for the element itself, from 1 for its attributes, or `textPart`.
         var part: Int32 = 0
@@ -20,15 +20,15 @@ package struct XPathDocument: Sendable {
     struct Entry {
         let element: XMLElement
         let parent: Int32
-        /// Among the parent's children, omitted ones included.
+        /// The index among the parent's children, counting omitted ones.
         let index: Int32
         /// The number of the first element after this one and its descendants.
         var end: Int32
     }
 
-    /// The longest expression of a request, in bytes.
+    /// The maximum length of an expression in a request, in bytes.
     private static let lengthLimit = 4096
-    /// The most steps for one expression, whatever the request has left. This also bounds its memory.
+    /// The maximum number of steps per expression, regardless of the request's budget. This also bounds its memory.
     private static let stepLimit = 50_000_000
 
     /// The root of the document.
@@ -55,14 +55,16 @@ package struct XPathDocument: Sendable {
     /// The steps to charge for indexing the document.
     package var indexingSteps: Int { entries.count * 4 }
 
-    /// The elements that an expression selects, in document order. A selected attribute or text stands for its element, and the
-    /// document node for the root.
+    /// Returns the elements that an expression selects, in document order. A selected attribute or text node yields its
+    /// element, and the document node yields the root.
     ///
-    /// - Throws: `XMLFailure` `.expression` when it is invalid or its result is no node set, `.limitExceeded` when it takes too many steps.
+    /// - Throws: `XMLFailure` `.expression` if the expression is invalid or does not yield a node set, or
+    ///   `.limitExceeded` if it takes too many steps.
     package func select(xpath: String, budget: inout WorkBudget) throws(XMLFailure) -> [XMLIndexPath] {
         guard (1...Self.lengthLimit).contains(xpath.utf8.count) else {
             throw XMLFailure(
-                .expression, "an XPath expression has 1 to \(Self.lengthLimit) bytes, this one \(xpath.utf8.count)")
+                .expression,
+                "an XPath expression must have 1 to \(Self.lengthLimit) bytes, but this one has \(xpath.utf8.count)")
         }
         guard let numbers = try numbers(selectedBy: xpath, &budget) else {
             throw XMLFailure(.expression, "\"\(xpath)\" does not select elements")
@@ -74,7 +76,7 @@ package struct XPathDocument: Sendable {
         }
     }
 
-    /// - Returns: ascending; `nil` when the result is no node set.
+    /// Returns the indices of the selected elements in ascending order, or `nil` if the result is not a node set.
     fileprivate func numbers(selectedBy xpath: String, _ budget: inout WorkBudget) throws(XMLFailure) -> [Int]? {
         try budget.spend(xpath.utf8.count * 16)
         let expression = try XPathParser.parse(xpath)
@@ -91,15 +93,18 @@ package struct XPathDocument: Sendable {
 }
 
 extension XMLElement {
-    /// As `XPathDocument.select(xpath:budget:)` with this element as the root, limited only as every single expression is.
+    /// Like `XPathDocument.select(xpath:budget:)` with this element as the root. Only the per-expression step limit
+    /// applies.
     package func select(xpath: String) throws(XMLFailure) -> [XMLIndexPath] {
         var budget = WorkBudget.unlimited
         return try XPathDocument(self).select(xpath: xpath, budget: &budget)
     }
 
-    /// For each XPath expression the elements that it selects, as their numbers in document order; this element has 0.
+    /// Returns, for each XPath expression, the document-order indices of the elements that it selects. This element has
+    /// index 0.
     ///
-    /// `nil` for an expression that cannot be evaluated. One whose result is no node set, such as a sum, selects nothing.
+    /// The result is `nil` for an expression that cannot be evaluated, and empty for one that does not yield a node
+    /// set, such as a sum.
     package func numbers(selectedBy expressions: [String]) -> [[Int]?] {
         if expressions.isEmpty { return [] }
         let document = XPathDocument(self)

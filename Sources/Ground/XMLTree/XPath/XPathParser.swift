@@ -4,9 +4,9 @@ struct XPathParser {
 
     private struct Invalid: Error {}
 
-    /// Brackets within brackets.
+    /// The maximum nesting depth of brackets.
     private static let depthLimit = 24
-    /// By ascending precedence. An operator comes before those that are a prefix of it.
+    /// The operators in ascending order of precedence. An operator comes before any that is a prefix of it.
     private static let operators: [[XPathExpression.Operator]] = [
         [.or], [.and], [.equal, .unequal], [.lessOrEqual, .less, .greaterOrEqual, .greater], [.plus, .minus],
         [.times, .div, .mod], [.union],
@@ -18,7 +18,7 @@ struct XPathParser {
     private var rest: ArraySlice<UInt8>
     private var depth = 0
 
-    /// - Throws: `.expression` when the text is no expression, or is nested too deeply.
+    /// - Throws: `.expression` if the expression is invalid or nested too deeply.
     static func parse(_ text: String) throws(XMLFailure) -> XPathExpression {
         var parser = XPathParser(rest: Array(text.utf8)[...])
         if let expression = try? parser.expression(), parser.next == nil { return expression }
@@ -147,7 +147,7 @@ struct XPathParser {
             let isDeep = rest.first == UInt8(ascii: "/") && takes("/")
             var step = try step()
             if isDeep, step.axis == .child, !step.predicates.contains(where: \.isPositional) {
-                // Selects the same, in one pass.
+                // This is equivalent, but needs only one pass.
                 step.axis = .descendant
             } else if isDeep {
                 steps.append(Step(axis: .descendantOrSelf, test: .node))

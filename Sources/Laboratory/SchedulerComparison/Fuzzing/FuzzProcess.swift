@@ -1,4 +1,5 @@
 internal import Glibc
+internal import SystemAccess
 
 /// A process of this program that takes a share of the seeds and reports in lines.
 struct FuzzProcess {
@@ -15,14 +16,9 @@ struct FuzzProcess {
         guard pipe(&ends) == 0 else { return nil }
         for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
         defer { close(ends[1]) }
-        var actions = posix_spawn_file_actions_t()
-        posix_spawn_file_actions_init(&actions)
-        defer { posix_spawn_file_actions_destroy(&actions) }
-        posix_spawn_file_actions_adddup2(&actions, ends[1], 1)
-        var pointers: [UnsafeMutablePointer<CChar>?] = (["fuzz"] + arguments).map { strdup($0) } + [nil]
-        defer { for pointer in pointers { free(pointer) } }
-        var process: pid_t = 0
-        guard posix_spawn(&process, "/proc/self/exe", &actions, nil, &pointers, environ) == 0 else {
+        var program = Subprocess("/proc/self/exe")
+        (program.commandLine, program.output) = (["fuzz"] + arguments, .descriptor(ends[1]))
+        guard let process = try? program.start() else {
             close(ends[0])
             return nil
         }
@@ -50,9 +46,6 @@ struct FuzzProcess {
     /// Waits for the end; the signal that caused it, `nil` when there was none.
     func finish() -> Int32? {
         close(output)
-        var status: Int32 = 0
-        while waitpid(child, &status, 0) < 0 { if errno != EINTR { return nil } }
-        let signal = status & 0x7F
-        return signal == 0 ? nil : signal
+        return if case .signalled(let signal)? = try? Subprocess.wait(for: child) { signal } else { nil }
     }
 }

@@ -40,7 +40,7 @@ struct MemoryChecker {
                 guard let name = pair["name"], name.hasPrefix("fail-count-"), let value = pair["value"] else {
                     continue
                 }
-                counts["\(state.id ?? "") \(name)"] = value == "INFINITY" ? 1_000_000 : Int(value) ?? 0
+                counts["\(state.id ?? "") \(name)"] = Int(Score(parsing: value)?.value ?? 0)
             }
         }
         return counts

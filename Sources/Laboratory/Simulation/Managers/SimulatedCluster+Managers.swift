@@ -151,7 +151,7 @@ extension SimulatedCluster {
             {
                 activityChecker.met(nodes[other].id, running: nodes[other].machine.active)
             }
-        case .report(let level, let text): trace(node, "manager says \(level.rawValue): \(text)")
+        case .report(let level, let text): trace(node, "manager says \(level): \(text)")
         case .exit(let reason):
             trace(node, "daemon exits: \(reason)")
             exitDaemon(node, reason)

@@ -1,6 +1,7 @@
 internal import ClusterTypes
 internal import Glibc
 internal import Synchronization
+internal import SystemAccess
 
 /// What `lockstep-simulator` does: runs seeds on several threads and tells what was violated.
 package enum SimulatorTool {
@@ -57,14 +58,7 @@ package enum SimulatorTool {
     }
 
     private static func readText(_ path: String) throws(SeedList.Failure) -> String {
-        guard let file = fopen(path, "r") else {
-            throw SeedList.Failure(description: String(cString: strerror(errno)))
-        }
-        defer { fclose(file) }
-        var bytes: [UInt8] = []
-        var buffer = [UInt8](repeating: 0, count: 1 << 16)
-        while case let count = fread(&buffer, 1, buffer.count, file), count > 0 { bytes += buffer[..<count] }
-        return String(decoding: bytes, as: UTF8.self)
+        do { return try File.readText(path) } catch { throw SeedList.Failure(description: error.reason) }
     }
 
     private static func runAll(

@@ -185,9 +185,7 @@ extension Alteration.Edit {
                 guard let part = status.children[position].childIndex("transient_attributes") else { continue }
                 for set in status.children[position].children[part].children.indices {
                     status.children[position].children[part].children[set].children.removeAll { pair in
-                        let name = pair["name"] ?? ""
-                        guard name.hasPrefix("fail-count-") || name.hasPrefix("last-failure-") else { return false }
-                        let recorded = name.split(separator: "-", maxSplits: 2).last?.prefix { $0 != "#" } ?? ""
+                        guard let recorded = FailureAttribute.parse(pair["name"] ?? "")?.resource else { return false }
                         return FailureHistory.isSame(String(recorded), resource)
                     }
                 }

@@ -1,4 +1,5 @@
 import Agents
+import ClusterTypes
 import XMLTree
 
 /// Failed operations in the status section, read as people would: what failed, where, how.
@@ -28,8 +29,8 @@ struct FailureHistory {
         for state in cib.child("status")?.children("node_state") ?? [] {
             let node = state["uname"] ?? state.id ?? ""
             state.child("transient_attributes")?.forEachDescendant { pair in
-                if pair.name == "nvpair", let name = pair["name"], name.hasPrefix("fail-count-") {
-                    counts[node, default: []].append((String(name.dropFirst(11)), pair["value"] ?? ""))
+                if pair.name == "nvpair", let name = FailureAttribute.parse(pair["name"] ?? ""), name.kind == .count {
+                    counts[node, default: []].append((String(name.resource), pair["value"] ?? ""))
                 }
             }
             for entry in state.child("lrm")?.child("lrm_resources")?.children("lrm_resource") ?? [] {
@@ -55,7 +56,7 @@ struct FailureHistory {
     /// The text of the fail counts of a resource on a node: `3`, `INFINITY`.
     func failCount(of resource: String, on node: String) -> String? {
         let counts = (failCounts[node] ?? []).filter {
-            Self.isSame(String($0.name.prefix { $0 != "#" }), resource) && $0.value != "0"
+            Self.isSame($0.name, resource) && $0.value != "0"
         }
         if counts.contains(where: { $0.value.uppercased().contains("INFINITY") }) { return "INFINITY" }
         let sum = counts.compactMap { Int32($0.value) }.reduce(Int64(0)) { $0 + Int64($1) }

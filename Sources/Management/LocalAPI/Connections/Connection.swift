@@ -6,6 +6,7 @@ internal import EventLoop
 internal import Glibc
 internal import HTTPMessages
 internal import ResourceManager
+internal import SystemAccess
 
 /// One client: reads a request at a time, has it answered, and becomes a reader of the event stream on demand.
 ///

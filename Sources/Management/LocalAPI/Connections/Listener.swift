@@ -2,6 +2,7 @@ internal import CLinux
 internal import EventLoop
 internal import Glibc
 internal import LocalIPC
+internal import SystemAccess
 
 /// The socket in the file system where clients come in. Lives on the server's thread alone, once it is made.
 final class Listener {

@@ -61,12 +61,14 @@ enum AttributeCalls {
             return .ask(.cleanup(resource: resource, node: node)) { _ in answer }
         }
         let interval = call["attr_clear_interval"].flatMap { Duration(intervalText: $0) } ?? .zero
-        let suffix = "-\(resource ?? "")#\(operation)_\(interval.milliseconds)"
+        let attributes = FailureAttribute.allCases.map {
+            $0.name(resource: resource ?? "", operation: operation, milliseconds: interval.milliseconds)
+        }
         return .ask(.attributes) { response in
             var requests: [ClientRequest] = []
             for (name, values) in pairs(response).sorted(by: { $0.key < $1.key })
             where node == nil || NodeName(name).matches(node) {
-                for attribute in ["fail-count" + suffix, "last-failure" + suffix] where values[attribute] != nil {
+                for attribute in attributes where values[attribute] != nil {
                     requests.append(
                         .setAttribute(.init(node: name, name: attribute, value: nil, lifetime: .reboot)))
                 }

@@ -45,7 +45,7 @@ struct Controller: Sendable {
         case cancel(ResourceManagerNode.Timer)
         case announce(NodeStatus.Activity)
         case publish(ClusterEvent.Kind)
-        case report(ReportLevel, String)
+        case report(LogLevel, String)
     }
 
     /// What the controller looks at while it handles an event.

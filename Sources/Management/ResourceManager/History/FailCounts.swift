@@ -9,9 +9,6 @@ import XMLTree
 ///
 /// - Source: Pacemaker Explained, "Handling Resource Failure"; what Pacemaker 2.1.5 writes.
 enum FailCounts {
-    static let countPrefix = "fail-count-"
-    static let timePrefix = "last-failure-"
-
     private enum Increase { case none, one, infinity }
 
     /// The edits that a failure calls for.
@@ -24,12 +21,14 @@ enum FailCounts {
         if ["reload", "reload-agent"].contains(key.operation) { key.operation = "start" }
         let increase = increase(for: key, startFailureIsFatal: startFailureIsFatal)
         if increase == .none { return [] }
-        let suffix = suffix(of: key)
-        let time = NodeStates.setAttribute(timePrefix + suffix, to: String(wallTime.seconds), of: report.place)
+        func name(_ kind: FailureAttribute) -> String {
+            kind.name(resource: key.resource, operation: key.operation, milliseconds: key.interval.milliseconds)
+        }
+        let time = NodeStates.setAttribute(name(.lastFailure), to: String(wallTime.seconds), of: report.place)
         if report.ignoresFailure { return [time] }
-        let present = document.transientAttribute(countPrefix + suffix, of: report.place)
+        let present = document.transientAttribute(name(.count), of: report.place)
         let count = increase == .infinity ? Score.infinity : Score((Score(parsing: present) ?? .zero).value + 1)
-        return [NodeStates.setAttribute(countPrefix + suffix, to: count.description, of: report.place), time]
+        return [NodeStates.setAttribute(name(.count), to: count.description, of: report.place), time]
     }
 
     /// Probes, notifications and migrations are not counted.
@@ -43,11 +42,6 @@ enum FailCounts {
         }
     }
 
-    /// `web#monitor_10000`.
-    private static func suffix(of key: OperationKey) -> String {
-        "\(key.resource)#\(key.operation)_\(key.interval.milliseconds)"
-    }
-
     /// The names of a node's attributes that count failures of a resource, in document order.
     static func attributeNames(of resource: String, on state: XMLElement) -> [String] {
         var names: [String] = []
@@ -59,23 +53,6 @@ enum FailCounts {
 
     /// Also the names without an operation, which older versions wrote.
     private static func concerns(_ attribute: String, _ resource: String) -> Bool {
-        for prefix in [countPrefix, timePrefix] where attribute.hasPrefix(prefix) {
-            let rest = attribute.dropFirst(prefix.count)
-            if rest == resource || rest.hasPrefix(resource + "#") { return true }
-        }
-        return false
-    }
-}
-
-extension Score {
-    /// Reads `INFINITY`, `+INFINITY`, `-INFINITY` or a number; `nil` for anything else.
-    fileprivate init?(parsing text: String?) {
-        switch text {
-        case "INFINITY", "+INFINITY": self = .infinity
-        case "-INFINITY": self = .minusInfinity
-        default:
-            guard let number = text.flatMap({ Int64($0) }) else { return nil }
-            self.init(number)
-        }
+        FailureAttribute.allCases.contains { $0.matches(attribute, resource: resource) }
     }
 }

@@ -70,7 +70,7 @@ extension ResourceManagerNode {
         case changeFiles(ClusterFileOrder)
         case respond(RequestID, ClientResponse)
         case publish(ClusterEvent)
-        case report(ReportLevel, String)
+        case report(LogLevel, String)
         /// The daemon must end; nothing else follows.
         case exit(ExitReason)
     }
@@ -145,18 +145,6 @@ extension RequestID {
 
     package var isOfPrograms: Bool { rawValue >= Self.firstOfPrograms.rawValue }
     package var next: RequestID { RequestID(rawValue &+ 1) }
-}
-
-/// Who must act on a report.
-package enum ReportLevel: String, Sendable {
-    /// For developers.
-    case debug
-    /// What a reader of the log wants to know afterwards.
-    case info
-    /// Worth a look by the operator, nothing lost yet.
-    case warning
-    /// The operator must act.
-    case error
 }
 
 /// Why the daemon must end.

@@ -50,11 +50,7 @@ package enum TextValue {
 
     static func score(_ text: String?, health: HealthScores) -> Score? {
         guard let text else { return nil }
-        switch text {
-        case "-INFINITY": return .minusInfinity
-        case "INFINITY", "+INFINITY": return .infinity
-        default: break
-        }
+        if let score = Score(parsing: text) { return score }
         switch text.lowercased() {
         case "red": return health.red
         case "yellow": return health.yellow

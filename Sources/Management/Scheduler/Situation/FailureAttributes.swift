@@ -1,3 +1,5 @@
+internal import ClusterTypes
+
 /// The attributes of a node that count failures, by the resources that they may be of: `fail-count-RESOURCE#OPERATION_INTERVAL`
 /// and `last-failure-…`.
 ///
@@ -17,10 +19,10 @@ struct FailureAttributes: Sendable {
 
     init(_ attributes: [String: String] = [:]) {
         for (name, value) in attributes {
-            let isTime = name.hasPrefix("last-failure-")
-            guard isTime || name.hasPrefix("fail-count-") else { continue }
+            guard let attribute = FailureAttribute.parse(name) else { continue }
+            let isTime = attribute.kind == .lastFailure
             if !isTime { hasCounts = true }
-            let entry = Entry(isTime: isTime, rest: String(name.dropFirst(isTime ? 13 : 11)), value: value)
+            let entry = Entry(isTime: isTime, rest: String(attribute.suffix), value: value)
             for resource in Self.resources(entry.rest) { entries[resource, default: []].append(entry) }
         }
     }

@@ -13,7 +13,7 @@ enum ResourceEffect: Sendable, Equatable {
     }
     static func cancel(_ timer: ServiceTimer) -> ResourceEffect { .service(.cancel(timer)) }
     static func ask(_ request: DaemonRequest) -> ResourceEffect { .service(.daemon(request)) }
-    static func report(_ level: MessagingReport.Level, _ text: String) -> ResourceEffect {
+    static func report(_ level: LogLevel, _ text: String) -> ResourceEffect {
         .service(.report(MessagingReport(level, text)))
     }
 }

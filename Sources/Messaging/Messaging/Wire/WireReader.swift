@@ -25,39 +25,33 @@ extension MessageFailure: CustomStringConvertible {
 
 /// Reads numbers in the sender's byte order from a message, checking every access.
 package struct WireReader {
-    private let bytes: ArraySlice<UInt8>
+    private var reader: ByteReader
     private let isSwapped: Bool
     /// Bytes read so far.
-    package private(set) var offset = 0
+    package var offset: Int { reader.offset }
 
     /// - Parameter isSwapped: the sender's byte order is the other one.
     package init(_ bytes: ArraySlice<UInt8>, isSwapped: Bool) {
-        self.bytes = bytes
+        reader = ByteReader(bytes)
         self.isSwapped = isSwapped
     }
 
-    package var count: Int { bytes.count }
-    package var rest: ArraySlice<UInt8> { bytes.dropFirst(offset) }
+    package var count: Int { offset + reader.remainingCount }
+    package var rest: ArraySlice<UInt8> { reader.remaining }
 
     package mutating func uint16() throws(MessageFailure) -> UInt16 { try integer() }
     package mutating func uint32() throws(MessageFailure) -> UInt32 { try integer() }
     package mutating func uint64() throws(MessageFailure) -> UInt64 { try integer() }
 
-    /// One load instead of a loop over bytes: every message has a dozen of these.
     private mutating func integer<Value: FixedWidthInteger & BitwiseCopyable>() throws(MessageFailure) -> Value {
-        let size = MemoryLayout<Value>.size
-        guard size <= bytes.count - offset else { throw .truncated(offset: offset + size) }
-        let value = bytes.withUnsafeBytes { $0.loadUnaligned(fromByteOffset: offset, as: Value.self) }
-        offset += size
-        return isSwapped ? Value(bigEndian: value) : Value(littleEndian: value)
+        if let value: Value = reader.integer(isBigEndian: isSwapped) { return value }
+        throw .truncated(offset: offset + MemoryLayout<Value>.size)
     }
 
     /// The next `count` bytes; `count` may come from outside.
     package mutating func take(_ count: Int) throws(MessageFailure) -> ArraySlice<UInt8> {
-        guard count >= 0, count <= bytes.count - offset else { throw .truncated(offset: offset &+ max(0, count)) }
-        defer { offset += count }
-        let start = bytes.startIndex + offset
-        return bytes[start..<start + count]
+        if let bytes = reader.take(count) { return bytes }
+        throw .truncated(offset: offset &+ max(0, count))
     }
 
     /// Skips the padding that aligns the next field to `alignment` bytes, counted from the start of the message.

@@ -2,28 +2,21 @@ internal import ClusterTypes
 
 /// Reads the fields of a packet one after the other; every read checks the length first.
 struct PacketReader {
-    let bytes: [UInt8]
+    private var reader: ByteReader
     /// The order of the fields still to be read.
     var order: ByteOrder
-    private(set) var offset: Int
-    private let end: Int
 
     /// Reads `bytes` from `offset` to the end.
     init(_ bytes: [UInt8], from offset: Int = 0, order: ByteOrder = .ours) {
-        self.bytes = bytes
+        reader = ByteReader(bytes[...])
         self.order = order
-        self.offset = max(0, min(offset, bytes.count))
-        end = bytes.count
+        _ = reader.take(min(offset, bytes.count))
     }
 
-    var remainingCount: Int { end - offset }
+    var offset: Int { reader.offset }
+    var remainingCount: Int { reader.remainingCount }
 
-    mutating func uint8(_ field: StaticString) throws(WireFailure) -> UInt8 {
-        guard offset < end else { throw WireFailure(.truncated, field: field, offset: offset) }
-        defer { offset += 1 }
-        return bytes[offset]
-    }
-
+    mutating func uint8(_ field: StaticString) throws(WireFailure) -> UInt8 { try integer(field) }
     mutating func uint16(_ field: StaticString) throws(WireFailure) -> UInt16 { try integer(field) }
     mutating func uint32(_ field: StaticString) throws(WireFailure) -> UInt32 { try integer(field) }
     mutating func uint64(_ field: StaticString) throws(WireFailure) -> UInt64 { try integer(field) }
@@ -61,10 +54,7 @@ struct PacketReader {
     private mutating func integer<Value: FixedWidthInteger & BitwiseCopyable>(
         _ field: StaticString
     ) throws(WireFailure) -> Value {
-        let size = MemoryLayout<Value>.size
-        guard end - offset >= size else { throw WireFailure(.truncated, field: field, offset: offset) }
-        let raw = bytes.withUnsafeBytes { $0.loadUnaligned(fromByteOffset: offset, as: Value.self) }
-        offset += size
-        return order == .little ? Value(littleEndian: raw) : Value(bigEndian: raw)
+        if let value: Value = reader.integer(isBigEndian: order == .big) { return value }
+        throw WireFailure(.truncated, field: field, offset: offset)
     }
 }

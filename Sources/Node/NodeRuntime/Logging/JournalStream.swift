@@ -1,8 +1,9 @@
 internal import Glibc
 
-/// Where systemd's journal reads what a service writes.
+/// Detects the systemd journal.
 enum JournalStream {
-    /// Whether standard error leads there: then syslog, which the journal takes as well, would have every line twice.
+    /// Whether standard error is connected to the journal. The journal also receives syslog, so using both would
+    /// duplicate every line.
     ///
     /// - Source: systemd.exec(5), `JOURNAL_STREAM`.
     static var takesStandardError: Bool {

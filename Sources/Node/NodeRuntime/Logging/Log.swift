@@ -1,37 +1,39 @@
 package import ClusterConfiguration
-internal import ClusterTypes
-package import EventLoop
+package import ClusterTypes
+internal import EventLoop
 internal import Glibc
 internal import LocalAPI
 package import ResourceManager
 internal import Synchronization
+package import SystemAccess
 
-/// Where every part of the daemon reports: standard error, the node's log file, and syslog where the node is the machine's.
+/// The daemon's log, written to standard error, the node's log file and syslog. A node started with `--root` does not
+/// use syslog.
 ///
-/// Files are written by one thread, standard error and syslog by another: a slow disk or terminal delays neither the token nor the
-/// other output.
+/// One thread writes the files and another writes standard error and syslog, so a slow disk or terminal delays neither
+/// the token nor the other output.
 package struct Log: Sendable {
-    /// Where lines go, and which.
+    /// The log destinations and their levels.
     package struct Settings: Sendable, Equatable {
         package var node: String
-        /// `nil`: none.
+        /// The path of the log file, or `nil` for none.
         package var file: String?
-        /// Where the cluster's timeline is kept; `nil`: nowhere.
+        /// The path of the cluster's event timeline, or `nil` for none.
         package var timeline: String?
-        /// Who may read and write it; `nil`: as it is, and for a new one the owner and the group that reads.
+        /// The mode of the log file. If `nil`, an existing file keeps its mode and a new one gets 0640.
         package var fileMode: UInt32?
-        package var fileLevel = LogLevel.information
+        package var fileLevel = LogLevel.info
         package var usesStandardError = true
-        package var standardErrorLevel = LogLevel.information
+        package var standardErrorLevel = LogLevel.info
         package var usesSyslog = false
-        package var syslogLevel = LogLevel.information
+        package var syslogLevel = LogLevel.info
         package var syslogFacility = LoggingSettings.SyslogFacility.daemon
-        /// How lines of the file and of standard error begin.
+        /// The timestamp format for the log file and standard error.
         package var timestamp = LoggingSettings.Timestamp.highResolution
 
         package init(node: String) { self.node = node }
 
-        /// The least urgent level that goes anywhere.
+        /// The least severe level that any destination accepts.
         var threshold: LogLevel {
             max(
                 file == nil ? .error : fileLevel, usesStandardError ? standardErrorLevel : .error,
@@ -43,13 +45,14 @@ package struct Log: Sendable {
     private let streams: LogOutput
     private let threshold: Threshold
 
-    /// What every thread asks before it makes a line.
+    /// The level that each thread checks before it formats a message.
     private final class Threshold: Sendable {
         let level: Atomic<Int>
         init(_ level: LogLevel) { self.level = Atomic(level.rawValue) }
     }
 
-    /// Starts the log's threads. A file that cannot be opened is reported on standard error and tried again at ``reopen()``.
+    /// Starts the log threads. If the log file cannot be opened, that is reported on standard error and retried by
+    /// ``reopen()``.
     package init(_ settings: Settings) throws(SystemCallFailure) {
         let streams = try LogOutput(settings.withoutFiles, name: "log") { _ in }
         self.streams = streams
@@ -57,14 +60,14 @@ package struct Log: Sendable {
         threshold = Threshold(settings.threshold)
     }
 
-    /// Follows new settings from the next line on.
+    /// Applies new settings, starting with the next message.
     package func change(_ settings: Settings) {
         threshold.level.store(settings.threshold.rawValue, ordering: .relaxed)
         streams.change(settings.withoutFiles)
         files.change(settings.withoutStreams)
     }
 
-    /// Never blocks.
+    /// Logs a message. Never blocks.
     package func write(_ level: LogLevel, _ text: @autoclosure () -> String) {
         if level.rawValue > threshold.level.load(ordering: .relaxed) { return }
         let line = LogLine(time: .now(), level: level, text: text())
@@ -72,19 +75,19 @@ package struct Log: Sendable {
         files.write(line)
     }
 
-    /// Adds to the timeline on disk. Never blocks.
+    /// Appends events to the timeline on disk. Never blocks.
     package func keep(_ events: [ClusterEvent]) { files.keep(events) }
 
     package func error(_ text: @autoclosure () -> String) { write(.error, text()) }
     package func warning(_ text: @autoclosure () -> String) { write(.warning, text()) }
     package func notice(_ text: @autoclosure () -> String) { write(.notice, text()) }
-    package func information(_ text: @autoclosure () -> String) { write(.information, text()) }
-    package func debugging(_ text: @autoclosure () -> String) { write(.debugging, text()) }
+    package func info(_ text: @autoclosure () -> String) { write(.info, text()) }
+    package func debug(_ text: @autoclosure () -> String) { write(.debug, text()) }
 
-    /// Opens the file anew, after somebody rotated it.
+    /// Reopens the log file after log rotation.
     package func reopen() { files.reopen() }
 
-    /// Waits until what was reported is written, but not for an output that is stuck.
+    /// Waits until all messages have been written, but gives up on an output that is stuck.
     package func close() {
         files.drain()
         streams.drain()
@@ -107,7 +110,7 @@ extension Log.Settings {
 
 /// A `LogWriter` on a thread of its own. While it is stuck, entries beyond a limit are dropped and counted.
 private final class LogOutput: Sendable {
-    /// Some megabytes of memory, and more than the busiest transition reports at once.
+    /// This many entries take a few megabytes, and exceed the largest burst from a transition.
     private static let backlogLimit = 50_000
 
     private let queue: WorkQueue
@@ -115,7 +118,7 @@ private final class LogOutput: Sendable {
     private let writer: Mutex<LogWriter>
     private let dropped = Atomic(0)
 
-    /// - Parameter complain: told when the log file cannot be opened.
+    /// - Parameter complain: called when the log file cannot be opened.
     init(
         _ settings: Log.Settings, name: String, complain: @escaping @Sendable (LogLine) -> Void
     ) throws(SystemCallFailure) {
@@ -169,7 +172,7 @@ private final class LogWriter {
         open()
     }
 
-    /// Opens it anew with the facility that holds now.
+    /// Reopens syslog with the current facility.
     private func openSyslog() {
         if settings.usesSyslog { openlog("lockstepd", LOG_PID, settings.syslogFacility.number) }
     }
@@ -180,7 +183,7 @@ private final class LogWriter {
         guard let path = settings.file else { return }
         if file >= 0 { close(file) }
         file = Glibc.open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, settings.fileMode ?? 0o640)
-        // A mode that somebody chose holds for an existing file too, and whatever the process's mask is.
+        // A configured mode also applies to an existing file, and overrides the umask.
         if file >= 0, let mode = settings.fileMode { fchmod(file, mode) }
         if file < 0 {
             let reason = String(cString: strerror(errno))
@@ -201,7 +204,8 @@ private final class LogWriter {
 
     func keep(_ events: [ClusterEvent]) { timeline?.append(events.flatMap(\.line)) }
 
-    /// A line that a full disk or a closed terminal refuses is lost: there is nobody left to tell.
+    /// Writes a line. If the disk is full or the terminal is closed, the line is lost, because there is nowhere to
+    /// report the error.
     private func put(_ text: String, to descriptor: Int32) {
         var text = text
         text.withUTF8 { _ = Glibc.write(descriptor, $0.baseAddress, $0.count) }

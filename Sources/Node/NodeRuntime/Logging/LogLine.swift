@@ -2,7 +2,7 @@ package import ClusterConfiguration
 package import ClusterTypes
 internal import Glibc
 
-/// One event for the operator.
+/// One log message.
 package struct LogLine: Sendable, Equatable {
     package var time: WallTime
     package var level: LogLevel
@@ -14,9 +14,9 @@ package struct LogLine: Sendable, Equatable {
         self.text = text
     }
 
-    /// `2026-03-01T12:00:00.123Z alpha lockstepd[4711] warning: text`, on one line whatever the text holds.
+    /// Formats the message as a single line: `2026-03-01T12:00:00.123Z alpha lockstepd[4711] warning: text`.
     ///
-    /// - Parameter timestamp: with milliseconds (`hires`), with seconds (`on`), or without the time.
+    /// - Parameter timestamp: milliseconds (`hires`), seconds (`on`), or no timestamp.
     package func rendered(
         node: String, processID: Int32, timestamp: LoggingSettings.Timestamp = .highResolution
     ) -> String {
@@ -26,10 +26,10 @@ package struct LogLine: Sendable, Equatable {
             case .on: "\(Self.timestamp(time, withMilliseconds: false)) "
             case .highResolution: "\(Self.timestamp(time)) "
             }
-        return "\(start)\(node) lockstepd[\(processID)] \(level.word): \(Self.oneLine(text))\n"
+        return "\(start)\(node) lockstepd[\(processID)] \(level): \(Self.oneLine(text))\n"
     }
 
-    /// Control characters would let an agent's output pretend to be lines of ours.
+    /// Escapes control characters, which would let an agent's output forge log lines.
     private static func oneLine(_ text: String) -> String {
         if text.unicodeScalars.allSatisfy({ $0.value >= 0x20 && $0.value != 0x7F }) { return text }
         var result = ""
@@ -45,7 +45,7 @@ package struct LogLine: Sendable, Equatable {
         return result
     }
 
-    /// The civil time in UTC, as ISO 8601 writes it.
+    /// Formats a time as ISO 8601 in UTC.
     package static func timestamp(_ time: WallTime, withMilliseconds: Bool = true) -> String {
         var seconds = time_t(time.seconds)
         var civil = tm()

@@ -2,7 +2,7 @@ internal import ClusterConfiguration
 internal import Glibc
 
 extension LoggingSettings.SyslogFacility {
-    /// What openlog(3) knows it by.
+    /// The facility constant for openlog(3).
     var number: Int32 {
         switch self {
         case .kern: LOG_KERN

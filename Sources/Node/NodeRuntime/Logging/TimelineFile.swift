@@ -1,10 +1,11 @@
 internal import Glibc
+internal import SystemAccess
 
-/// The cluster's timeline on disk: the lines of the event stream, the newest last, for `crm history`.
+/// The cluster's event timeline on disk, oldest event first. `crm history` reads it.
 ///
-/// When it has reached its limit, it becomes the old one, and the old one goes: weeks fit, and no disk fills.
+/// At the size limit the file is rotated to `PATH.old`. That keeps weeks of events without filling the disk.
 struct TimelineFile {
-    /// Of each of the two files, in bytes: some 60,000 events.
+    /// The size limit of each of the two files, in bytes; about 60,000 events.
     static let sizeLimit = 8 << 20
 
     private let path: String
@@ -19,7 +20,7 @@ struct TimelineFile {
         self.limit = limit
     }
 
-    /// What a full disk refuses is lost: the log says the same again.
+    /// Appends lines. If the disk is full they are lost, but the log has the same information.
     mutating func append(_ lines: [UInt8]) {
         if descriptor < 0 { open() }
         if size > 0, size + lines.count > limit { makeRoom() }
@@ -30,7 +31,7 @@ struct TimelineFile {
 
     private mutating func makeRoom() {
         close(descriptor)
-        rename(path, path + ".old")
+        try? File.rename(path, to: path + ".old")
         open()
     }
 

@@ -5,35 +5,38 @@ internal import ClusterTypes
 internal import EventLoop
 internal import ResourceManager
 internal import Synchronization
+internal import SystemAccess
 
-/// Runs the agents of a node, and keeps their secrets, on a thread of its own.
+/// Runs a node's agents and manages their secrets, on its own thread.
 ///
-/// The thread runs the fence agents, so it never accesses a disk: programs are started, and secrets read and written, on others.
+/// The thread runs fence agents, so it never accesses a disk. Other threads start the programs and read and write the
+/// secrets.
 final class AgentDriver {
-    /// What reaches the driver from other threads.
+    /// Messages from other threads.
     enum Message: Sendable {
-        /// Answered exactly once, unless the node ends first.
+        /// Runs an agent. The outcome is reported exactly once, unless the daemon exits first.
         case run(AgentRun, AgentInvocation)
-        /// Ends a run before its time; its outcome still comes.
+        /// Terminates a run early. Its outcome is still reported.
         case terminate(AgentRun)
-        /// The request, if there is one, is answered when the secret is on disk or cannot be.
+        /// Stores a secret. The request, if any, is answered once the secret is on disk or writing has failed.
         case storeSecret(Secret, isCopy: Bool, RequestID?)
-        /// Answered when there are any.
+        /// Reads all stored secrets. There is no reply if there are none.
         case readSecrets
-        /// Somebody wants to know whether this thread answers.
+        /// A liveness check. The driver calls the function.
         case called(@Sendable () -> Void)
-        /// Kills the agents that still run; what they started stays as it is.
+        /// Kills all running agents, but not the services that they started.
         case killAll
     }
 
-    /// What the driver tells other threads.
+    /// Callbacks to other threads.
     struct Outlets: Sendable {
         var finished: @Sendable (AgentRun, AgentOutcome) -> Void
         var secretsRead: @Sendable ([Secret]) -> Void
         var respond: @Sendable (RequestID, ClientResponse) -> Void
     }
 
-    /// Says that the node ends. A message would wait behind the runs that it is to prevent: a fenced node must not begin them.
+    /// A flag that marks the daemon as shutting down. A message would queue behind the runs that it must prevent, and a
+    /// fenced node must not start those.
     final class Ending: Sendable {
         private let flag = Atomic(false)
 
@@ -41,10 +44,10 @@ final class AgentDriver {
         func begin() { flag.store(true, ordering: .relaxed) }
     }
 
-    /// The values of the secrets that a run was given, as found on the thread that starts it.
+    /// The secret values passed to a run, recorded by the thread that starts it.
     private final class RevealedValues: Sendable { let all = Mutex<[String]>([]) }
 
-    /// How long after a failed write of a secret it is tried again.
+    /// The delay before retrying a failed write of a secret.
     private static let retryInterval = Duration.seconds(5)
 
     let ending = Ending()
@@ -57,7 +60,7 @@ final class AgentDriver {
         finish($0, $1)
     }
     private var revealed: [AgentRun: RevealedValues] = [:]
-    /// Secrets that are in effect but could not be written, by their descriptions.
+    /// Secrets that are in effect but could not be written, keyed by their descriptions.
     private var unwritten: [String: Secret] = [:]
 
     init(secrets: SecretFolder, loop: EventLoop, log: Log, outlets: Outlets) throws(SystemCallFailure) {
@@ -96,7 +99,7 @@ final class AgentDriver {
                     return value
                 }
                 if let missing { return .secretMissing(missing) }
-                // Without these, shell agents log to standard error, where secrets are taken out, and not past it.
+                // Without these variables, shell agents log to standard error, where secrets are masked.
                 invocation.environment.removeAll { ["HA_LOGFILE", "HA_LOGFACILITY"].contains($0.name) }
             }
             return ending.hasBegun ? .refused("the daemon is shutting down") : nil
@@ -115,11 +118,11 @@ final class AgentDriver {
     private func write(_ secret: Secret, for request: RequestID?, isRetry: Bool = false) {
         let failed = loop.makeMailbox { [weak self] (secret: Secret) in self?.retryLater(secret) }
         secretsDisk.submit { [secrets, outlets, log] in
-            do throws(StoreFailure) {
+            do throws(SystemCallFailure) {
                 try secrets.flush(secret.parameter, ofResource: secret.resource)
                 if let request { outlets.respond(request, .done) }
             } catch {
-                let text = "\(secret) is in effect, but could not be written to disk; this is retried: \(error)"
+                let text = "\(secret) is in effect, but could not be written to disk (will retry): \(error)"
                 if !isRetry { log.error(text) }
                 if let request { outlets.respond(request, .refused(ClientFailure(.failed, text))) }
                 failed.post(secret)

@@ -1,21 +1,22 @@
 internal import CIB
 internal import ClusterStore
 internal import EventLoop
+internal import SystemAccess
 
-/// What the disk thread is to write, under the number by which the resource manager wants to hear of it.
+/// A request to the CIB disk thread. The result is reported to the resource manager under `id`.
 struct DocumentToStore: Sendable {
     var id: CIBStoreID
     /// `nil` when only the lineage has changed.
     var document: CIBDocument?
     var lineage: CIBLineage
 
-    /// Has the station write what it receives, and tell the resource manager the outcome.
+    /// Makes `station` store each request that it receives and report the result to the resource manager.
     static func serve(
         _ station: Station<DocumentToStore>, in store: DocumentStore, answering manager: Mailbox<ManagerDriver.Message>
     ) {
         var store = store
         station.settle { request in
-            do throws(StoreFailure) {
+            do throws(SystemCallFailure) {
                 if let document = request.document { try store.store(document) }
                 try store.store(request.lineage)
                 manager.post(.stored(request.id))

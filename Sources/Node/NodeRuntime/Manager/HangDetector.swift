@@ -1,14 +1,15 @@
 internal import ClusterTypes
 internal import EventLoop
 
-/// Notices on the main thread that the resource manager's thread has stopped responding.
+/// Detects, on the main thread, that the resource manager's thread has stopped responding.
 ///
-/// The other nodes exclude such a node, but its messaging would go on voting and pinging the watchdog. So the daemon has to exit, also
-/// where systemd does not supervise it. Probes are counted rather than time, so that a pause of the whole process is not a hang.
+/// The other nodes exclude such a node, but its messaging layer would keep voting and pinging the watchdog. The daemon
+/// therefore has to exit, even if systemd does not supervise it. The detector counts probes instead of time, so that a
+/// pause of the whole process does not look like a hang.
 final class HangDetector {
-    /// Probes in `member_timeout`.
+    /// The number of probes per `member_timeout`.
     private static let probesPerTimeout = 10
-    /// Half as many again, so that the other nodes decide first and can say why.
+    /// One and a half times `member_timeout`, so that the other nodes decide first and can report the reason.
     private static let probeLimit = 15
 
     private let loop: EventLoop
@@ -21,8 +22,8 @@ final class HangDetector {
     var hasHung: Bool { unanswered > Self.probeLimit }
 
     /// - Parameters:
-    ///   - probe: has the watched thread call its argument.
-    ///   - hung: called once, with how long the thread has not responded.
+    ///   - probe: makes the watched thread call its argument.
+    ///   - hung: called once, with the time for which the thread has not responded.
     init(
         loop: EventLoop, timeout: Duration, probe: @escaping (@escaping @Sendable () -> Void) -> Void,
         hung: @escaping (Duration) -> Void

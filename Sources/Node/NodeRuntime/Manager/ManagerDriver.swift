@@ -10,11 +10,11 @@ internal import RemoteExecution
 internal import ResourceManager
 internal import XMLTree
 
-/// Drives the resource manager of a node on its own thread: interprets its effects, in order; contains no decision.
+/// Runs a node's resource manager on its own thread and performs its effects in order. It makes no decisions itself.
 final class ManagerDriver {
-    /// What reaches the driver from other threads.
+    /// Messages from other threads.
     enum Message: Sendable {
-        /// Begins with the stored CIB, `nil` on a new node.
+        /// Starts with the stored CIB, which is `nil` on a new node.
         case start(CIBDocument?, CIBLineage)
         case messaging(MessagingEvent)
         case stored(CIBStoreID)
@@ -23,26 +23,26 @@ final class ManagerDriver {
         case secretsRead([Secret])
         case remoteLine(RemoteLineEvent)
         case client(RequestID, ClientRequest, by: ClientIdentity)
-        /// What a program on a remote node is to be told.
+        /// A message for a client on a remote node.
         case remoteProgramTold(XMLElement, of: String)
-        /// What the messaging says of its new ring, for the timeline.
+        /// The messaging layer's description of a new ring, for the timeline.
         case ringFormed(String, interruption: Duration)
-        /// corosync.conf was read again.
+        /// corosync.conf was reloaded.
         case configured([NamedNode], watchdog: WatchdogLimits?)
-        /// Somebody wants to know whether this thread and that of the agents answer.
+        /// A liveness check for both this thread and the agent thread.
         case called(@Sendable () -> Void)
-        /// The same for this thread alone.
+        /// A liveness check for this thread only.
         case probed(@Sendable () -> Void)
-        /// This node's files were changed, or cannot be for that reason.
+        /// The result of changing this node's configuration files. `refusal` is the reason if that failed.
         case filesChanged(ClusterFileOrder, refusal: String?)
         case shutDown
-        /// Ends at once, without cleaning up.
+        /// Stops immediately, without stopping resources.
         case stop
     }
 
-    /// What the driver asks of other threads.
+    /// Requests to other threads.
     struct Outlets: Sendable {
-        /// What was asked for together, in order.
+        /// Sends a batch of requests in order.
         var send: @Sendable ([MessagingRequest]) -> Void
         /// Answered by `.stored` or `.storeFailed`.
         var store: @Sendable (CIBStoreID, CIBDocument?, CIBLineage) -> Void
@@ -52,11 +52,11 @@ final class ManagerDriver {
         var remoteLine: @Sendable (RemoteLineRequest) -> Void
         var respond: @Sendable (RequestID, ClientResponse) -> Void
         var publish: @Sendable (ClusterEvent) -> Void
-        /// What programs on remote nodes say; answered by `.remoteProgramTold`.
+        /// Passes on messages from clients on remote nodes. Answered by `.remoteProgramTold`.
         var remoteProgram: @Sendable (PacemakerPrograms.Message) -> Void
         /// Answered by `.filesChanged`.
         var changeFiles: @Sendable (ClusterFileOrder) -> Void
-        /// The manager wants the daemon to end.
+        /// Asks the daemon to exit.
         var exit: @Sendable (ExitReason) -> Void
     }
 
@@ -69,21 +69,23 @@ final class ManagerDriver {
     private lazy var scheduler = SchedulerWorker(worker, loop: loop, log: log) { [unowned self] id, outcome in
         process(.scheduleComputed(id, outcome))
     }
-    /// The programs that are being told of events.
+    /// The alert agents that are running.
     private var alerts: Set<AgentRun> = []
     private var timers: [ResourceManagerNode.Timer: TimerID] = [:]
-    /// What waits to be sent, at least until the end of this round of the loop: so the results of many operations travel in one packet.
+    /// Requests that are held at least until the end of this loop iteration, so that many operation results share one
+    /// packet.
     private var unsent: [MessagingRequest] = []
     private var pace = SendingPace()
-    /// When it is to leave.
+    /// When `unsent` is due to be sent.
     private var turn = Instant.origin
-    /// Events of this round that nobody was told yet: to wake other threads for each costs more than the event.
+    /// Events from this loop iteration that are not published yet. Waking other threads for each one would cost more
+    /// than the event itself.
     private var news: [ClusterEvent] = []
     private var unprivileged = RequestQueue<ResourceManagerNode.Event>()
     private var hasEnded = false
-    /// Why the manager has ended, while programs that are told of events still run.
+    /// The manager's exit reason, held back while alert agents are still running.
     private var unsaidExit: ExitReason?
-    /// The quarter of an hour for which the manager knows the zone.
+    /// The 15-minute period for which the manager's UTC offset was last looked up.
     private var quarter: Int64?
 
     init(_ settings: ManagerSettings, worker: SchedulerWorker.Settings, loop: EventLoop, log: Log, outlets: Outlets) {
@@ -174,7 +176,7 @@ final class ManagerDriver {
         var effects: [ResourceManagerNode.Effect] = []
         manager.receive(event, at: .now(), wallTime: wallTime, into: &effects)
         for effect in effects where !hasEnded { perform(effect) }
-        // A round with many results takes long, above all on a busy machine.
+        // A loop iteration with many results can take a long time, especially under load.
         if !unsent.isEmpty, .now() >= turn + SendingPace.pause { sendAll() }
     }
 
@@ -196,14 +198,14 @@ final class ManagerDriver {
             outlets.agents.post(.storeSecret(secret, isCopy: isCopy, request))
         case .readSecrets: outlets.agents.post(.readSecrets)
         case .respond(let id, let response):
-            // Who hears that something is done has heard of it.
+            // A client must see the events for a request before it sees the response.
             publishNews()
             outlets.respond(id, response)
         case .changeFiles(let order): outlets.changeFiles(order)
         case .publish(let event):
-            log.information("event \(event.rendered)")
+            log.info("event \(event.rendered)")
             publish(event)
-        case .report(let level, let text): log.write(LogLevel(level), text)
+        case .report(let level, let text): log.write(level, text)
         case .exit(let reason):
             hasEnded = true
             unsaidExit = reason
@@ -238,7 +240,7 @@ final class ManagerDriver {
         news = []
     }
 
-    /// After a clean shutdown programs may finish what they say of it; none takes longer than its timeout.
+    /// Reports the exit. After a clean shutdown it first waits for running alert agents, each of which has a timeout.
     private func exitOnceSilent() {
         guard let reason = unsaidExit else { return }
         if reason == .shutDown && !alerts.isEmpty { return }
@@ -263,19 +265,8 @@ final class ManagerDriver {
     }
 }
 
-extension LogLevel {
-    init(_ level: ReportLevel) {
-        switch level {
-        case .debug: self = .debugging
-        case .info: self = .information
-        case .warning: self = .warning
-        case .error: self = .error
-        }
-    }
-}
-
 extension ClusterEvent {
-    /// The event on one line: its name, then its values.
+    /// The event as one line: its name followed by its fields.
     var rendered: String {
         fields.reduce(into: name) { line, field in
             let value =

@@ -3,8 +3,9 @@ internal import CorosyncIPC
 internal import EventLoop
 internal import PacemakerIPC
 internal import ResourceManager
+internal import SystemAccess
 
-/// The thread that serves programs written for Pacemaker, on this machine and on remote nodes.
+/// The thread that serves Pacemaker clients, both local and on remote nodes.
 struct PacemakerThread {
     let thread: EventLoopThread
     let mailbox: Mailbox<PacemakerPrograms.Message>

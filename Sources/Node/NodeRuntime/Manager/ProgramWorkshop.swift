@@ -6,10 +6,10 @@ internal import Executor
 internal import PacemakerServices
 internal import ResourceManager
 
-/// Runs the agents and computes the schedules that programs want for themselves.
+/// Runs agents and the scheduler on behalf of Pacemaker clients.
 ///
-/// Confined to the programs' thread, with a scheduler's process of its own that exists once somebody has asked: the cluster never waits
-/// for any of it.
+/// Confined to the Pacemaker client thread. It starts its own scheduler process on first use, so the cluster never
+/// waits for this work.
 final class ProgramWorkshop {
     private let loop: EventLoop
     private let log: Log
@@ -19,11 +19,11 @@ final class ProgramWorkshop {
         answer(.agentFinished($0, $1))
     }
     private lazy var scheduler = SchedulerWorker(.init(inputFolder: nil), loop: loop, log: log) { [unowned self] in
-        if case .failed(let reason) = $1 { log.warning("no schedule for the document of a program: \(reason)") }
+        if case .failed(let reason) = $1 { log.warning("the scheduler failed on a CIB from a client: \(reason)") }
         answer(.scheduleComputed($1))
     }
 
-    /// - Parameter answer: called on the loop, also from within `perform`.
+    /// - Parameter answer: called on the loop, possibly from within `perform`.
     init(loop: EventLoop, log: Log, answer: @escaping (ProgramWork.Outcome) -> Void) {
         self.loop = loop
         self.log = log
@@ -33,7 +33,7 @@ final class ProgramWorkshop {
     func perform(_ work: ProgramWork) {
         switch work {
         case .run(let run, var invocation):
-            // Secrets belong to the cluster's resources.
+            // Secrets are only for the cluster's own resources.
             if invocation.secretsOwner != nil, let missing = invocation.reveal({ _ in nil }) {
                 return answer(.agentFinished(run, AgentOutcome(.notStarted(.secretMissing(missing)))))
             }
@@ -50,7 +50,7 @@ final class ProgramWorkshop {
         }
     }
 
-    /// Agents that still run are killed; what they started stays as it is.
+    /// Kills all running agents, but not the services that they started.
     func close() {
         for timer in timers.values { loop.cancel(timer) }
         timers = [:]

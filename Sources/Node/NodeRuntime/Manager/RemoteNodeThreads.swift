@@ -2,19 +2,20 @@ internal import EventLoop
 internal import Glibc
 internal import RemoteExecution
 internal import RemoteTransport
+internal import SystemAccess
 internal import TLSSessions
 
-/// The threads that talk to the daemons of remote nodes: one for all lines, one that looks names up.
+/// The threads that communicate with remote nodes: one for all connections and one for name resolution.
 struct RemoteNodeThreads {
-    /// Longer than any key that people make.
+    /// The largest key file that is accepted, in bytes.
     private static let keyLimit = 1 << 20
 
     let threads: [EventLoopThread]
     let mailbox: Mailbox<RemoteLineRequest>
 
     /// - Parameters:
-    ///   - keys: the files that may hold the key that all share; the first that exists counts.
-    ///   - manager: gets what happens on the lines.
+    ///   - keys: candidate files for the shared key. The first one that exists is used.
+    ///   - manager: receives the connection events.
     init(keys: [String], security: LineSecurity, manager: Mailbox<ManagerDriver.Message>) throws(SystemCallFailure) {
         let station = try Station<RemoteLineRequest>()
         mailbox = station.mailbox
@@ -40,6 +41,6 @@ struct RemoteNodeThreads {
 
     private static func readKey(_ files: [String]) throws(SystemCallFailure) -> [UInt8] {
         let present = files.first { access($0, F_OK) == 0 } ?? files.first ?? ""
-        return try FileAccess.read(present, limit: keyLimit)
+        return try File.read(present, limit: keyLimit)
     }
 }

@@ -1,21 +1,21 @@
 internal import ClusterTypes
 
-/// Requests of unprivileged users that wait for the resource manager's thread.
+/// Requests from unprivileged users that are waiting for the resource manager's thread.
 ///
-/// Each request has a work limit, but a flood of them would still delay recovery. So after each one the thread is kept free for as long
-/// as the request took, and users take turns.
+/// Each request has a work limit, but a flood of them would still delay recovery. After each request the thread is
+/// therefore kept free for as long as the request took, and users are served round-robin.
 struct RequestQueue<Request> {
-    /// The most requests of one user that may wait.
+    /// The maximum number of waiting requests per user.
     static var limit: Int { 256 }
 
-    /// In the order of their turns; none is empty.
+    /// The users with waiting requests, in the order in which they will be served.
     private var users: [(name: String, requests: [Request])] = []
     /// When the next request may be served.
     private(set) var nextTurn = Instant.origin
 
     var isEmpty: Bool { users.isEmpty }
 
-    /// - Returns: `false` when the user has too many waiting; the request is then not kept.
+    /// Queues a request. Returns `false`, and drops it, if the user already has too many waiting.
     mutating func add(_ request: Request, of user: String) -> Bool {
         guard let index = users.firstIndex(where: { $0.name == user }) else {
             users.append((user, [request]))
@@ -26,7 +26,7 @@ struct RequestQueue<Request> {
         return true
     }
 
-    /// The next request; `nil` when none waits, or before `nextTurn`.
+    /// Returns the next request, or `nil` if none is waiting or `nextTurn` has not been reached.
     mutating func take(at now: Instant) -> Request? {
         guard !users.isEmpty, now >= nextTurn else { return nil }
         var user = users.removeFirst()
@@ -35,6 +35,6 @@ struct RequestQueue<Request> {
         return request
     }
 
-    /// The request that was taken last has occupied the thread for this time.
+    /// Records how long the last request occupied the thread.
     mutating func served(from start: Instant, to end: Instant) { nextTurn = end + (end - start) }
 }

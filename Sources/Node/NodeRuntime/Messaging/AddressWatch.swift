@@ -1,7 +1,7 @@
 internal import EventLoop
 internal import KronosnetTransport
 
-/// Logs the links whose local address is missing, and when it appears. The transports need no help to use it then.
+/// Logs when a link's local address is missing, and again when it appears. The transports start using it by themselves.
 final class AddressWatch {
     private static let interval: Duration = .seconds(1)
 
@@ -17,10 +17,10 @@ final class AddressWatch {
 
     static func warning(link: Int, _ address: SocketAddress) -> String {
         "link \(link) is down: no interface of this node has the address \(address.host ?? address.description). "
-            + "The link will be used as soon as one has; see: ip address"
+            + "The link will come up once the address is configured. To list addresses, run: ip address"
     }
 
-    /// The links were opened, or changed.
+    /// Starts checking the addresses after the links were opened or changed.
     func watch(_ settings: TransportSettings) {
         let known = missing
         missing = settings.missingAddresses

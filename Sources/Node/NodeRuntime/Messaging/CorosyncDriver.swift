@@ -3,24 +3,24 @@ internal import ClusterTypes
 internal import CorosyncMessaging
 internal import EventLoop
 
-/// Drives the messaging of a corosync daemon on this node, on a thread of its own.
+/// Uses a local Corosync daemon as the messaging layer, on its own thread.
 final class CorosyncDriver {
     enum Message: Sendable {
         case start
         case requests([MessagingRequest])
-        /// Somebody wants to know whether this thread answers.
+        /// A liveness check. The driver calls the function.
         case called(@Sendable () -> Void)
         case stop
     }
 
     struct Outlets: Sendable {
-        /// In the agreed order.
+        /// Delivers events in the agreed order.
         var deliver: @Sendable (MessagingEvent) -> Void
-        /// Corosync cannot be reached, or is gone.
+        /// Corosync is unreachable or has exited.
         var failed: @Sendable (String) -> Void
-        /// Corosync has read its configuration again.
+        /// Corosync has reloaded its configuration.
         var reloaded: @Sendable () -> Void
-        /// Nothing follows.
+        /// The driver has stopped. No callback follows.
         var stopped: @Sendable () -> Void
     }
 

@@ -3,11 +3,12 @@ internal import CorosyncClient
 internal import EventLoop
 internal import LocalServices
 
-/// Tells when the corosync of this node has read its configuration again (`corosync-cfgtool -R`), as its map says.
+/// Watches the local Corosync's configuration map to detect a reload (`corosync-cfgtool -R`).
 ///
-/// Both daemons read one file. Without the map a reload is asked of each of them, as by SIGHUP. Calls wait for corosync's answer.
+/// Both daemons read the same file. Without the map, each would have to be reloaded separately, for example with
+/// SIGHUP. Calls block until Corosync replies.
 ///
-/// - Source: `config.reload_in_progress` of cmap_keys(8), 1 while corosync reads and 0 afterwards.
+/// - Source: `config.reload_in_progress` in cmap_keys(8), which is 1 during a reload and 0 afterwards.
 final class CorosyncReloads {
     private static let key = "config.reload_in_progress"
     private static let retryInterval: Duration = .milliseconds(500)
@@ -19,14 +20,14 @@ final class CorosyncReloads {
     private var retryTimer: TimerID?
     private var hasComplained = false
 
-    /// - Parameter reloaded: corosync is done with a reload, whatever came of it.
+    /// - Parameter reloaded: called when Corosync has finished a reload, whether or not it succeeded.
     init(loop: EventLoop, log: Log, reloaded: @escaping () -> Void) {
         self.loop = loop
         self.log = log
         self.reloaded = reloaded
     }
 
-    /// Connects, again and again: corosync may be starting as well.
+    /// Connects, and keeps retrying, because Corosync may still be starting.
     func start() {
         retryTimer = nil
         do {
@@ -35,7 +36,7 @@ final class CorosyncReloads {
             try loop.watch(map.descriptor, for: .readable) { [unowned self] _ in take() }
             self.map = map
         } catch {
-            if !hasComplained { log.debugging("corosync's map cannot be followed yet: \(error)") }
+            if !hasComplained { log.debug("cannot track Corosync's configuration map yet (will retry): \(error)") }
             hasComplained = true
             retryTimer = loop.schedule(after: Self.retryInterval) { [unowned self] in start() }
         }
@@ -54,7 +55,7 @@ final class CorosyncReloads {
                 if change.key == Self.key, change.new?.integer == 0 { reloaded() }
             }
         } catch {
-            // Corosync is gone, which the messaging finds too and says.
+            // Corosync has exited. The messaging layer detects and reports that too.
             stop()
         }
     }

@@ -4,25 +4,26 @@ internal import EventLoop
 internal import Glibc
 internal import LocalIPC
 internal import LocalServices
+internal import SystemAccess
 
-/// The programs on this machine that use the messaging as they would use corosync: their connections, on the messaging thread.
+/// The connections of local Corosync clients. Confined to the messaging thread.
 final class LocalPrograms {
     private let log: Log
     private let inbox: (MessagingDaemon.Event) -> Void
     private let requestsPaused: () -> Void
     private var host: ServiceHost?
     private var buffers = SharedBufferFiles()
-    /// Which other daemon serves the programs of this machine, in words; `nil` when none does.
+    /// A description of another daemon that already serves Corosync clients on this host, or `nil` if there is none.
     private(set) var rival: String?
 
-    /// Opens the sockets; what another daemon offers in this network namespace is reported and left to it.
+    /// Opens the sockets. A socket that another daemon holds in this network namespace is reported and skipped.
     ///
     /// - Parameters:
-    ///   - places: where programs look for the sockets.
-    ///   - clusterUser: `hacluster`, for whom connections are kept free.
-    ///   - access: whether a user or group other than root may connect.
-    ///   - inbox: takes what the programs do, in order.
-    ///   - requestsPaused: the requests that came together have all been given.
+    ///   - places: where clients look for the sockets.
+    ///   - clusterUser: the ID of `hacluster`, for which connections are reserved.
+    ///   - access: returns whether a user or group other than root may connect.
+    ///   - inbox: receives client events in order.
+    ///   - requestsPaused: called after the last request of a batch.
     init(
         at places: [ServicePlace], clusterUser: UInt32?, loop: EventLoop, log: Log,
         access: @escaping (_ user: UInt32, _ group: UInt32) -> Bool,
@@ -42,10 +43,10 @@ final class LocalPrograms {
             case (.machine, EADDRINUSE):
                 rival = rival ?? error.operation
                 log.warning(
-                    "programs of corosync cannot use \(service.name) of this node: another daemon, such as corosync, "
-                        + "offers it on this machine (\(error.operation))")
-            case (.machine, _): log.error("programs of corosync cannot use \(service.name): \(error)")
-            case (.folder, _): log.warning("tools of corosync cannot use \(service.name) of this node: \(error)")
+                    "cannot offer the \(service.name) service to Corosync clients: another daemon, such as corosync, "
+                        + "already provides it on this host (\(error.operation))")
+            case (.machine, _): log.error("cannot offer the \(service.name) service to Corosync clients: \(error)")
+            case (.folder, _): log.warning("cannot offer the \(service.name) service to Corosync tools: \(error)")
             }
         }
     }
@@ -63,7 +64,7 @@ final class LocalPrograms {
         }
     }
 
-    /// Performs an effect that is about a program's connection.
+    /// Performs an effect on a client connection.
     func perform(_ effect: ServiceEffect) {
         guard let host else { return }
         switch effect {
@@ -90,10 +91,10 @@ final class LocalPrograms {
         }
     }
 
-    /// Takes what the programs that are busy sending have asked for until now.
+    /// Collects the pending requests of clients that are actively sending.
     func takeRequests() { host?.takeRequests() }
 
-    /// Announces to the programs what was sent to them.
+    /// Wakes the clients that have new messages.
     func flush() { host?.flush() }
 
     func close() { host?.close() }

@@ -7,7 +7,7 @@ internal import LocalServices
 internal import Messaging
 internal import Totem
 
-// What services ask of the daemon, and a configuration that was read again.
+// Handles requests from the local services to the daemon.
 extension MessagingDriver {
     func perform(_ request: DaemonRequest) {
         switch request {
@@ -24,7 +24,7 @@ extension MessagingDriver {
         }
     }
 
-    /// A node on whose reset the others count takes no part without it.
+    /// Exits if the watchdog cannot be armed as configured, because the other nodes rely on it to reset this node.
     func requireWatchdog(_ outcome: WatchdogOutcome) {
         switch outcome {
         case .failed(let reason): outlets.asked(.end(reason: "watchdog_fencing needs a watchdog: \(reason)"))
@@ -33,17 +33,18 @@ extension MessagingDriver {
             outlets.asked(
                 .end(
                     reason:
-                        "watchdog_fencing: the device has a timeout of \(timeout.timeText), \(watchdogTimeout.timeText) is configured"
+                        "watchdog_fencing requires a watchdog timeout of at most \(watchdogTimeout.timeText), "
+                        + "but the device uses \(timeout.timeText)"
                 ))
         case .armed, .disarmed: break
         }
     }
 
-    /// Links, transport and programs as they are now.
+    /// Returns the current state and statistics of the links.
     func observe() -> TransportObservation {
         var observed = transport?.observeLinks() ?? []
         if transport is DatagramTransport {
-            // Who is in the ring can be reached.
+            // Every member of the ring counts as reachable.
             let members = daemon.node.configuration?.members ?? []
             for index in observed.indices { observed[index].isConnected = members.contains(observed[index].node) }
         }
@@ -73,7 +74,8 @@ extension MessagingDriver {
             })
     }
 
-    /// Corosync shows a node's way to itself as a link of its own. A node alone has no other from which to learn its addresses.
+    /// Describes the local node. Corosync shows a node's connection to itself as a link. A single-node cluster has no
+    /// peer links to take its addresses from.
     private func ownNode(_ links: [LinkObservation]) -> TransportObservation.Node {
         let numbers = settings.node(localNode)?.addresses.map(\.link) ?? []
         let own = numbers.compactMap { number -> TransportObservation.Link? in
@@ -87,7 +89,7 @@ extension MessagingDriver {
     }
 }
 
-// A configuration that was read again.
+// Applies a reloaded configuration.
 extension MessagingDriver {
     func take(_ reading: Result<Reloaded, DaemonFailure>, _ requester: UInt64) {
         let reloaded: Reloaded
@@ -98,8 +100,8 @@ extension MessagingDriver {
         let hasOtherKeys = transport?.protection != reloaded.transport.protection
         if hasOtherKeys, keys != .settled {
             let complaint =
-                "the configuration stays as it was: there are other keys again before all nodes use the last ones; "
-                + "copy those to all nodes, or read it again later"
+                "reload rejected: the key changed again before all nodes switched to the previous new key. "
+                + "Copy that key to all nodes and reload, or reload again later"
             log.error(complaint)
             process(.reloaded(nil, requester: requester, complaint: complaint))
         } else {
@@ -107,14 +109,14 @@ extension MessagingDriver {
             let (rest, complaint) = adopt(reloaded)
             process(.reloaded(rest, requester: requester, complaint: complaint))
         }
-        // Said after every reading, since others begin to count anew with it.
+        // Announced after every reload, because a reload makes the other nodes restart their count.
         if keys == .known { process(.administered(.changeKeys(phase: 1))) }
     }
 
-    /// Takes over what concerns the links, and hands on what concerns the ring, and the first thing that could not be done.
+    /// Applies the link settings. Returns the ring settings for the daemon, and the first change that failed.
     func adopt(_ changed: Reloaded) -> (rest: MessagingDaemon.Reloaded, complaint: String?) {
         let complaints = reconfigureTransport(changed.transport).map {
-            "the new configuration does not hold everywhere: \($0)"
+            "part of the new configuration could not be applied: \($0)"
         }
         for complaint in complaints { log.error(complaint) }
         addressWatch.watch(changed.transport)
@@ -130,7 +132,7 @@ extension MessagingDriver {
         return (rest, complaints.first)
     }
 
-    /// What only the other kind of transport does needs links that are set up anew.
+    /// Reconfigures the transport, or replaces it if the new settings need the other implementation.
     private func reconfigureTransport(_ changed: TransportSettings) -> [TransportFailure] {
         guard let transport else { return [] }
         if (transport is KronosnetTransport) == changed.isForKronosnetTransport {
@@ -141,20 +143,20 @@ extension MessagingDriver {
         return []
     }
 
-    /// All nodes know the new keys (phase 1), or use them (phase 2).
+    /// Advances a key change. In phase 1 all nodes know the new keys, and in phase 2 all nodes use them.
     private func changeKeys(phase: UInt32) {
         do {
             try transport?.changeKeys(phase: phase)
             switch (phase, keys) {
             case (1, .known):
-                log.notice("packets are sent with the new keys now")
+                log.notice("key change: sending packets with the new keys")
                 keys = .used
             case (2, .used):
-                log.notice("the old keys are forgotten")
+                log.notice("key change complete: the old keys are forgotten")
                 keys = .settled
             default: break
             }
-        } catch { log.error("the keys could not be changed: \(error)") }
+        } catch { log.error("key change failed: \(error)") }
         if phase == 1 { process(.administered(.changeKeys(phase: 2))) }
     }
 }

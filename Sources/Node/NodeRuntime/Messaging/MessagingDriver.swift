@@ -9,61 +9,63 @@ internal import LocalServices
 internal import Messaging
 internal import Totem
 
-/// Drives the messaging of a node on its own thread: packets, timers and the stored ring sequence; contains no protocol.
+/// Runs a node's messaging layer on its own thread: packets, timers and the stored ring sequence number. It contains no
+/// protocol logic.
 ///
-/// Nothing here waits: the disk and the log have threads of their own, and the resource manager only gets and leaves
-/// messages in mailboxes.
+/// Nothing here blocks. The disk and the log have their own threads, and the resource manager is reached only through
+/// mailboxes.
 final class MessagingDriver {
-    /// What reaches the driver from other threads.
+    /// Messages from other threads.
     enum Message: Sendable {
         /// Opens the links and starts the protocol.
         case start(TransportSettings)
-        /// Of the resource manager, made together.
+        /// A batch of requests from the resource manager.
         case requests([MessagingRequest])
         case quorumChange(QuorumChange)
         case quorumRulesChanged(QuorumRules)
         case ringSequenceStored(UInt64)
-        /// All nodes read their configuration again, or do what else an administrator wants.
+        /// A cluster-wide administrative request, such as a reload.
         case administer(AdministrationMessage)
-        /// The configuration was read again, or why it was not usable. `requester` is who waits, 0 for nobody.
+        /// The result of a reload. `requester` identifies the waiting client, or is 0 if there is none.
         case reloaded(Result<Reloaded, DaemonFailure>, requester: UInt64)
-        /// Settings that programs have changed hold; `nil` when they are not possible.
+        /// The settings after a client's run-time change, or `nil` if the change was rejected.
         case tuned(Reloaded?)
-        /// What came of a request to the watchdog.
+        /// The result of a watchdog request.
         case watchdog(WatchdogOutcome)
-        /// Somebody wants to know whether this thread answers.
+        /// A liveness check. The driver calls the function.
         case called(@Sendable () -> Void)
-        /// `keepsWatchdog`: services may still run, so the machine must be reset.
+        /// Stops messaging. `keepsWatchdog` leaves the watchdog armed, because resources may still be running and the
+        /// node must be reset.
         case stop(keepsWatchdog: Bool)
     }
 
-    /// A configuration that was read while the node runs.
+    /// A configuration that was loaded at run time.
     struct Reloaded: Sendable {
         var cluster: ClusterSettings
         var transport: TransportSettings
         var map: ConfigurationMap
-        /// The keys of the map that only a restart changes.
+        /// The configuration map keys that keep their values until a restart.
         var keptKeys: Set<String>
     }
 
-    /// What the driver tells other threads.
+    /// Callbacks to other threads.
     struct Outlets: Sendable {
-        /// In the agreed order.
+        /// Delivers events in the agreed order.
         var deliver: @Sendable (MessagingEvent) -> Void
-        /// A new ring, in words, with the reasons of those who left.
-        /// Who is in it now, and for how long there was none that worked.
+        /// Reports a new ring: a description of its members and of why others left, and how long there was no working
+        /// ring.
         var ringFormed: @Sendable (String, Duration) -> Void
         /// Answered by `.ringSequenceStored`.
         var storeRingSequence: @Sendable (UInt64) -> Void
-        /// To be known at the next start.
+        /// Stores the expected votes for the next start.
         var storeExpectedVotes: @Sendable (UInt32) -> Void
         /// The links cannot be opened.
         var failed: @Sendable (TransportFailure) -> Void
-        /// What programs and other nodes want of the daemon as a whole; a reload is answered by `.reloaded`.
+        /// Passes on a request to the daemon from a client or another node. A reload is answered by `.reloaded`.
         var asked: @Sendable (NodeRequest) -> Void
-        /// A watchdog is pinged on a thread of its own, since some take seconds for it; `nil` where there is none.
+        /// Sends a request to the watchdog thread, or is `nil` without a watchdog. Some devices take seconds to ping.
         var watchdog: (@Sendable (WatchdogRequest) -> Void)?
-        /// The links are closed; nothing follows.
+        /// The links are closed. No callback follows.
         var stopped: @Sendable () -> Void
     }
 
@@ -72,9 +74,9 @@ final class MessagingDriver {
     let outlets: Outlets
     var settings: ClusterSettings
     let localNode: NodeID
-    /// How far this node is with keys that have changed.
+    /// This node's progress through a key change.
     var keys = KeyState.settled
-    /// By link: 4 or 16 bytes.
+    /// The local address of each link, as 4 or 16 bytes.
     var ownAddresses: [Int: [UInt8]] = [:]
     let addressWatch: AddressWatch
     private let roles: Roles
@@ -84,7 +86,7 @@ final class MessagingDriver {
     private var timers: [MessagingNode.Timer: TimerID] = [:]
     private var serviceTimers: [ServiceTimer: TimerID] = [:]
     private var effects: [MessagingDaemon.Effect] = []
-    /// Events that came while effects were performed.
+    /// Events that arrived while effects were being performed.
     private var further: [MessagingDaemon.Event] = []
     private var isPerforming = false
     let watchdogTimeout: Duration
@@ -93,20 +95,20 @@ final class MessagingDriver {
 
     enum KeyState {
         case settled
-        /// New keys are known for receiving.
+        /// The new keys are accepted for receiving.
         case known
-        /// They are used for sending, and the old ones are still known.
+        /// The new keys are used for sending, and the old ones are still accepted.
         case used
     }
 
-    /// Who uses the messaging of this node.
+    /// The clients of this node's messaging layer.
     struct Roles {
-        /// The process ID of the daemon, under which the resource manager is in process groups.
+        /// The daemon's process ID, which identifies the resource manager in process groups.
         var processID: UInt32
         var hasResourceManager: Bool
-        /// Where programs written for corosync may connect.
+        /// Where Corosync clients may connect.
         var servicePlaces: [ServicePlace]
-        /// Looked up by the thread that makes this, since the account database may be slow.
+        /// Looked up by the creating thread, because the account database may be slow.
         let clusterUser = Account.clusterUser
     }
 
@@ -159,21 +161,24 @@ final class MessagingDriver {
         do throws(TransportFailure) {
             transport = try openTransport(settings)
             addressWatch.watch(settings)
-            // Not before: the transport first gives back memory that it does not need.
-            if !Scheduling.lockMemory() { log.information("memory is not locked: the system does not permit it") }
+            // Memory is locked only now, after the transport has released what it does not need.
+            if !Scheduling.lockMemory() { log.info("cannot lock the daemon's memory: mlockall is not permitted") }
             if roles.hasResourceManager { process(.clientConnected(processID: roles.processID)) }
             if !roles.servicePlaces.isEmpty { admitPrograms() }
-            // The machine's own node, and no other that lives in a folder of it: two clusters would manage the same services.
+            // Two clusters on one host would manage the same services. This does not apply to a node started with
+            // `--root`.
             if roles.servicePlaces == [.machine], let rival = programs?.rival {
                 throw TransportFailure(
-                    "corosync runs on this machine already (\(rival)); end it with: systemctl disable --now pacemaker corosync"
+                    "corosync is already running on this host (\(rival)). "
+                        + "To stop it, run: systemctl disable --now pacemaker corosync"
                 )
             }
             process(.started)
         } catch { outlets.failed(error) }
     }
 
-    /// Plain datagrams where the file wants them; else our own kronosnet, or libknet for what ours does not do.
+    /// Opens plain UDP if it is configured. Otherwise opens the built-in kronosnet, or libknet for features that it
+    /// lacks.
     func openTransport(_ settings: TransportSettings) throws(TransportFailure) -> any PacketTransport {
         if settings.datagrams != nil {
             return try DatagramTransport(settings, loop: loop) { [unowned self] in take($0) }
@@ -187,7 +192,8 @@ final class MessagingDriver {
     private func take(_ event: TransportEvent) {
         switch event {
         case .packetReceived(let packet):
-            // What programs have asked for until now goes with this token, in one frame, instead of with the next ones in many.
+            // Collect pending client requests now, so that they go out with this token in one frame instead of many
+            // later ones.
             if PackedRing.isToken(packet) { programs?.takeRequests() }
             process(.packetReceived(packet, from: nil))
         case .packetsPaused: programs?.flush()
@@ -196,23 +202,20 @@ final class MessagingDriver {
             if isReachable {
                 log.notice("node \(name) is reachable")
             } else {
-                log.warning("node \(name) is unreachable: nothing is heard from it")
+                log.warning("node \(name) is unreachable: no packets are arriving on any link")
             }
             process(.reachabilityChanged(node, isReachable: isReachable))
         case .linkChanged: process(.linkChanged)
         case .daemonMissing(let node): process(.daemonMissing(node))
         case .packetsUnreadable(let node): outlets.deliver(.packetsUnreadable(from: node))
-        case .mtuChanged(let bytes): log.debugging("packets up to \(bytes) bytes travel unfragmented")
-        case .reported(.error, let text): log.error(text)
-        case .reported(.warning, let text): log.warning(text)
-        case .reported(.information, let text): log.information(text)
-        case .reported(.debugging, let text): log.debugging(text)
+        case .mtuChanged(let bytes): log.debug("packets of up to \(bytes) bytes are sent without fragmentation")
+        case .reported(let level, let text): log.write(level, text)
         }
     }
 
     func process(_ event: MessagingNode.Event) { process(.messaging(event)) }
 
-    /// One event at a time, its effects in order; what happens while they are performed comes after them.
+    /// Processes one event and performs its effects in order. Events that arise meanwhile are processed afterwards.
     func process(_ event: MessagingDaemon.Event) {
         if isPerforming {
             further.append(event)
@@ -220,10 +223,11 @@ final class MessagingDriver {
         }
         isPerforming = true
         begin(event)
-        // Requests of programs come in batches, which are worked on as a whole.
+        // Client requests arrive in batches, which are processed together.
         if case .clientRequested = event {} else { proceed() }
         isPerforming = false
-        // To wake a program takes longer than to pass the token on: not while more is to come, of which somebody tells the end.
+        // Waking a client takes longer than forwarding the token. Packets and requests come in batches, so the flush
+        // waits for the end of the batch.
         switch event {
         case .clientRequested, .messaging(.packetReceived): return
         case .messaging, .residentRequested, .clientConnected, .clientDisconnected, .timerFired, .linkChanged,
@@ -232,9 +236,9 @@ final class MessagingDriver {
         }
     }
 
-    /// The requests that programs made together have all been given.
+    /// Finishes a batch of client requests.
     private func finishRequests() {
-        if isPerforming { return }  // What is being done ends in the same way.
+        if isPerforming { return }  // The running call will do the same when it finishes.
         isPerforming = true
         proceed()
         isPerforming = false
@@ -246,7 +250,8 @@ final class MessagingDriver {
         performAll()
     }
 
-    /// What other nodes wait for has been sent; now what the ring delivers is worked on, and what happened meanwhile.
+    /// Processes deliveries from the ring and any queued events. Everything that other nodes are waiting for has
+    /// already been sent.
     private func proceed() {
         deliver()
         while !further.isEmpty {
@@ -259,7 +264,7 @@ final class MessagingDriver {
         }
     }
 
-    /// Programs read one part while the next is worked on.
+    /// Delivers in portions, so that clients can read one while the next is being processed.
     private func deliver() {
         var isFirst = true
         while daemon.proceed(at: .now(), into: &effects) {
@@ -298,14 +303,14 @@ final class MessagingDriver {
         case .configurationOutdated(let own, let newest):
             outlets.failed(
                 TransportFailure(
-                    "the configuration of this node has config_version \(own), another node's \(newest): "
-                        + "copy the newest corosync.conf here"))
+                    "this node has config_version \(own), but another node has \(newest). "
+                        + "Copy the newest corosync.conf to this node"))
         case .report(let report):
-            log.write(report)
+            log.write(report.level, report.text)
             if let interruption = report.interruption { outlets.ringFormed(report.text, interruption) }
         case .deliverMessages, .deliverPiece, .synchronised, .votingBegan, .quorumChanged, .flowControlChanged,
             .administration, .configurationVersion:
-            break  // For the services.
+            break  // The local services handle these.
         }
     }
 
@@ -319,15 +324,15 @@ final class MessagingDriver {
             }
         case .cancel(let timer):
             if let running = serviceTimers.removeValue(forKey: timer) { loop.cancel(running) }
-        case .report(let report): log.write(report)
+        case .report(let report): log.write(report.level, report.text)
         case .daemon(let request): perform(request)
-        case .messaging: break  // Done already.
+        case .messaging: break  // Already performed.
         case .respond, .sendEvent, .sendEvents, .disconnect, .holdRequests, .shareBuffer, .unshareBuffer, .readBuffer:
             programs?.perform(effect)
         }
     }
 
-    /// Opens the sockets for programs written for corosync.
+    /// Opens the sockets for Corosync clients.
     private func admitPrograms() {
         programs = LocalPrograms(
             at: roles.servicePlaces, clusterUser: roles.clusterUser, loop: loop, log: log,
@@ -336,7 +341,7 @@ final class MessagingDriver {
             requestsPaused: { [unowned self] in finishRequests() })
     }
 
-    /// Time for the last packets to leave the transport's queue, which is emptied as fast as the network takes them.
+    /// The time allowed for the last packets to leave the transport's send queue.
     private static let farewellTime: Duration = .milliseconds(50)
 
     private func stop() {
@@ -344,7 +349,7 @@ final class MessagingDriver {
         if daemon.node.hasLeft {
             close()
         } else {
-            // The others are being told first; they may not be there any more.
+            // The other nodes are being notified first, but they may no longer be running.
             loop.schedule(after: Self.farewellTime) { [unowned self] in
                 if !daemon.node.hasLeft { process(.leaveRequested) }
                 close()
@@ -367,18 +372,6 @@ final class MessagingDriver {
             transport?.abandon()
             outlets.stopped()
             loop.stop()
-        }
-    }
-}
-
-extension Log {
-    /// Writes what the messaging says of itself.
-    func write(_ report: MessagingReport) {
-        switch report.level {
-        case .debug: debugging(report.text)
-        case .notice: notice(report.text)
-        case .warning: warning(report.text)
-        case .error: error(report.text)
         }
     }
 }

@@ -1,17 +1,17 @@
 internal import ClusterTypes
 
-/// What the rest of the daemon asks of the messaging, whoever does it.
+/// The daemon's interface to the messaging layer, whether that is built in or Corosync.
 struct MessagingHandle: Sendable {
-    /// Begin; everything that is delivered may come from now on.
+    /// Starts messaging. Events may be delivered from then on.
     var start: @Sendable () -> Void
-    /// Requests that were made together, in order.
+    /// Sends a batch of requests in order.
     var send: @Sendable ([MessagingRequest]) -> Void
-    /// The configuration was read again, for whoever has this number, or why the file is not usable.
+    /// Passes on the result of a reload, with the ID of the client that requested it.
     var reloaded: @Sendable (Result<MessagingDriver.Reloaded, DaemonFailure>, UInt64) -> Void
-    /// Settings that programs have changed hold; `nil` when they are not possible.
+    /// Passes on the settings after a client's run-time change, or `nil` if the change was rejected.
     var tuned: @Sendable (MessagingDriver.Reloaded?) -> Void
-    /// Calls back from its thread, which shows that this one does not hang.
+    /// Calls the function on the messaging thread, as a liveness check.
     var call: @Sendable (@escaping @Sendable () -> Void) -> Void
-    /// Leave; answered by `messagingStopped`.
+    /// Leaves the cluster. Answered by `messagingStopped`.
     var stop: @Sendable (_ keepsWatchdog: Bool) -> Void
 }

@@ -7,11 +7,12 @@ internal import KronosnetTransport
 internal import LocalServices
 internal import Messaging
 
-/// Starts the threads of a node's messaging layer: the built-in one with its disk and watchdog, or the client of a Corosync daemon.
+/// Starts the threads of a node's messaging layer: either the built-in one with its disk and watchdog threads, or a
+/// Corosync client.
 final class MessagingThreads {
     private let settings: NodeSettings
     private let log: Log
-    /// Those started so far, for the node to stop and join.
+    /// The threads started so far. The node stops and joins them.
     private(set) var threads: [EventLoopThread] = []
 
     init(_ settings: NodeSettings, log: Log) {
@@ -29,7 +30,7 @@ final class MessagingThreads {
         return mailbox
     }
 
-    /// The thread that pings the watchdog, if the configuration names one.
+    /// Starts the watchdog thread if a watchdog device is configured.
     private func startWatchdog(
         _ messaging: Mailbox<MessagingDriver.Message>
     ) throws -> (@Sendable (WatchdogRequest) -> Void)? {
@@ -42,7 +43,7 @@ final class MessagingThreads {
         return { mailbox.post($0) }
     }
 
-    /// Our own messaging, on its own thread.
+    /// Starts the built-in messaging layer.
     func startBuiltIn(
         _ transport: TransportSettings, _ own: Mailbox<Node.Message>,
         deliver: @escaping @Sendable (MessagingEvent) -> Void,
@@ -66,7 +67,7 @@ final class MessagingThreads {
             call: { messaging.post(.called($0)) }, stop: { messaging.post(.stop(keepsWatchdog: $0)) })
     }
 
-    /// A corosync daemon's messaging, reached from a thread of its own.
+    /// Starts a thread that uses the local Corosync daemon for messaging.
     func startOnCorosync(
         _ manager: Mailbox<ManagerDriver.Message>, _ own: Mailbox<Node.Message>
     ) throws -> MessagingHandle {
@@ -101,9 +102,9 @@ final class MessagingThreads {
         station.settle { driver.receive($0) }
         let thread = try Station.start(station, name: "messaging") {
             switch Scheduling.raiseCallingThread(system) {
-            case .realTime(let priority): log.information("messaging has real-time priority \(priority)")
-            case .preferred(let nice): log.information("messaging has nice value \(nice)")
-            case .ordinary: log.information("messaging has ordinary priority: the system permits no other")
+            case .realTime(let priority): log.info("the messaging thread runs at real-time priority \(priority)")
+            case .preferred(let nice): log.info("the messaging thread runs at nice value \(nice)")
+            case .ordinary: log.info("the messaging thread runs at normal priority: raising it is not permitted")
             }
         }
         threads.append(thread)

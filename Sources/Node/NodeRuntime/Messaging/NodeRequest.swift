@@ -1,14 +1,14 @@
 internal import ClusterConfiguration
 
-/// What programs, or an administrator on another node, want of the daemon as a whole.
+/// A request to the daemon as a whole, from a client or from an administrator on another node.
 enum NodeRequest: Sendable, Equatable {
-    /// Read the configuration again.
+    /// Reload the configuration.
     case reload(requester: UInt64)
-    /// Take over settings that programs have changed in the configuration map.
+    /// Apply settings that clients have changed in the configuration map.
     case tune(LiveChanges)
     case reopenLogs
-    /// Leave the cluster after the resources have moved away.
+    /// Stop or move all resources, then leave the cluster.
     case leave
-    /// End at once.
+    /// Exit immediately.
     case end(reason: String)
 }

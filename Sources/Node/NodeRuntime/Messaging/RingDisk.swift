@@ -1,17 +1,18 @@
 internal import EventLoop
 internal import Glibc
+internal import SystemAccess
 internal import Totem
 
-/// What the messaging of a node remembers across restarts.
+/// The messaging state that persists across restarts.
 ///
-/// - Source: Amir et al. 1995, section 4: the ring sequence is on stable storage, so that a ring's name is never used
-///   twice. votequorum(5), expected_votes_tracking.
+/// - Source: Amir et al. 1995, section 4: the ring sequence number is kept on stable storage, so that no ring ID is
+///   used twice. votequorum(5), expected_votes_tracking.
 struct RingDisk {
     struct Stored: Sendable {
         var ringSequence: UInt64 = 0
-        /// The most votes ever expected; 0 when none were.
+        /// The highest expected votes ever seen, or 0 if none is stored.
         var expectedVotes: UInt32 = 0
-        /// The previous daemon did not disarm the watchdog, and the machine has not been reset since.
+        /// Whether the previous daemon left the watchdog armed and the node has not rebooted since.
         var isWatchdogArmed = false
     }
 
@@ -26,27 +27,27 @@ struct RingDisk {
 
     /// - Parameters:
     ///   - folder: `NodeDirectory.ring`.
-    ///   - retryInterval: when a refused write is tried again.
+    ///   - retryInterval: the delay before retrying a failed write.
     init(folder: String, retryInterval: Duration = .seconds(1)) {
         self.retryInterval = retryInterval
         sequence = StoredNumber(
-            path: "\(folder)/sequence", meaning: "the number of the last ring",
-            remedy: "the node numbers its rings as a new one does")
+            path: "\(folder)/sequence", meaning: "the last ring sequence number",
+            remedy: "the node will number its rings like a new node")
         expectedVotes = StoredNumber(
-            path: "\(folder)/expected-votes", meaning: "the most votes ever expected",
-            remedy: "delete the file, and the node expects the votes of the configuration")
+            path: "\(folder)/expected-votes", meaning: "the highest expected votes",
+            remedy: "delete the file to use the expected votes from corosync.conf")
     }
 
     /// - Parameters:
-    ///   - watchdogMarker: the file that exists while the watchdog is armed; `nil` without `watchdog_fencing`.
-    ///   - warn: told of a ring number that cannot be used. The node then starts as a new one does.
+    ///   - watchdogMarker: the file that exists while the watchdog is armed, or `nil` without `watchdog_fencing`.
+    ///   - warn: called if the stored ring sequence number is unusable. The node then starts like a new node.
     func load(watchdogMarker: String? = nil, warn: (String) -> Void = { _ in }) throws(DaemonFailure) -> Stored {
         let known = (try? sequence.load()) ?? 0
         let isUsable = RingSettings.plausibleSequences.contains(known)
         if !isUsable, access(sequence.path, F_OK) == 0 {
             warn(
-                "\(sequence.path) is damaged (\(known == 0 ? "it holds no number" : "no cluster reaches ring \(known)")): "
-                    + "this node takes the ring number from the other nodes")
+                "\(sequence.path) is damaged (\(known == 0 ? "it contains no number" : "\(known) is implausibly high")): "
+                    + "this node will get the ring sequence number from the other nodes")
         }
         return Stored(
             ringSequence: isUsable ? known : .random(in: RingSettings.newNodeSequences),
@@ -54,10 +55,10 @@ struct RingDisk {
             isWatchdogArmed: watchdogMarker.map { access($0, F_OK) == 0 } ?? false)
     }
 
-    /// Stores what the station's messages ask for, and tells when a ring sequence is durable.
+    /// Makes `station` store each request that it receives. Calls `stored` once a ring sequence number is durable.
     func serve(_ station: Station<Request>, log: Log, stored: @escaping @Sendable (UInt64) -> Void) {
         let (loop, mailbox) = (station.loop, station.mailbox)
-        // What failed is tried again after what came later: the number must not go back then.
+        // A retry can run after a later request, and must not lower the stored number.
         var durable: UInt64 = 0
         station.settle { request in
             do throws(SystemCallFailure) {
@@ -73,10 +74,11 @@ struct RingDisk {
             } catch {
                 switch request {
                 case .ringSequence:
-                    log.error("the ring's number cannot be stored; who starts here joins no ring before: \(error)")
-                case .expectedVotes: log.error("the expected votes cannot be stored: \(error)")
+                    log.error(
+                        "cannot store the ring sequence number; a starting node cannot join until it can: \(error)")
+                case .expectedVotes: log.error("cannot store the expected votes: \(error)")
                 }
-                // A full disk may be cleared.
+                // The administrator may free disk space in the meantime.
                 loop.schedule(after: retryInterval) { mailbox.post(request) }
             }
         }

@@ -1,26 +1,27 @@
-internal import EventLoop
 internal import Glibc
+internal import SystemAccess
 
-/// A number that must survive restarts, in a file of its own.
+/// A number that is stored in its own file and survives restarts.
 ///
-/// The file always has the same length and is written in place: that needs no new block, so it works on a full disk too, where the
-/// node would else take part in no new ring. So few bytes lie in one sector, which a power cut leaves old or new.
+/// The file has a fixed length and is written in place. That needs no new block, so a node with a full disk can still
+/// join new rings. The bytes fit in one sector, so a power failure leaves either the old or the new value.
 struct StoredNumber {
-    /// As many digits as the largest number has, and the end of the line.
+    /// The number of digits in the largest value, plus a newline.
     private static let length = String(UInt64.max).utf8.count + 1
 
     let path: String
-    /// What the number is, for messages.
+    /// A description of the number, for error messages.
     let meaning: String
-    /// What a person should do about a damaged file.
+    /// Advice on what to do if the file is damaged.
     let remedy: String
 
-    /// The stored number; 0 on a new node, and for a file that a power loss has left empty or filled with zero bytes.
+    /// Returns the stored number. Returns 0 on a new node, and if a power failure has left the file empty or filled
+    /// with zero bytes.
     ///
-    /// - Throws: when the file holds something else than a number.
+    /// - Throws: if the file contains anything other than a number.
     func load() throws(DaemonFailure) -> UInt64 {
         let content: [UInt8]
-        do { content = try FileAccess.read(path, limit: 64) } catch {
+        do { content = try File.read(path, limit: 64) } catch {
             if error.code == ENOENT { return 0 }
             throw DaemonFailure(.system, error.description)
         }
@@ -32,10 +33,24 @@ struct StoredNumber {
         return number
     }
 
-    /// Durable on return.
+    /// Stores the number durably.
     func store(_ number: UInt64) throws(SystemCallFailure) {
         let digits = String(number)
         let content = Array((String(repeating: "0", count: Self.length - 1 - digits.utf8.count) + digits + "\n").utf8)
-        if try !FileAccess.overwrite(path, with: content) { try FileAccess.replace(path, with: content) }
+        if try !overwrite(with: content) { try File.replace(path, with: content) }
+    }
+
+    /// Durably overwrites the file in place, which needs no free disk space.
+    ///
+    /// - Returns: false, leaving the file unchanged, if it is missing or has a different length.
+    private func overwrite(with content: [UInt8]) throws(SystemCallFailure) -> Bool {
+        if access(path, F_OK) != 0, errno == ENOENT { return false }
+        let file = try File(path, flags: O_WRONLY)
+        var status = stat()
+        guard fstat(file.descriptor, &status) == 0 else { throw .latest("cannot examine \(path)") }
+        guard status.st_size == content.count else { return false }
+        try file.write(content)
+        try file.sync()
+        return true
     }
 }

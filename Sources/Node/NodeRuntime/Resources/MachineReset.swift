@@ -2,15 +2,16 @@ internal import CLinux
 internal import ClusterConfiguration
 internal import Glibc
 
-/// Resets the machine at once, its services and disks unasked: the one place in this program that can.
+/// Resets the host immediately, without stopping services. No other code in the daemon can do this.
 struct MachineReset {
-    /// Where the kernel takes orders. A node that is a directory shares its machine: it has an ordinary file there, and resets nothing.
+    /// The kernel's SysRq trigger. A node started with `--root` shares its host, so its trigger is a regular file and
+    /// resets nothing.
     let trigger: String
     let action: LockstepSettings.PanicAction
-    /// Whether the machine is the node's own, so that reboot(2) may do it: not every kernel has the trigger.
+    /// Whether the node has the host to itself and may fall back to reboot(2). Not every kernel has the SysRq trigger.
     var ownsMachine = false
 
-    /// - Returns: only when the order could not be given, with the reason.
+    /// Resets the host. Returns only on failure, with the reason.
     func perform() -> String {
         if [.syncedReboot, .syncedCrash, .syncedOff].contains(action) { sync() }
         let reason = pullTrigger()
@@ -25,7 +26,7 @@ struct MachineReset {
         defer { close(descriptor) }
         var order = action.order
         guard write(descriptor, &order, 1) == 1 else { return "\(trigger): \(String(cString: strerror(errno)))" }
-        return "\(trigger) has had no effect"
+        return "writing to \(trigger) had no effect"
     }
 }
 

@@ -1,13 +1,14 @@
 internal import ClusterConfiguration
 internal import EventLoop
+internal import SystemAccess
 
-/// What the kernel says of this machine's load and memory. Its files take microseconds to read and never wait for anything.
+/// Reads the host's load and memory use from /proc. These reads take microseconds and never block.
 ///
 /// - Source: proc(5).
 package enum SystemReading {
     private static let limit = 64 << 10
 
-    /// `nil` when the kernel does not say.
+    /// Returns the current value, or `nil` if the kernel does not provide it.
     static func now(_ resource: SystemResource) -> Double? {
         switch resource {
         case .memoryUsed: read("/proc/meminfo").flatMap(memoryUsed)
@@ -15,24 +16,24 @@ package enum SystemReading {
         }
     }
 
-    /// How many processes wanted to run in the last minute, on average.
+    /// The one-minute load average.
     static var recentLoad: Double? {
         read("/proc/loadavg").flatMap { $0.split(separator: " ").first }.flatMap { Double($0) }
     }
 
     private static func read(_ path: String) -> String? {
-        (try? FileAccess.read(path, limit: limit)).map { String(decoding: $0, as: UTF8.self) }
+        try? File.readText(path, limit: limit)
     }
 
-    /// The third number of /proc/loadavg.
+    /// Parses the 15-minute load average from /proc/loadavg.
     package static func load15Minutes(_ text: String) -> Double? {
         let words = text.split(separator: " ")
         guard words.count > 2, let load = Double(words[2]), load.isFinite, load >= 0 else { return nil }
         return load
     }
 
-    /// Whole percent of memory and swap in use, of /proc/meminfo. What the page cache holds is free, as for libstatgrab, which
-    /// corosync asks.
+    /// Computes the whole percentage of memory and swap in use from /proc/meminfo. The page cache counts as free, as in
+    /// libstatgrab, which Corosync uses.
     package static func memoryUsed(_ text: String) -> Double? {
         var sizes: [Substring: UInt64] = [:]
         for line in text.split(separator: "\n") {

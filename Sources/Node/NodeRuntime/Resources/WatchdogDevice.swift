@@ -1,12 +1,13 @@
 internal import CLinux
 internal import ClusterTypes
-internal import EventLoop
 internal import Glibc
 internal import LocalServices
+internal import SystemAccess
 
-/// The machine's watchdog: opened, pinged, and disarmed when the daemon ends in good order.
+/// The host's watchdog. The daemon opens it, pings it, and disarms it on a clean shutdown.
 ///
-/// A device of the kernel is pinged with ioctl(2); any other file gets a byte a ping. When the daemon dies, the device stays armed.
+/// A kernel watchdog device is pinged with ioctl(2); any other file gets one byte per ping. If the daemon dies, the
+/// device stays armed.
 ///
 /// - Source: the kernel's Documentation/watchdog/watchdog-api.rst.
 final class WatchdogDevice {
@@ -18,7 +19,8 @@ final class WatchdogDevice {
     private var isDriver = false
     private var timeout: Duration = .zero
 
-    /// - Parameter marker: a file that exists while the device is armed, so that the next daemon knows; `nil` for none.
+    /// - Parameter marker: a file that exists while the device is armed, so that the next daemon can detect that; `nil`
+    ///   for none.
     init(marker: String? = nil, log: Log, answer: @escaping (WatchdogOutcome) -> Void) {
         self.marker = marker
         self.log = log
@@ -37,11 +39,11 @@ final class WatchdogDevice {
     }
 
     private func open(_ path: String, _ timeout: Duration) {
-        // A pipe that nobody reads must not keep the daemon.
+        // A pipe without a reader must not block the daemon.
         descriptor = Glibc.open(path, O_WRONLY | O_CLOEXEC | O_NONBLOCK)
         guard descriptor >= 0 else {
             let failure = SystemCallFailure.latest(path)
-            let hint = failure.code == ENOENT ? "; load the driver of the machine's watchdog, or softdog" : ""
+            let hint = failure.code == ENOENT ? "; load the hardware watchdog's driver, or run: modprobe softdog" : ""
             answer(.failed("\(failure)\(hint)"))
             return
         }
@@ -56,18 +58,18 @@ final class WatchdogDevice {
         isDriver = lockstep_watchdog_identify(descriptor, &identity) == 0
         if isDriver {
             let name = String(decoding: identity.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
-            log.notice("watchdog \(path) (\(name)) resets this machine when this daemon stops")
+            log.notice("watchdog \(path) (\(name)) resets this machine if lockstepd hangs or crashes")
         } else {
-            log.warning("watchdog \(path) is no device of the kernel's kind: it gets a byte a ping")
+            log.warning("watchdog \(path) is not a kernel watchdog device: each ping writes one byte to it")
         }
         self.timeout = timeout
         setTimeout(timeout)
         if isDriver, lockstep_watchdog_enable(descriptor) != 0, errno != ENOTTY, errno != EOPNOTSUPP {
-            log.information("\(SystemCallFailure.latest("\(path): to enable it"))")
+            log.info("\(SystemCallFailure.latest("cannot enable watchdog \(path)"))")
         }
     }
 
-    /// The device may keep another timeout than it is asked for, which then decides.
+    /// Sets the timeout. The device may choose a different value, which then applies.
     private func setTimeout(_ wanted: Duration) {
         timeout = wanted
         if isDriver {
@@ -77,8 +79,8 @@ final class WatchdogDevice {
             if actual > 0 { timeout = .seconds(actual) }
             if !hasSet || (actual > 0 && actual != seconds) {
                 log.warning(
-                    "watchdog \(path) does not take a timeout of \(seconds) s: "
-                        + "\(timeout.milliseconds / 1000) s holds")
+                    "watchdog \(path) does not support a timeout of \(seconds) s: "
+                        + "using \(timeout.milliseconds / 1000) s")
             }
         }
         answer(.armed(timeout: timeout))
@@ -87,7 +89,7 @@ final class WatchdogDevice {
     private func ping() {
         var byte = UInt8(ascii: ".")
         let hasPinged = isDriver ? lockstep_watchdog_keep_alive(descriptor) == 0 : write(descriptor, &byte, 1) == 1
-        if !hasPinged { log.error("the watchdog cannot be pinged: \(SystemCallFailure.latest(path))") }
+        if !hasPinged { log.error("cannot ping the watchdog: \(SystemCallFailure.latest(path))") }
     }
 
     private func disarm() {
@@ -98,7 +100,7 @@ final class WatchdogDevice {
             log.notice("watchdog \(path) is disarmed")
         } else {
             log.error(
-                "watchdog \(path) stays armed: \(SystemCallFailure.latest("to write the letter that disarms it"))")
+                "watchdog \(path) stays armed: \(SystemCallFailure.latest("cannot write the magic close character"))")
         }
         close(descriptor)
         descriptor = -1

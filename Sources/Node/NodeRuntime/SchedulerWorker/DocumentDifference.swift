@@ -2,26 +2,28 @@ internal import CIB
 internal import ClusterTypes
 internal import XMLTree
 
-// A document, told to somebody who has an earlier state of it. Unlike a `CIBPatch`, which names elements so that people and other
-// copies can use it, this counts children by their places: it fits that one state only, and gives the document exactly.
+// A binary diff of an XML document against a version that the receiver already has. A `CIBPatch` identifies elements by
+// name, so that people and other replicas can use it. This format identifies children by position: it applies only to
+// that one version, and reproduces the document exactly.
 
-/// How an element is told.
+/// How an element is encoded.
 private enum Telling: UInt8 {
-    /// As the earlier one.
+    /// Unchanged from the earlier version.
     case same
-    /// Itself without children, then each child: its place in the earlier element, and how it is told.
+    /// The element without its children, followed by each child's position in the earlier element and its encoding.
     case changed
-    /// With all that is in it.
+    /// The complete element with all its descendants.
     case new
 }
 
-/// The place of a child that was not there before.
+/// The position recorded for a new child.
 private let nowhere = UInt32.max
 
 extension ByteWriter {
-    /// Writes what ``ByteReader/readElement(after:depth:)`` needs to make `element` of `earlier`.
+    /// Writes the diff that ``ByteReader/readElement(after:depth:)`` needs to turn `earlier` into `element`.
     ///
-    /// What the two still share in memory is not looked into, so the work follows the number of changed elements and their siblings.
+    /// Subtrees that still share storage are skipped, so the cost depends on the number of changed elements and their
+    /// siblings.
     mutating func write(_ element: XMLElement, after earlier: XMLElement?) {
         if let earlier, element.isUntouchedCopy(of: earlier) { return write(Telling.same.rawValue) }
         write((earlier == nil ? Telling.new : .changed).rawValue)
@@ -40,10 +42,10 @@ extension ByteWriter {
 }
 
 extension ByteReader {
-    /// - Throws: when the bytes are cut short, or speak of children that `earlier` has not.
+    /// - Throws: if the data is truncated or refers to children that `earlier` does not have.
     mutating func readElement(after earlier: XMLElement?, depth: Int = 0) throws(DecodingFailure) -> XMLElement {
         guard let telling = Telling(rawValue: try read()), telling == .new || earlier != nil else {
-            throw failure("the changes are not those of this document")
+            throw failure("the diff does not apply to this CIB")
         }
         if telling == .same, let earlier { return earlier }
         let comments = try readList { (reader) throws(DecodingFailure) in try reader.readText() }
@@ -60,7 +62,8 @@ extension ByteReader {
 }
 
 extension XMLElement {
-    /// Stricter than `==`, for which two spellings of "é" are the same, while they are two paths to an agent.
+    /// Stricter than `==`, which treats two Unicode forms of "é" as equal although they are different paths to an
+    /// agent.
     fileprivate func isUntouchedCopy(of other: XMLElement) -> Bool {
         attributes.sharesStorage(with: other.attributes) && children.sharesStorage(with: other.children)
             && self == other
@@ -74,11 +77,11 @@ extension Array {
     }
 }
 
-/// Finds for each child in turn the earlier one that it most likely is. A wrong guess costs bytes, no more.
+/// Finds the most likely earlier version of each child in turn. A wrong guess only makes the diff larger.
 private struct EarlierPlaces {
     private let children: [XMLElement]
     private var next = 0
-    /// Made when the first child is out of turn.
+    /// Built when the first child is found out of order.
     private var byID: [String: Int]?
 
     init(_ children: [XMLElement]) { self.children = children }

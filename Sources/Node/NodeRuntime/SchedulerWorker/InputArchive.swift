@@ -4,9 +4,11 @@ internal import ClusterTypes
 internal import EventLoop
 internal import Glibc
 internal import Synchronization
+internal import SystemAccess
 internal import XMLTree
 
-/// Keeps the newest scheduler inputs, compressed, for explaining past transitions. Blocking: see `InputArchiver`.
+/// Saves the most recent scheduler inputs, compressed, so that past transitions can be explained. It blocks on the
+/// disk; see `InputArchiver`.
 struct InputArchive {
     private struct Entry {
         var number: UInt64
@@ -16,14 +18,15 @@ struct InputArchive {
 
     private let folder: String
     private let sizeLimit: Int
-    /// In ascending order of their numbers.
+    /// The saved inputs of each series, in ascending order.
     private var kept: [InputSeries: [Entry]] = [:]
 
-    /// - Parameter sizeLimit: bytes on disk for each series; the newest input is kept even if it alone is larger.
+    /// - Parameter sizeLimit: the disk space per series, in bytes. The newest input is kept even if it alone exceeds
+    ///   this.
     init(folder: String, sizeLimit: Int = 100 << 20) {
         self.folder = folder
         self.sizeLimit = sizeLimit
-        for name in FileAccess.names(in: folder) {
+        for name in Directory.names(in: folder) {
             guard let (series, number) = SchedulerInputName.parse(name), number < .max else { continue }
             var status = stat()
             let path = "\(folder)/\(name)"
@@ -33,10 +36,11 @@ struct InputArchive {
         for series in kept.keys { kept[series]?.sort { $0.number < $1.number } }
     }
 
-    /// The highest number that is kept; `nil` when there is none.
+    /// The highest saved input number, or `nil` if there is none.
     var lastNumber: UInt64? { kept.values.compactMap(\.last?.number).max() }
 
-    /// - Parameter limit: how many of the series are kept, this one included; below 0: all, whatever their size.
+    /// - Parameter limit: how many inputs of the series to keep, including this one. A negative value keeps all,
+    ///   regardless of size.
     mutating func keep(_ document: XMLElement, number: UInt64, series: InputSeries, limit: Int, at now: WallTime) {
         var entries = kept[series] ?? []
         let path = SchedulerInputName.path(in: folder, series: series, number: number)
@@ -52,19 +56,19 @@ struct InputArchive {
         kept[series] = entries
     }
 
-    /// - Returns: the size of the file; `nil` when it could not be written.
+    /// Writes one input. Returns the file size, or `nil` on failure.
     private func write(_ document: XMLElement, to path: String, at now: WallTime) -> Int? {
         var document = document
         document["execution-date"] = String(now.seconds)
         var text: [UInt8] = []
         document.write(to: &text, indentation: nil)
-        // bzip2's worst case, from its manual.
+        // The worst-case output size, according to the bzip2 manual.
         guard let bytes = compressBZip2(text, limit: text.count + text.count / 100 + 600) else { return nil }
-        return (try? FileAccess.replace(path, with: bytes, isDurable: false)).map { bytes.count }
+        return (try? File.replace(path, with: bytes, isDurable: false)).map { bytes.count }
     }
 }
 
-/// An `InputArchive` on a thread of its own, so that the next schedule never waits for the disk.
+/// An `InputArchive` on its own thread, so that the next scheduler run never waits for the disk.
 ///
 /// Inputs are dropped while the disk is too far behind.
 final class InputArchiver: Sendable {
@@ -72,7 +76,7 @@ final class InputArchiver: Sendable {
 
     private let folder: String
     private let queue: WorkQueue
-    /// Used on the queue's thread only; `nil` until the directory was read there.
+    /// Used on the queue's thread only. It is `nil` until that thread has read the directory.
     private let archive = Mutex<InputArchive?>(nil)
 
     init(folder: String) throws(SystemCallFailure) {
@@ -80,7 +84,7 @@ final class InputArchiver: Sendable {
         queue = try WorkQueue(name: "input archive", limit: Self.backlogLimit)
     }
 
-    /// As `InputArchive.keep`, but returns at once.
+    /// Like `InputArchive.keep`, but returns immediately.
     func keep(_ document: XMLElement, number: UInt64, series: InputSeries, limit: Int, at now: WallTime) {
         queue.submit { [self] in
             archive.withLock { archive in

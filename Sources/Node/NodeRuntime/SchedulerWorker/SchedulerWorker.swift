@@ -3,21 +3,22 @@ internal import ClusterTypes
 internal import EventLoop
 internal import Glibc
 internal import ResourceManager
+internal import SystemAccess
 internal import XMLTree
 
-/// Computes schedules in a worker process, which is started when first needed and again after a crash.
+/// Runs the scheduler in a worker process, which is started on first use and restarted after a crash.
 ///
-/// Confined to its event loop; never blocks it. One computation runs at a time; of requests that come meanwhile only the
-/// newest is kept, since its answer replaces the others'.
+/// Confined to its event loop, which it never blocks. One calculation runs at a time. Of the requests that arrive
+/// meanwhile only the newest is kept, because it supersedes the others.
 final class SchedulerWorker {
-    /// How the worker is started and held to account.
+    /// How the worker is started and supervised.
     struct Settings {
-        /// The program and its arguments, the first being its name.
+        /// The worker's executable. `arguments` starts with the program name.
         var program: String
         var arguments: [String]
-        /// A computation that takes longer is ended and counts as failed. Default 60 s.
+        /// A calculation that takes longer is aborted and counts as failed.
         var timeLimit: Duration = .seconds(60)
-        /// Where the document of the last failed computation is kept for developers; `nil`: nowhere.
+        /// The directory in which the CIB of the last failed calculation is saved for developers, or `nil` for none.
         var evidenceFolder: String?
     }
 
@@ -51,7 +52,7 @@ final class SchedulerWorker {
         if current == nil { startNext() }
     }
 
-    /// Ends the worker.
+    /// Stops the worker.
     func close() {
         process?.close()
         process = nil
@@ -66,8 +67,8 @@ final class SchedulerWorker {
             process.send(copy.request(job.id.rawValue, for: job.document, now: job.now))
             limitTimer = loop.schedule(after: settings.timeLimit) { [weak self] in self?.takeTooLong() }
         } catch {
-            // Not at once: whoever asked is still in the middle of its effects.
-            loop.schedule(after: .zero) { [weak self] in self?.fail("the scheduler cannot be started: \(error)") }
+            // Deferred, because the caller is still performing its effects.
+            loop.schedule(after: .zero) { [weak self] in self?.fail("cannot start the scheduler: \(error)") }
         }
     }
 
@@ -77,22 +78,22 @@ final class SchedulerWorker {
             received: { [weak self] in self?.receive($0) }, ended: { [weak self] in self?.lose($0) })
         process = started
         copy = WorkerCopy()
-        log.debugging("the scheduler's worker is process \(started.processID)")
+        log.debug("started scheduler process \(started.processID)")
         return started
     }
 
     private func receive(_ frame: WorkerFrame) {
         guard let job = current, frame.number == job.id.rawValue else { return }
         switch frame.kind {
-        case .compute: lose("it answered with a request")
+        case .compute: lose("it sent a request instead of a reply")
         case .failed:
-            // It may be the document that it failed to take.
+            // The worker may have failed to apply the diff, so the next request sends the whole CIB.
             copy = WorkerCopy()
             finish(.failed(String(decoding: frame.content, as: UTF8.self)))
         case .computed:
             do {
                 finish(.computed(try ComputedSchedule(xml: XMLElement(parsing: frame.content))))
-            } catch { fail("the scheduler's answer cannot be read: \(error)") }
+            } catch { fail("cannot parse the scheduler's reply: \(error)") }
         }
     }
 
@@ -102,14 +103,14 @@ final class SchedulerWorker {
         fail("the scheduler took longer than \(settings.timeLimit.milliseconds / 1000) s")
     }
 
-    /// The worker is gone; it is started again for the next computation.
+    /// Handles the loss of the worker. The next calculation starts a new one.
     private func lose(_ reason: String) {
         process?.close()
         process = nil
         if current == nil {
-            log.warning("the scheduler's worker ended while idle: \(reason)")
+            log.warning("the scheduler process ended while idle: \(reason)")
         } else {
-            fail("the scheduler's worker ended: \(reason)")
+            fail("the scheduler process ended: \(reason)")
         }
     }
 
@@ -129,21 +130,21 @@ final class SchedulerWorker {
 
     private func keepEvidence(_ job: Job) {
         guard let folder = settings.evidenceFolder else { return }
-        // One file: a computation that fails is repeated, and must not fill the disk.
+        // Always the same file, because a failed calculation is retried and must not fill the disk.
         let path = "\(folder)/failed.xml"
         evidenceDisk?.submit { [log, document = job.document] in
             do {
-                try FileAccess.replace(path, with: Array(document.compact().utf8))
-                log.warning("the document that the scheduler failed on is kept in \(path)")
-            } catch { log.warning("the document that the scheduler failed on cannot be kept: \(error)") }
+                try File.replace(path, with: Array(document.compact().utf8))
+                log.warning("saved the CIB that the scheduler failed on to \(path)")
+            } catch { log.warning("cannot save the CIB that the scheduler failed on: \(error)") }
         }
     }
 }
 
 extension SchedulerWorker.Settings {
-    /// This program once more, as a worker.
+    /// Settings that run this executable as the worker.
     ///
-    /// - Parameter inputFolder: where the documents are kept; `nil`: nowhere.
+    /// - Parameter inputFolder: where scheduler inputs are saved, or `nil` for nowhere.
     init(inputFolder: String?) {
         self.init(
             program: "/proc/self/exe",

@@ -1,11 +1,11 @@
 internal import ClusterTypes
 internal import XMLTree
 
-/// The CIB that the worker has. Each side keeps one, so that only the first request carries the whole document.
+/// The worker's copy of the CIB. Both sides track it, so that only the first request carries the whole CIB.
 struct WorkerCopy {
     private var document: XMLElement?
 
-    /// The request after which the worker has this document.
+    /// Builds the request that updates the worker's copy to `next`.
     mutating func request(_ number: UInt64, for next: XMLElement, now: WallTime) -> WorkerFrame {
         var writer = ByteWriter()
         writer.write(now.seconds)
@@ -15,13 +15,13 @@ struct WorkerCopy {
         return WorkerFrame(kind: .compute, number: number, content: writer.bytes)
     }
 
-    /// What a request is about.
+    /// Applies a request, and returns the resulting CIB and the time to schedule for.
     ///
-    /// - Throws: when the frame is no request, or cannot be read; there is no copy then.
+    /// - Throws: if the frame is not a request or is malformed. The copy is then discarded.
     mutating func take(_ frame: WorkerFrame) throws(DecodingFailure) -> (document: XMLElement, now: WallTime) {
         let earlier = document.take()
         var reader = ByteReader(frame.content[...])
-        guard frame.kind == .compute else { throw reader.failure("the request is not one for a schedule") }
+        guard frame.kind == .compute else { throw reader.failure("expected a scheduler request") }
         let now = WallTime(seconds: try reader.read(), nanoseconds: try reader.read())
         let next = try reader.readElement(after: earlier)
         document = next

@@ -1,21 +1,20 @@
 internal import ClusterTypes
 
-/// What passes between daemon and scheduler worker: a kind, the number of the request, and a content.
+/// A message between the daemon and the scheduler worker.
 ///
-/// On the pipe: the length of the content (4 bytes), the kind (1 byte), the number (8 bytes), the content; integers are
-/// little-endian.
+/// Wire format: content length (4 bytes), kind (1 byte), request number (8 bytes), content. Integers are little-endian.
 struct WorkerFrame: Equatable {
     enum Kind: UInt8 {
-        /// Content: time (8 bytes of seconds, 4 bytes of nanoseconds), then how the CIB differs from the `WorkerCopy`.
+        /// Content: the time (8 bytes of seconds, 4 bytes of nanoseconds), then the diff against the `WorkerCopy`.
         case compute = 1
         /// Content: a `ComputedSchedule` as XML.
         case computed = 2
-        /// Content: a reason in words.
+        /// Content: an error message.
         case failed = 3
     }
 
     static let headerLength = 13
-    /// A larger content is a broken peer.
+    /// Larger content means that the peer is broken.
     static let contentLimit = 512 << 20
 
     var kind: Kind
@@ -32,15 +31,15 @@ struct WorkerFrame: Equatable {
     }
 }
 
-/// Puts frames together from the pieces that arrive.
+/// Reassembles frames from a byte stream.
 struct WorkerFrameReader {
     private var received: [UInt8] = []
 
     mutating func append(_ bytes: some Collection<UInt8>) { received.append(contentsOf: bytes) }
 
-    /// The next complete frame, if there is one.
+    /// Returns the next complete frame, if there is one.
     ///
-    /// - Throws: when the peer does not speak our language.
+    /// - Throws: if the peer violates the protocol.
     mutating func next() throws(DecodingFailure) -> WorkerFrame? {
         guard received.count >= WorkerFrame.headerLength else { return nil }
         var header = ByteReader(received[...])

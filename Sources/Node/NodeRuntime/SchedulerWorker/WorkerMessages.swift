@@ -4,7 +4,7 @@ internal import Scheduler
 internal import TransitionGraph
 internal import XMLTree
 
-// The answer of the worker. Both sides are the same program, so the form is ours alone and may change with any version.
+// The worker's reply. Both sides are the same executable, so the format is private and may change in any version.
 
 extension ComputedSchedule {
     init(_ output: SchedulerOutput) {

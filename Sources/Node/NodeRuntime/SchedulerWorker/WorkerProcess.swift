@@ -1,8 +1,9 @@
 internal import CLinux
 internal import EventLoop
 internal import Glibc
+internal import SystemAccess
 
-/// A running worker and the connection to it, served by an event loop.
+/// A running scheduler worker and the connection to it, served by an event loop.
 final class WorkerProcess {
     let processID: pid_t
     private let loop: EventLoop
@@ -31,15 +32,20 @@ final class WorkerProcess {
             for end in request { Glibc.close(end) }
             throw failure
         }
-        let errorOutput = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 3)
-        var process: pid_t = 0
-        let code = Self.spawn(program, arguments, input: request[1], output: answer[1], error: errorOutput, &process)
-        for end in [request[1], answer[1], errorOutput] where end >= 0 { Glibc.close(end) }
-        let notice = code == 0 ? lockstep_pidfd_open(process) : -1
-        if code != 0 || notice < 0 {
-            let failure = code != 0 ? SystemCallFailure(program, code: code) : .latest("pidfd_open")
+        var child = Subprocess(program, environment: [], mode: .isolated)
+        child.commandLine = arguments
+        (child.input, child.output) = (.descriptor(request[1]), .descriptor(answer[1]))
+        child.errorOutput = .descriptor(STDERR_FILENO)
+        let process: pid_t
+        let notice: Int32
+        do throws(SystemCallFailure) {
+            defer { for end in [request[1], answer[1]] { Glibc.close(end) } }
+            process = try child.start()
+            notice = lockstep_pidfd_open(process)
+            if notice < 0 { throw .latest("pidfd_open") }
+        } catch {
             for end in [request[0], answer[0]] { Glibc.close(end) }
-            throw failure
+            throw error
         }
         processID = process
         self.loop = loop
@@ -54,16 +60,6 @@ final class WorkerProcess {
 
     deinit { close() }
 
-    private static func spawn(
-        _ program: String, _ arguments: [String], input: Int32, output: Int32, error: Int32, _ process: inout pid_t
-    ) -> Int32 {
-        if error < 0 { return errno }
-        var pointers: [UnsafeMutablePointer<CChar>?] = arguments.map { strdup($0) } + [nil]
-        defer { for pointer in pointers { free(pointer) } }
-        var environment: [UnsafeMutablePointer<CChar>?] = [nil]
-        return lockstep_spawn(program, &pointers, &environment, input, output, error, nil, &process)
-    }
-
     func send(_ frame: WorkerFrame) {
         unsent += frame.bytes
         flush()
@@ -77,7 +73,7 @@ final class WorkerProcess {
                 try? loop.watch(requests, for: .writable) { [weak self] _ in self?.flush() }
                 return
             }
-            // A closed connection: the death notice follows.
+            // The connection is closed. The worker's exit is reported separately.
             if count < 0 { break }
             unsent.removeFirst(count)
         }
@@ -100,13 +96,15 @@ final class WorkerProcess {
     }
 
     private func reap() {
-        // What it wrote before it died still counts.
+        // Process whatever the worker wrote before it exited.
         receive()
         var status: Int32 = 0
         guard !isClosed, waitpid(processID, &status, WNOHANG) == processID else { return }
-        let signal = status & 0x7F
         isReaped = true
-        end(signal == 0 ? "exit status \(status >> 8 & 0xFF)" : "signal \(signal)")
+        switch Subprocess.Termination(waitStatus: status) {
+        case .exited(let code): end("exit status \(code)")
+        case .signalled(let signal): end("signal \(signal)")
+        }
     }
 
     private var isReaped = false
@@ -117,7 +115,7 @@ final class WorkerProcess {
         ended(reason)
     }
 
-    /// Kills the worker if it still runs.
+    /// Kills the worker if it is still running.
     func close() {
         if isClosed { return }
         isClosed = true

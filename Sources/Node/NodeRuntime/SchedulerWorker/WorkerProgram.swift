@@ -5,17 +5,19 @@ internal import ClusterTypes
 internal import Glibc
 internal import ResourceManager
 internal import Scheduler
+internal import SystemAccess
 internal import XMLTree
 
-/// The life of the worker process: reads requests from standard input, answers on standard output, until the input ends.
+/// The main loop of the scheduler worker. It reads requests from standard input and replies on standard output until
+/// the input ends.
 ///
-/// Whatever a document makes the scheduler do (crash, hang, eat memory) happens here, away from the daemon.
+/// If a CIB makes the scheduler crash, hang or exhaust memory, the daemon is unaffected.
 enum WorkerProgram {
-    /// - Parameter inputFolder: where the documents are kept; `nil`: nowhere.
+    /// - Parameter inputFolder: where scheduler inputs are saved, or `nil` for nowhere.
     static func run(inputFolder: String? = nil) -> Int32 {
-        // Else `ps` and `top` call it "exe", after the link by which it was started.
+        // Otherwise `ps` and `top` would show "exe", because the worker is started through /proc/self/exe.
         lockstep_name_thread("lockstep-sched")
-        // The daemon's end of the pipe does not block; ours must.
+        // The daemon's end is non-blocking, but the worker's end must block.
         _ = fcntl(STDIN_FILENO, F_SETFL, fcntl(STDIN_FILENO, F_GETFL) & ~O_NONBLOCK)
         var reader = WorkerFrameReader()
         var buffer = [UInt8](repeating: 0, count: 64 << 10)
@@ -25,7 +27,7 @@ enum WorkerProgram {
             do {
                 while let frame = try reader.next() {
                     let (answer, computed) = answer(to: frame, &copy)
-                    if !write(answer.bytes) { return DaemonFailure.Status.failure.rawValue }
+                    if !writeAll(STDOUT_FILENO, answer.bytes) { return DaemonFailure.Status.failure.rawValue }
                     if let computed {
                         archive?.keep(
                             computed.input.cib, number: frame.number, series: computed.series,
@@ -42,14 +44,14 @@ enum WorkerProgram {
         }
     }
 
-    /// What a schedule was computed from, and how it is to be kept.
+    /// The input of a successful scheduler run, and how to archive it.
     private struct Computed {
         var input: SchedulerInput
         var series: InputSeries
         var limit: Int
     }
 
-    /// The answer, and what it was computed from when it was.
+    /// Returns the reply to a request and, on success, the scheduler's input.
     private static func answer(to frame: WorkerFrame, _ copy: inout WorkerCopy) -> (WorkerFrame, Computed?) {
         do {
             let request = try copy.take(frame)
@@ -64,26 +66,15 @@ enum WorkerProgram {
                 input: input, series: output.series, limit: output.seriesLimit ?? SchedulerInputName.kept)
             return (WorkerFrame(kind: .computed, number: frame.number, content: content), computed)
         } catch {
-            let reason = "the document cannot be read: \(error)"
+            let reason = "cannot read the CIB: \(error)"
             return (WorkerFrame(kind: .failed, number: frame.number, content: Array(reason.utf8)), nil)
         }
     }
 
-    /// Seconds east of UTC on this node: the zone in which rules name hours and days.
+    /// Returns this node's offset from UTC in seconds. Time-based rules are evaluated in this zone.
     static func utcOffset(at moment: WallTime) -> Int64 {
         var seconds = time_t(moment.seconds)
         var local = tm()
         return localtime_r(&seconds, &local) == nil ? 0 : Int64(local.tm_gmtoff) / 60 * 60
-    }
-
-    private static func write(_ bytes: [UInt8]) -> Bool {
-        var written = 0
-        while written < bytes.count {
-            let count = bytes[written...].withUnsafeBytes { Glibc.write(STDOUT_FILENO, $0.baseAddress, $0.count) }
-            if count < 0, errno == EINTR { continue }
-            if count <= 0 { return false }
-            written += count
-        }
-        return true
     }
 }

@@ -2,13 +2,13 @@ internal import Agents
 internal import ClusterConfiguration
 internal import Glibc
 
-/// Where this node finds agents: those of the configuration, and those that came with the program.
+/// Locates the agents: those in the configured directories and those that ship with Lockstep.
 enum AgentPlaces {
-    /// Our agents are in the tree that the program was built in, or under the prefix where it was installed.
+    /// Returns the agent directories. Lockstep's own agents are in the build tree or under the installation prefix.
     static func directories(_ settings: LockstepSettings) -> AgentDirectories {
         var directories = AgentDirectories(
             ownFolder: buildTreeFolder, ocfRoot: settings.ocfRoot, fenceFolders: settings.fenceAgentDirectories,
-            // A systemd that runs has a unit for each init script, too.
+            // When systemd is running, it also has a unit for every init script.
             serviceStandard: access("/run/systemd/system", F_OK) == 0 ? .systemd : .lsb)
         for folder in ancestors.prefix(2).dropFirst() {
             add(folder + "/lib/ocf/resource.d", to: &directories.ocfFolders)
@@ -25,14 +25,15 @@ enum AgentPlaces {
         ancestors.map { $0 + "/resource-agents" }.first { access($0 + "/lockstep", F_OK) == 0 }
     }
 
-    /// The `lockstep` that belongs to this daemon: beside it, or in `bin` where it is installed in `sbin`.
+    /// The path of the `lockstep` executable that belongs to this daemon: in the same directory, or in `bin` if the
+    /// daemon is in `sbin`.
     static var commandProgram: String? {
         let places =
             ancestors.prefix(1).map { $0 + "/lockstep" } + ancestors.dropFirst().prefix(1).map { $0 + "/bin/lockstep" }
         return places.first { access($0, X_OK) == 0 }
     }
 
-    /// The folders above the program, the nearest first.
+    /// The directories that contain the executable, innermost first.
     private static var ancestors: [String] {
         var buffer = [CChar](repeating: 0, count: Int(PATH_MAX))
         let count = readlink("/proc/self/exe", &buffer, buffer.count)

@@ -1,11 +1,13 @@
 internal import Agents
 internal import Glibc
+internal import SystemAccess
 
-/// Makes the folder in which agents find the cluster's programs: links to the `lockstep` beside this daemon.
+/// Creates the directory in which agents find the cluster tools, as symbolic links to this daemon's `lockstep`
+/// executable.
 enum AgentToolFolder {
-    /// - Returns: whether the folder is there with all its links; without a `lockstep` to link to it is not made.
+    /// Returns whether the directory and all its links were created. Nothing is created if `lockstep` cannot be found.
     static func make(_ folder: String) -> Bool {
-        guard let program = AgentPlaces.commandProgram, (try? FileAccess.makeDirectory(folder, mode: 0o755)) != nil
+        guard let program = AgentPlaces.commandProgram, (try? Directory.create(folder, mode: 0o755)) != nil
         else {
             return false
         }

@@ -2,11 +2,12 @@ internal import Accounts
 internal import Agents
 internal import Glibc
 
-/// As whom the programs of alerts run: the incumbent's own user, who may ask the cluster and is not root.
+/// The account that alert agents run as. It is Pacemaker's `hacluster` user, which can query the cluster but is not
+/// root.
 enum AlertAccount {
     private static let name = "hacluster"
 
-    /// `nil` where the machine has no such user, or this daemon cannot choose.
+    /// The account, or `nil` if it does not exist or the daemon is not running as root.
     static var present: AgentInvocation.Account? {
         guard geteuid() == 0, let account = Account(name: name) else { return nil }
         return AgentInvocation.Account(user: account.number, group: account.primaryGroup)

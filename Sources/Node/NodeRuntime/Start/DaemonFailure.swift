@@ -1,6 +1,6 @@
-/// Why the daemon cannot start or had to end, with its exit status.
+/// The reason why the daemon cannot start or had to exit, with its exit status.
 package struct DaemonFailure: Error, Sendable, Equatable, CustomStringConvertible {
-    /// Exit statuses, as sysexits(3) defines them where it does.
+    /// Exit statuses, following sysexits(3) where it defines one.
     package enum Status: Int32, Sendable {
         case failure = 1
         case usage = 64
@@ -8,7 +8,7 @@ package struct DaemonFailure: Error, Sendable, Equatable, CustomStringConvertibl
         case unavailable = 69
         case system = 71
         case configuration = 78
-        /// This node was fenced: starting again by itself would not be wanted. Pacemaker's CRM_EX_FATAL.
+        /// This node was fenced, so the daemon must not be restarted automatically. Pacemaker's CRM_EX_FATAL.
         case fenced = 100
     }
 

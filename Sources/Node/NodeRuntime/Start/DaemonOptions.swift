@@ -2,11 +2,11 @@
 package struct DaemonOptions: Sendable, Equatable {
     package enum Mode: Sendable, Equatable {
         case run
-        /// `--check`: verify the configuration and say so.
+        /// `--check`: validate the configuration and report the result.
         case check
         case version
         case help
-        /// The process that computes schedules; started by the daemon only.
+        /// Run as the scheduler worker. Only the daemon itself uses this mode.
         case schedulerWorker
     }
 
@@ -17,14 +17,14 @@ package struct DaemonOptions: Sendable, Equatable {
     package var node: String?
     /// `--config FILE`.
     package var configuration: String?
-    /// `--corosync-ipc` or `--no-corosync-ipc`; without either, yes where the node has the places of the system.
+    /// `--corosync-ipc` or `--no-corosync-ipc`. The default is to serve clients unless `--root` is given.
     package var servesPrograms: Bool?
-    /// Where the worker keeps the documents it was given; `nil`: nowhere.
+    /// Where the worker saves scheduler inputs, or `nil` for nowhere.
     package var inputFolder: String?
 
     package init() {}
 
-    /// Reads the arguments, without the program's name.
+    /// Parses the arguments, which exclude the program name.
     package init(_ arguments: [String]) throws(DaemonFailure) {
         if arguments.first == Self.schedulerWorkerWord, arguments.dropFirst().allSatisfy({ $0.hasPrefix("/") }),
             arguments.count <= 2
@@ -43,7 +43,7 @@ package struct DaemonOptions: Sendable, Equatable {
                 }
                 return value
             }
-            // A flag with a value is not that flag: only what takes a value is looked up without it.
+            // Options that take a value are matched as `--name=`, so that `--flag=value` is rejected.
             switch inlineValue == nil ? argument : parts[0] + "=" {
             case "--root", "--root=", "-r": root = try value()
             case "--node", "--node=", "-n": node = try value()
@@ -66,39 +66,36 @@ package struct DaemonOptions: Sendable, Equatable {
         Usage: lockstepd [--root DIR] [--node NAME] [--config FILE] [--corosync-ipc]
                          [--check]
 
-        The daemon of one cluster node: messaging, membership, resources and fencing.
+        Runs one cluster node: messaging, membership, resource management and fencing.
 
-          -r, --root DIR     keep everything of this node below DIR: etc/corosync.conf
-                             and etc/authkey, var/lib/lockstep, var/log/lockstep.log,
-                             and run/lockstep.sock; without it, the places of the
-                             system are used (/etc/corosync, /var/lib/lockstep,
-                             /var/log/lockstep, /run/lockstep)
-          -n, --node NAME    which node of the configuration this is; by default found
-                             by the addresses or the name of this machine
-          -c, --config FILE  read this corosync.conf(5) instead
-          --corosync-ipc     let programs written for corosync (libcpg, libquorum,
-                             libcmap) and for Pacemaker (crm_mon, cibadmin, libcib) use
-                             this node; --no-corosync-ipc does not. Their sockets
-                             belong to the machine (its network namespace), not to DIR:
-                             on by default only without --root. Our own corosync-…
-                             tools find the node below DIR all the same:
-                             LOCKSTEP_ROOT=DIR
-          -f, --foreground   accepted for convenience: lockstepd never goes to the
-                             background
-          -t, --check        check configuration, key and node name, say what is wrong,
-                             and end
-          -v, --version      show the version and end
-          -h, --help         show this text and end
+          -r, --root DIR     Keep all of this node's files under DIR: etc/corosync.conf,
+                             etc/authkey, var/lib/lockstep, var/log/lockstep.log and
+                             run/lockstep.sock. The default is the system directories
+                             (/etc/corosync, /var/lib/lockstep, /var/log/lockstep,
+                             /run/lockstep).
+          -n, --node NAME    Run as this node of the configuration. By default, the node
+                             is identified by the host's addresses or name.
+          -c, --config FILE  Read this corosync.conf(5) instead of the default.
+          --corosync-ipc     Serve Corosync clients (libcpg, libquorum, libcmap) and
+                             Pacemaker clients (crm_mon, cibadmin, libcib). Disable this
+                             with --no-corosync-ipc. The sockets belong to the network
+                             namespace, not to DIR, so --root turns this off by default.
+                             Lockstep's own corosync-* tools can still reach the node
+                             if you set LOCKSTEP_ROOT=DIR.
+          -f, --foreground   Ignored: lockstepd always runs in the foreground.
+          -t, --check        Check the configuration, key and node name, report any
+                             problems, and exit.
+          -v, --version      Show the version and exit.
+          -h, --help         Show this help and exit.
 
-        Signals: TERM or INT leaves the cluster cleanly, after the resources have moved
-        away; a second one leaves at once (the other nodes then fence this one if it
-        ran resources). HUP reads the configuration again and opens the log file anew.
+        Signals: TERM or INT stops or moves all resources and then leaves the cluster.
+        A second signal exits immediately; the other nodes then fence this node if it
+        was running resources. HUP reloads the configuration and reopens the log file.
 
-        Exit status: 0 after a clean end, 64 for a wrong command line, 66 or 78 for a
-        missing or wrong configuration, 69 when an address is taken or another
-        lockstepd serves the same node, 71 when the system refuses something, 100 after
-        this node was fenced (a service manager should not restart it then), 1 for
-        other failures.
-
+        Exit status: 0 after a clean shutdown, 64 for a usage error, 66 or 78 for a
+        missing or invalid configuration, 69 if an address is in use or another
+        lockstepd is running for this node, 71 for an operating system error, 100 if
+        this node was fenced (a service manager should not restart it), 1 for any other
+        failure.
         """
 }

@@ -1,34 +1,36 @@
 internal import ClusterConfiguration
 internal import Glibc
+internal import SystemAccess
 
-/// What Pacemaker takes from its environment, and its packages keep in /etc/default/pacemaker or /etc/sysconfig/pacemaker: the service
-/// manager reads these files for this daemon too.
+/// Pacemaker's `PCMK_` environment variables. They are set in /etc/default/pacemaker or /etc/sysconfig/pacemaker, which
+/// the service manager also reads for this daemon.
 ///
-/// - Source: the comments in these files.
+/// - Source: the comments in those files.
 struct IncumbentVariables: Equatable {
-    /// `PCMK_node_start_state`: whether the node joins in standby, or out of it; `nil`: as it was.
+    /// `PCMK_node_start_state`: whether the node joins in standby or online. `nil` keeps its previous state.
     private(set) var startsInStandby: Bool?
-    /// `PCMK_authkey_location`: the file with the key for remote nodes.
+    /// `PCMK_authkey_location`: the key file for remote nodes.
     private(set) var remoteKey: String?
-    /// `PCMK_remote_port`: where the daemons of remote nodes listen, unless their resource says it.
+    /// `PCMK_remote_port`: the default port of remote nodes.
     private(set) var remotePort: UInt16?
-    /// `PCMK_tls_priorities`: what may protect the lines to remote nodes, in GnuTLS's words.
+    /// `PCMK_tls_priorities`: the GnuTLS priority string for connections to remote nodes.
     private(set) var securityPriorities: String?
-    /// `PCMK_dh_min_bits`: the shortest prime that these lines may begin with.
+    /// `PCMK_dh_min_bits`: the minimum Diffie-Hellman prime length for those connections.
     private(set) var shortestPrime: UInt32?
     /// `PCMK_panic_action`.
     private(set) var panicAction: LockstepSettings.PanicAction?
-    /// What holds where corosync.conf says nothing: `PCMK_debug`, `PCMK_logfile`, `PCMK_logfacility`, `PCMK_logpriority`.
+    /// Defaults for settings that corosync.conf omits: `PCMK_debug`, `PCMK_logfile`, `PCMK_logfacility` and
+    /// `PCMK_logpriority`.
     private(set) var logging = LoggingSettings()
-    /// `PCMK_logfile_mode`: who may read and write the log file.
+    /// `PCMK_logfile_mode`: the mode of the log file.
     private(set) var logFileMode: UInt32?
-    /// What is set and has no effect, in sentences.
+    /// Warnings about variables that are set but have no effect.
     private(set) var remarks: [String] = []
 
-    /// Those that this process was started with.
-    static let present = IncumbentVariables((try? FileAccess.read("/proc/self/environ", limit: 4 << 20)) ?? [])
+    /// The variables that this process was started with.
+    static let present = IncumbentVariables((try? File.read("/proc/self/environ", limit: 4 << 20)) ?? [])
 
-    /// - Parameter environment: as the kernel has it: `NAME=value`, each with a zero behind it.
+    /// - Parameter environment: NUL-terminated `NAME=value` entries, as in /proc/PID/environ.
     init(_ environment: [UInt8]) {
         for entry in environment.split(separator: 0).map({ String(decoding: $0, as: UTF8.self) })
         where entry.hasPrefix("PCMK_") {
@@ -50,7 +52,7 @@ struct IncumbentVariables: Equatable {
         case "PCMK_dh_min_bits":
             shortestPrime = UInt32(value)
             if shortestPrime == nil { reject(name, value, "a number of bits") }
-        // Any other word means an ordinary reset, as for the incumbent.
+        // As in Pacemaker, any other value means a normal reboot.
         case "PCMK_panic_action": panicAction = LockstepSettings.PanicAction(rawValue: value) ?? .reboot
         case "PCMK_debug": logging.debug = ["no", "off", "false", "0"].contains(value.lowercased()) ? .off : .on
         case "PCMK_logfile":
@@ -64,11 +66,11 @@ struct IncumbentVariables: Equatable {
             logging.toSyslog = value != "none"
             let facility = LoggingSettings.SyslogFacility(rawValue: value)
             logging.syslogFacility = facility ?? logging.syslogFacility
-            if facility == nil, value != "none" { reject(name, value, "a facility of syslog or none") }
+            if facility == nil, value != "none" { reject(name, value, "a syslog facility or none") }
         case "PCMK_logpriority":
             let priority = LoggingSettings.Priority(rawValue: value == "error" ? "err" : value)
             logging.syslogPriority = priority ?? logging.syslogPriority
-            if priority == nil { reject(name, value, "a priority of syslog") }
+            if priority == nil { reject(name, value, "a syslog priority") }
         default: remarks.append("\(name) has no effect: \(Self.reason(name))")
         }
     }
@@ -80,24 +82,24 @@ struct IncumbentVariables: Equatable {
     private static func reason(_ name: String) -> String {
         switch name {
         case "PCMK_fail_fast":
-            "the service manager starts a daemon that died; FailureAction= in its unit can reset the machine instead"
-        case "PCMK_remote_address", "PCMK_dh_max_bits": "only pacemaker-remoted listens for such connections"
-        case "PCMK_ipc_type", "PCMK_ipc_buffer": "messages of programs may be of any length, by one kind of connection"
-        case "PCMK_schema_directory": "the schemas are part of the program"
-        case "PCMK_valgrind_enabled", "PCMK_callgrind_enabled": "this daemon starts no other ones"
-        case _ where name.hasPrefix("PCMK_trace_") || name == "PCMK_blackbox": "PCMK_debug=yes logs all that there is"
-        default: "nobody knows such a variable"
+            "the service manager restarts lockstepd; to reboot instead, set FailureAction= in its systemd unit"
+        case "PCMK_remote_address", "PCMK_dh_max_bits": "it applies only to pacemaker-remoted"
+        case "PCMK_ipc_type", "PCMK_ipc_buffer": "Lockstep has a single IPC type that needs no buffer size"
+        case "PCMK_schema_directory": "the schemas are built into Lockstep"
+        case "PCMK_valgrind_enabled", "PCMK_callgrind_enabled": "lockstepd starts no subdaemons"
+        case _ where name.hasPrefix("PCMK_trace_") || name == "PCMK_blackbox": "set PCMK_debug=yes to log everything"
+        default: "unknown variable"
         }
     }
 
-    /// What of these variables a configuration overrules, in sentences.
+    /// Returns a warning for each variable that corosync.conf overrides.
     func overruled(by configured: LoggingSettings) -> [String] {
         let usual = LoggingSettings()
         func remark<Value: Equatable>(_ name: String, _ key: String, _ path: KeyPath<LoggingSettings, Value>) -> String?
         {
             let isOverruled =
                 logging[keyPath: path] != usual[keyPath: path] && logging[keyPath: path] != configured[keyPath: path]
-            return isOverruled ? "\(name) has no effect: corosync.conf has \(key)" : nil
+            return isOverruled ? "\(name) has no effect: \(key) in corosync.conf overrides it" : nil
         }
         return [
             remark("PCMK_debug", "debug", \.debug), remark("PCMK_logfile", "logfile", \.logFile),

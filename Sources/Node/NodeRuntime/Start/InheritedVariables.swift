@@ -1,15 +1,17 @@
 internal import Agents
 internal import ClusterConfiguration
 internal import Glibc
+internal import SystemAccess
 
 extension IncumbentVariables {
-    /// What agents inherit of /etc/default/pacemaker and /etc/sysconfig/pacemaker, as under Pacemaker: people keep proxies for the fence
-    /// agents of clouds there. The rest of the daemon's environment, such as its line to the service manager, is not for agents.
+    /// The variables that agents inherit from /etc/default/pacemaker and /etc/sysconfig/pacemaker, as under Pacemaker.
+    /// Administrators set proxies for cloud fence agents there. Agents do not get the rest of the daemon's environment,
+    /// such as the service manager's socket.
     var inherited: [AgentInvocation.Variable] {
         let files = ["/etc/default/pacemaker", "/etc/sysconfig/pacemaker"].compactMap {
-            try? FileAccess.read($0, limit: 1 << 20)
+            try? File.read($0, limit: 1 << 20)
         }
-        // The service manager has read the values, with all its rules for quotes.
+        // The values come from the environment, because the service manager has already applied its quoting rules.
         let variables = files.flatMap { Self.foreignNames(in: String(decoding: $0, as: UTF8.self)) }.compactMap {
             name in
             getenv(name).map { AgentInvocation.Variable(name, String(cString: $0)) }
@@ -17,7 +19,7 @@ extension IncumbentVariables {
         return variables + (logging.debug == .off ? [] : [AgentInvocation.Variable("HA_debug", "1")])
     }
 
-    /// The variables that such a file sets, but for Pacemaker's own.
+    /// Returns the names of the variables that such a file sets, except the `PCMK_` ones.
     static func foreignNames(in text: String) -> [String] {
         text.split(separator: "\n").compactMap { line in
             let rest = line.drop(while: \.isWhitespace)

@@ -1,7 +1,7 @@
 internal import Glibc
 internal import NetworkAddresses
 
-/// What this machine is called and where it can be reached.
+/// The name and addresses of this host.
 enum LocalMachine {
     static var hostName: String {
         var buffer = [CChar](repeating: 0, count: 256)
@@ -12,6 +12,6 @@ enum LocalMachine {
     /// The addresses of all interfaces, as text.
     static var addresses: [String] { MachineAddress.ofThisMachine().map(\.address) }
 
-    /// The addresses of a host name, as text; may ask a name server.
+    /// Resolves a host name to addresses. May block on a DNS query.
     static func addresses(of name: String) -> [String] { ((try? HostAddress.all(of: name)) ?? []).compactMap(\.text) }
 }

@@ -1,12 +1,14 @@
 internal import Glibc
 
-/// Keeps two daemons from serving one node: a locked file that holds the process id, released when the process ends.
+/// Prevents two daemons from running the same node. It locks a file that contains the process ID until the process
+/// exits.
 package final class NodeLock {
     private let descriptor: Int32
 
-    /// - Throws: with the other daemon's process id when there is one.
+    /// - Throws: if another daemon holds the lock; the message includes its process ID.
     package init(path: String) throws(DaemonFailure) {
-        // Kept only at the end: `deinit` runs also when a complete object throws, and would close it a second time.
+        // The property is assigned last, because `deinit` also runs when a fully initialised object throws, and would
+        // close the descriptor twice.
         let descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o644)
         if descriptor < 0 { throw DaemonFailure(.system, "\(path): \(String(cString: strerror(errno)))") }
         var patience = 200
@@ -15,7 +17,8 @@ package final class NodeLock {
             var holder = [UInt8](repeating: 0, count: 32)
             let count = max(0, pread(descriptor, &holder, holder.count, 0))
             let process = String(decoding: holder[..<count].prefix { $0 != UInt8(ascii: "\n") }, as: UTF8.self)
-            // A daemon that died while it started an agent has left its descriptors with that, for a moment: two seconds are plenty.
+            // If a daemon died while starting an agent, the child still holds its descriptors for a moment. Wait up to
+            // two seconds.
             if reason == EWOULDBLOCK, patience > 0, let id = pid_t(process), id > 0, kill(id, 0) != 0, errno == ESRCH {
                 patience -= 1
                 usleep(10_000)
@@ -23,10 +26,11 @@ package final class NodeLock {
             }
             close(descriptor)
             guard reason == EWOULDBLOCK else {
-                throw DaemonFailure(.system, "lock \(path): \(String(cString: strerror(reason)))")
+                throw DaemonFailure(.system, "cannot lock \(path): \(String(cString: strerror(reason)))")
             }
             throw DaemonFailure(
-                .unavailable, "another lockstepd (process \(process)) serves this node already: it holds \(path)")
+                .unavailable,
+                "another lockstepd (process \(process)) is already running for this node and holds \(path)")
         }
         let text = Array("\(getpid())\n".utf8)
         if ftruncate(descriptor, 0) != 0 || write(descriptor, text, text.count) != text.count {

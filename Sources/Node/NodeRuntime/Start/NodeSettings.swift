@@ -4,29 +4,30 @@ package import CorosyncIPC
 internal import EventLoop
 internal import Glibc
 package import KronosnetTransport
+internal import SystemAccess
 
-/// Everything a node reads before it starts, checked.
+/// The validated settings that a node reads at startup.
 package struct NodeSettings: Sendable {
     package let directory: NodeDirectory
     package private(set) var cluster: ClusterSettings
-    /// The configuration file that `cluster` comes from.
+    /// The text of the configuration file that `cluster` was parsed from.
     package let text: String
     package private(set) var local: ConfiguredNode
-    /// `nil` when a corosync daemon does the messaging.
+    /// The transport settings, or `nil` when Corosync does the messaging.
     package private(set) var transport: TransportSettings?
-    /// Where programs written for corosync may use this node.
+    /// Where Corosync clients may connect to this node.
     package let servicePlaces: [ServicePlace]
-    /// For the log, once there is one.
+    /// Warnings to log once the log is open.
     package private(set) var warnings: [String]
-    /// What the file says differently now and only a restart changes.
+    /// Changes in the file that take effect only after a restart.
     package private(set) var refusals: [RestartOnlyChange]
 
-    /// A corosync.conf is a few kilobytes; more than this is another file by mistake.
+    /// The size limit for corosync.conf. A real one has a few kilobytes, so anything larger is the wrong file.
     static let configurationLimit = 4 << 20
 
-    /// Reads configuration and key; resolves names.
+    /// Reads the configuration and the key, and resolves host names.
     ///
-    /// - Parameter running: the settings of the node that runs with them, which some settings of the file cannot change.
+    /// - Parameter running: on a reload, the current settings. Some of them cannot change without a restart.
     package init(_ options: DaemonOptions, running: NodeSettings? = nil) throws(DaemonFailure) {
         directory = NodeDirectory(root: options.root)
         var places: [ServicePlace] = []
@@ -35,7 +36,7 @@ package struct NodeSettings: Sendable {
         servicePlaces = places
         let file = options.configuration ?? directory.configuration
         var warnings: [String] = []
-        let text = try Self.read(file, limit: Self.configurationLimit, purpose: "the cluster's configuration")
+        let text = try Self.read(file, limit: Self.configurationLimit, purpose: "cluster configuration")
         self.text = String(decoding: text, as: UTF8.self)
         var cluster = try Self.cluster(self.text, file: file, warnings: &warnings)
         refusals = running.map { cluster.keepWhatOnlyARestartChanges(of: $0.cluster) } ?? []
@@ -43,7 +44,7 @@ package struct NodeSettings: Sendable {
             let found = try cluster.localNode(
                 named: options.node, hostName: LocalMachine.hostName, addresses: LocalMachine.addresses,
                 lookUp: LocalMachine.addresses(of:))
-            // Nodes that are directories share a machine.
+            // Nodes started with `--root` share a host, so they do not take its name.
             if options.root == nil { cluster.nameNode(found.id, LocalMachine.hostName) }
             local = cluster.node(found.id) ?? found
         } catch { throw DaemonFailure(.configuration, error.description) }
@@ -51,8 +52,8 @@ package struct NodeSettings: Sendable {
         if let running, local.id != running.local.id {
             throw DaemonFailure(
                 .configuration,
-                "\(file): this node is \(running.local.name) (id \(running.local.id)) while it runs, and would be "
-                    + "\(local.name) (id \(local.id)): that needs a restart")
+                "\(file): changing this node from \(running.local.name) (id \(running.local.id)) to "
+                    + "\(local.name) (id \(local.id)) requires a restart")
         }
         switch cluster.lockstep.messaging {
         case .corosync: transport = nil
@@ -61,7 +62,7 @@ package struct NodeSettings: Sendable {
             if transport.protection == nil {
                 let remedy =
                     transport.datagrams == nil
-                    ? "make a key with lockstep keygen" : "only 'transport: knet' with a key can do that"
+                    ? "to create a key, run: lockstep keygen" : "encryption requires 'transport: knet' and a key"
                 warnings.append("packets are neither encrypted nor authenticated; \(remedy)")
             }
             self.transport = transport
@@ -69,9 +70,10 @@ package struct NodeSettings: Sendable {
         self.warnings = warnings
     }
 
-    /// Checks that this machine has the addresses that a changed file gives to this node: a new one that is missing is a mistake.
+    /// Checks that this host has every address that a reloaded configuration newly assigns to this node.
     ///
-    /// - Parameter running: its addresses are not asked for: an interface that is down must not stand in the way of other changes.
+    /// - Parameter running: the current settings. Their addresses are not checked, so that an interface that is down
+    ///   does not block other changes.
     func checkOwnAddresses(beyond running: NodeSettings) throws(DaemonFailure) {
         for (link, address) in transport?.ownAddresses.sorted(by: { $0.key < $1.key }) ?? []
         where address.addressBytes != running.transport?.ownAddresses[link]?.addressBytes {
@@ -79,7 +81,7 @@ package struct NodeSettings: Sendable {
         }
     }
 
-    /// These settings with changes on top of what the file says; the key stays as it is.
+    /// Returns these settings with run-time changes applied on top of the file. The key is not reloaded.
     func tuned(by changes: LiveChanges) throws(DaemonFailure) -> NodeSettings {
         var changed = self
         do {
@@ -89,10 +91,10 @@ package struct NodeSettings: Sendable {
             parsed.settings.nameNode(local.id, local.name)
             changed.refusals = parsed.settings.keepWhatOnlyARestartChanges(of: cluster)
             changed.cluster = parsed.settings
-            // Some of these have files of their own, which are not read again.
+            // Some of these come from files in `uidgid.d`, which are not reloaded here.
             changed.cluster.lockstep.allowedUsers = cluster.lockstep.allowedUsers
             changed.cluster.lockstep.allowedGroups = cluster.lockstep.allowedGroups
-            // What the file had to be warned of is known; a change has no line.
+            // Warnings about the file were already logged. Warnings about run-time changes have no line number.
             changed.warnings = parsed.warnings.filter { $0.line == 0 }.map(\.description)
         } catch {
             let ofChanges = error.problems.filter { $0.line == 0 && $0.severity == .error }
@@ -110,7 +112,7 @@ package struct NodeSettings: Sendable {
         return changed
     }
 
-    /// Reads the configuration and the files beside it that say who may connect.
+    /// Parses the configuration and the `uidgid.d` files, which list the users and groups that may connect.
     private static func cluster(
         _ text: String, file: String, warnings: inout [String]
     ) throws(DaemonFailure) -> ClusterSettings {
@@ -123,17 +125,17 @@ package struct NodeSettings: Sendable {
             let variables = IncumbentVariables.present
             warnings += variables.remarks + variables.overruled(by: settings.logging)
             let access = AccessList(users: settings.lockstep.allowedUsers, groups: settings.lockstep.allowedGroups)
-            warnings += access.unknown.map { "uidgid: this machine has no user or group '\($0)'" }
+            warnings += access.unknown.map { "uidgid: this node has no user or group '\($0)'" }
             return settings
         } catch { throw DaemonFailure(.configuration, error.description) }
     }
 
-    /// The files of the folder `uidgid.d` beside the configuration, in the order of their names.
+    /// Reads the files in the `uidgid.d` directory next to the configuration file, sorted by name.
     private static func admissions(beside file: String) throws(DaemonFailure) -> [(file: String, text: String)] {
         let folder = (file.lastIndex(of: "/").map { file[..<$0] + "/" } ?? "") + "uidgid.d"
-        let files = FileAccess.regularFiles(in: String(folder))
+        let files = Directory.regularFiles(in: String(folder))
         return try files.map { (file) throws(DaemonFailure) in
-            let text = try read(file, limit: configurationLimit, purpose: "users and groups that may connect")
+            let text = try read(file, limit: configurationLimit, purpose: "uidgid configuration")
             return (file, String(decoding: text, as: UTF8.self))
         }
     }
@@ -148,21 +150,21 @@ package struct NodeSettings: Sendable {
     }
 
     private static func read(_ path: String, limit: Int, purpose: String) throws(DaemonFailure) -> [UInt8] {
-        do { return try FileAccess.read(path, limit: limit) } catch {
+        do { return try File.read(path, limit: limit) } catch {
             throw DaemonFailure(error.code == ENOENT ? .noInput : .configuration, "\(error.description) (\(purpose))")
         }
     }
 
-    /// The file that has the key, unless the configuration says it itself.
+    /// Returns the path of the key file, which is used unless the configuration contains the key itself.
     private static func keyPlace(of cluster: ClusterSettings, directory: NodeDirectory) -> String {
         cluster.totem.crypto.keyFile ?? directory.authKey
     }
 
-    /// The file whose content a new key takes the place of.
+    /// Returns the file that a new key must be written to.
     func placeForNewKey() throws(ClusterFileFailure) -> String {
         guard cluster.totem.crypto.key == nil else {
             throw ClusterFileFailure(
-                "\(cluster.file): the key stands in the file itself, at totem.key: change it there")
+                "\(cluster.file): the key is set by totem.key in this file, so change it there")
         }
         guard transport?.protection != nil else {
             throw ClusterFileFailure("the cluster has no key: packets are neither encrypted nor authenticated")
@@ -170,7 +172,7 @@ package struct NodeSettings: Sendable {
         return Self.keyPlace(of: cluster, directory: directory)
     }
 
-    /// The key in the configuration, or in the file it names, or in the node's own file when there is one.
+    /// Returns the key from `totem.key`, from the configured key file, or from the default key file if that exists.
     private static func key(
         of cluster: ClusterSettings, directory: NodeDirectory, warnings: inout [String]
     ) throws(DaemonFailure) -> [UInt8]? {
@@ -180,8 +182,8 @@ package struct NodeSettings: Sendable {
         if crypto.keyFile == nil, access(path, F_OK) != 0, errno == ENOENT { return nil }
         var information = stat()
         if stat(path, &information) == 0, information.st_mode & 0o077 != 0 {
-            warnings.append("\(path): other users may read the cluster's key; its mode should be 0400")
+            warnings.append("\(path): other users may read the cluster key. To fix this, run: chmod 0400 \(path)")
         }
-        return try read(path, limit: TransportSettings.keyLengths.upperBound, purpose: "the cluster's key")
+        return try read(path, limit: TransportSettings.keyLengths.upperBound, purpose: "cluster key")
     }
 }

@@ -2,7 +2,7 @@ internal import ClusterConfiguration
 internal import EventLoop
 
 extension Scheduling {
-    /// The priority that the configuration wants for the thread that calls this.
+    /// Gives the calling thread the configured priority.
     static func raiseCallingThread(_ system: SystemSettings) -> SchedulingClass {
         switch system.priority {
         case .highest: raiseCallingThread(usesRealTime: system.usesRealTime)

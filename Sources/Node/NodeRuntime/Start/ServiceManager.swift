@@ -2,19 +2,19 @@ internal import CLinux
 internal import Glibc
 internal import LocalIPC
 
-/// The service manager that started this daemon and wants to know how it is; says nothing where there is none.
+/// Sends status notifications to the service manager that started the daemon. Does nothing if there is none.
 ///
-/// - Source: sd_notify(3) and sd_watchdog_enabled(3) of systemd.
+/// - Source: systemd's sd_notify(3) and sd_watchdog_enabled(3).
 struct ServiceManager {
     private let place: SocketPlace?
-    /// After a silence of this length the service manager ends the daemon; `nil` when it does not mind.
+    /// The service manager's watchdog timeout, or `nil` if it has none.
     let patience: Duration?
-    /// Whether it has been told of a ring.
+    /// Whether a ring has been reported.
     var knowsRing = false
-    /// Of the threads that were called last, how many are still silent.
+    /// The number of threads that have not yet answered the last liveness check.
     var awaitedAnswers = 0
 
-    /// - Parameter variable: the value of a variable of the environment.
+    /// - Parameter variable: looks up an environment variable.
     init(variable: (String) -> String? = { getenv($0).map { String(cString: $0) } }) {
         let path = variable("NOTIFY_SOCKET") ?? ""
         place = path.isEmpty ? nil : path.hasPrefix("@") ? .abstract(String(path.dropFirst())) : .file(path)
@@ -23,15 +23,15 @@ struct ServiceManager {
         patience = isMeant && microseconds > 0 ? .microseconds(microseconds) : nil
     }
 
-    /// The node has begun its work.
+    /// Reports that the node has started.
     ///
-    /// - Parameter state: what people see in the service's status, a line.
+    /// - Parameter state: one line for `systemctl status`.
     func isReady(_ state: String) { send("READY=1\nSTATUS=" + state) }
 
-    /// The daemon is about to end, which may take as long as its services need.
+    /// Reports that the daemon is shutting down, which takes as long as its resources need to stop.
     func isEnding(_ state: String) { send("STOPPING=1\nSTATUS=" + state) }
 
-    /// All threads answer.
+    /// Sends the watchdog keep-alive.
     func isAlive() { send("WATCHDOG=1") }
 
     private func send(_ text: String) {
@@ -39,7 +39,7 @@ struct ServiceManager {
         let descriptor = socket(AF_UNIX, Int32(SOCK_DGRAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
         guard descriptor >= 0 else { return }
         defer { close(descriptor) }
-        // An abstract name has no end but that of the address.
+        // An abstract socket name has no terminator, so the address length must be exact.
         let size = MemoryLayout<sa_family_t>.size + place.description.utf8.count
         let bytes = Array(text.utf8)
         _ = withUnsafePointer(to: &address) {

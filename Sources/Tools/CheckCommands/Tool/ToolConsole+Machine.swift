@@ -1,4 +1,5 @@
 internal import Glibc
+internal import SystemAccess
 internal import ToolReports
 
 extension ToolConsole {
@@ -10,8 +11,8 @@ extension ToolConsole {
     ) -> ToolConsole {
         ToolConsole(
             write: { stream, text in _ = writeAll(stream == .output ? 1 : 2, Array(text.utf8)) },
-            save: { text, path in (try? writeFile(path, Array(text.utf8))) != nil },
-            read: { try? readFile($0) }, clusterCIB: clusterCIB,
+            save: { text, path in (try? File.write(Array(text.utf8), to: path)) != nil },
+            read: { try? File.input($0).readAll() }, clusterCIB: clusterCIB,
             clock: {
                 var now = time(nil)
                 var local = tm()

@@ -1,7 +1,7 @@
 package import Agents
-internal import CLinux
 internal import ClusterConfiguration
 internal import Glibc
+internal import SystemAccess
 
 /// The agents in this machine's folders, asked for their meta-data by running them.
 package final class MachineAgents: AgentSource {
@@ -178,71 +178,14 @@ private func foldersAboveProgram() -> [String] {
 /// Runs a program to its end; `nil` when it cannot be run, does not end in time, or prints more than 1 MiB.
 ///
 /// - Parameters:
-///   - input: what it can read, at most 4096 bytes.
+///   - input: what it can read.
 ///   - takesErrors: whether what it writes to standard error counts as output.
 func runProgram(
     _ path: String, _ arguments: [String], environment: [String], input: [UInt8] = [], limit: Duration,
     takesErrors: Bool = false
 ) -> ProgramOutput? {
-    var ends: [Int32] = [-1, -1]
-    guard lockstep_pipe(&ends) == 0 else { return nil }
-    defer { close(ends[0]) }
-    var inputEnds: [Int32] = [-1, -1]
-    // So much fits into any pipe before somebody reads.
-    guard input.count <= 4096, lockstep_pipe(&inputEnds) == 0 else {
-        close(ends[1])
-        return nil
-    }
-    defer { close(inputEnds[0]) }
-    let isWritten = write(inputEnds[1], input, input.count) == input.count
-    close(inputEnds[1])
-    guard isWritten else {
-        close(ends[1])
-        return nil
-    }
-    var actions = posix_spawn_file_actions_t()
-    posix_spawn_file_actions_init(&actions)
-    defer { posix_spawn_file_actions_destroy(&actions) }
-    posix_spawn_file_actions_adddup2(&actions, inputEnds[0], 0)
-    posix_spawn_file_actions_adddup2(&actions, ends[1], 1)
-    if takesErrors {
-        posix_spawn_file_actions_adddup2(&actions, ends[1], 2)
-    } else {
-        posix_spawn_file_actions_addopen(&actions, 2, "/dev/null", O_WRONLY, 0)
-    }
-    var child: pid_t = 0
-    let words = ([path] + arguments).map { strdup($0) } + [nil]
-    let variables = environment.map { strdup($0) } + [nil]
-    defer { for text in words + variables { free(text) } }
-    let result = posix_spawn(&child, path, &actions, nil, words, variables)
-    close(ends[1])
-    guard result == 0 else { return nil }
-    let output = readUntilEnd(ends[0], limit: limit)
-    if output == nil { kill(child, SIGKILL) }
-    var status: Int32 = 0
-    while waitpid(child, &status, 0) < 0 && errno == EINTR {}
-    // The status of one that was killed is none of its own.
-    return output.map {
-        ProgramOutput(status: status & 0x7f == 0 ? status >> 8 & 0xff : 128 + (status & 0x7f), text: $0)
-    }
-}
-
-/// Everything up to the end of file; `nil` when that does not come in time.
-private func readUntilEnd(_ descriptor: Int32, limit: Duration) -> [UInt8]? {
-    let clock = ContinuousClock()
-    let deadline = clock.now + limit
-    var output: [UInt8] = []
-    var buffer = [UInt8](repeating: 0, count: 65_536)
-    while true {
-        let (seconds, fraction) = (deadline - clock.now).components
-        guard seconds >= 0, fraction >= 0, output.count <= 1 << 20 else { return nil }
-        var request = pollfd(fd: descriptor, events: Int16(POLLIN), revents: 0)
-        let ready = poll(&request, 1, Int32(clamping: seconds * 1000 + fraction / 1_000_000_000_000_000 + 1))
-        if ready < 0 && errno == EINTR { continue }
-        guard ready > 0 else { return nil }
-        let count = read(descriptor, &buffer, buffer.count)
-        if count < 0 && errno == EINTR { continue }
-        guard count > 0 else { return count == 0 ? output : nil }
-        output.append(contentsOf: buffer[..<count])
-    }
+    var child = Subprocess(path, arguments, environment: environment)
+    (child.input, child.errorOutput) = (input.isEmpty ? .null : .bytes(input), .null)
+    let result = try? child.capture(includingErrors: takesErrors, timeout: limit, limit: 1 << 20)
+    return result.map { ProgramOutput(status: $0.termination.shellStatus, text: $0.output) }
 }

@@ -1,22 +1,14 @@
 internal import Glibc
+internal import SystemAccess
 internal import ToolReports
 
 /// The whole content of a file; `-` is standard input.
 ///
 /// - Throws: `.noInput` with path and reason; at most 256 MiB are read.
 func readFile(_ path: String) throws(CommandFailure) -> [UInt8] {
-    let descriptor = path == "-" ? STDIN_FILENO : open(path, O_RDONLY | O_CLOEXEC)
-    guard descriptor >= 0 else { throw CommandFailure(.noInput, "\(path): cannot be opened: \(systemError())") }
-    defer { if descriptor != STDIN_FILENO { close(descriptor) } }
-    var content: [UInt8] = []
-    var buffer = [UInt8](repeating: 0, count: 65_536)
-    while true {
-        let count = read(descriptor, &buffer, buffer.count)
-        if count < 0 && errno == EINTR { continue }
-        guard count >= 0 else { throw CommandFailure(.noInput, "\(path): cannot be read: \(systemError())") }
-        if count == 0 { return content }
-        content.append(contentsOf: buffer[..<count])
-        guard content.count <= 256 << 20 else { throw CommandFailure(.dataError, "\(path): larger than 256 MiB") }
+    do { return try File.input(path).readAll(limit: 256 << 20) } catch {
+        guard error.code == EFBIG else { throw CommandFailure(.noInput, error.description) }
+        throw CommandFailure(.dataError, "\(path): larger than 256 MiB")
     }
 }
 
@@ -26,39 +18,12 @@ func readFile(_ path: String) throws(CommandFailure) -> [UInt8] {
 ///
 /// - Throws: `.cannotCreate` or `.ioError` with path and reason.
 func writeFile(_ path: String, _ content: [UInt8], mode: mode_t?) throws(CommandFailure) {
-    if path == "-" { return try writeAll(content, to: STDOUT_FILENO, path) }
-    var present = stat()
-    let exists = stat(path, &present) == 0
-    if exists, present.st_mode & S_IFMT != S_IFREG {
-        let descriptor = open(path, O_WRONLY | O_CLOEXEC)
-        guard descriptor >= 0 else { throw CommandFailure(.cannotCreate, "\(path): \(systemError())") }
-        defer { close(descriptor) }
-        return try writeAll(content, to: descriptor, path)
-    }
-    let keepsAccess = exists && mode == nil
-    let mode = mode ?? (exists ? present.st_mode & 0o7777 : 0o640)
-    let temporary = path + ".new.\(getpid())"
-    let descriptor = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
-    guard descriptor >= 0 else { throw CommandFailure(.cannotCreate, "\(temporary): cannot be made: \(systemError())") }
-    do throws(CommandFailure) {
-        defer { close(descriptor) }
-        try writeAll(content, to: descriptor, temporary)
-        // Only root may give a file away; other users can still keep a group that they are in.
-        if keepsAccess, fchown(descriptor, present.st_uid, present.st_gid) != 0 {
-            _ = fchown(descriptor, geteuid(), present.st_gid)
-        }
-        guard fchmod(descriptor, mode) == 0, fsync(descriptor) == 0 else {
-            throw CommandFailure(.ioError, "\(temporary): \(systemError())")
-        }
-    } catch {
-        unlink(temporary)
-        throw error
-    }
-    guard rename(temporary, path) == 0 else {
-        let reason = systemError()
-        unlink(temporary)
-        throw CommandFailure(.cannotCreate, "\(path): cannot be replaced: \(reason)")
-    }
+    do throws(SystemCallFailure) {
+        if path == "-" { return try File(borrowing: STDOUT_FILENO, name: "standard output").write(content) }
+        if fileExists(path), !File.isRegular(path) { return try File(path, flags: O_WRONLY).write(content) }
+        let permissions: File.Permissions = mode.map { .exactly($0) } ?? .preserved(orNew: 0o640)
+        try File.replace(path, with: content, permissions: permissions, via: .perProcess)
+    } catch { throw writeFailure(error) }
 }
 
 /// Writes over the content of a file that is there: others may hold it open, and it stays theirs.
@@ -67,50 +32,43 @@ func writeFile(_ path: String, _ content: [UInt8], mode: mode_t?) throws(Command
 ///
 /// - Throws: `.ioError` with path and reason.
 func overwriteFile(_ path: String, _ content: [UInt8]) throws(CommandFailure) {
-    let descriptor = open(path, O_WRONLY | O_CLOEXEC)
-    guard descriptor >= 0 else { throw CommandFailure(.ioError, "\(path): cannot be written: \(systemError())") }
-    defer { close(descriptor) }
-    var present = stat()
-    guard fstat(descriptor, &present) == 0 else { throw CommandFailure(.ioError, "\(path): \(systemError())") }
-    if [ENOSPC, EDQUOT].contains(posix_fallocate(descriptor, 0, off_t(max(1, content.count)))) {
-        ftruncate(descriptor, present.st_size)
-        throw CommandFailure(.ioError, "\(path): there is no room for the new content, it was left as it is")
-    }
-    try writeAll(content, to: descriptor, path)
-    guard ftruncate(descriptor, off_t(content.count)) == 0, fsync(descriptor) == 0 else {
-        throw CommandFailure(.ioError, "\(path): \(systemError())")
-    }
+    do throws(SystemCallFailure) {
+        let file = try File(path, flags: O_WRONLY)
+        var present = stat()
+        guard fstat(file.descriptor, &present) == 0 else { throw .latest("cannot examine \(path)") }
+        let code = posix_fallocate(file.descriptor, 0, off_t(max(1, content.count)))
+        if [ENOSPC, EDQUOT].contains(code) {
+            ftruncate(file.descriptor, present.st_size)
+            throw SystemCallFailure("cannot write \(path), so it was left unchanged", code: code)
+        }
+        try file.write(content)
+        guard ftruncate(file.descriptor, off_t(content.count)) == 0 else { throw .latest("cannot truncate \(path)") }
+        try file.sync()
+    } catch { throw CommandFailure(.ioError, error.description) }
 }
 
 /// Adds to the end of a file that nobody but those of this mode may read; makes it when there is none.
 ///
 /// - Throws: `.cannotCreate` or `.ioError` with path and reason.
 func appendToFile(_ path: String, _ content: [UInt8], mode: mode_t) throws(CommandFailure) {
-    let descriptor = open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, mode)
-    guard descriptor >= 0 else { throw CommandFailure(.cannotCreate, "\(path): cannot be written: \(systemError())") }
-    defer { close(descriptor) }
-    guard fchmod(descriptor, mode) == 0 else { throw CommandFailure(.ioError, "\(path): \(systemError())") }
-    try writeAll(content, to: descriptor, path)
+    do throws(SystemCallFailure) {
+        let file = try File(path, flags: O_WRONLY | O_APPEND | O_CREAT, mode: mode)
+        try file.setMode(mode)
+        try file.write(content)
+    } catch { throw writeFailure(error) }
 }
 
-private func writeAll(_ content: [UInt8], to descriptor: Int32, _ path: String) throws(CommandFailure) {
-    var sent = 0
-    while sent < content.count {
-        let count = content[sent...].withUnsafeBytes { write(descriptor, $0.baseAddress, $0.count) }
-        if count < 0 && errno == EINTR { continue }
-        guard count > 0 else { throw CommandFailure(.ioError, "\(path): cannot be written: \(systemError())") }
-        sent += count
-    }
+private func writeFailure(_ failure: SystemCallFailure) -> CommandFailure {
+    let isTransferError = [ENOSPC, EDQUOT, EIO, EFBIG, EPIPE, EBADF].contains(failure.code)
+    return CommandFailure(isTransferError ? .ioError : .cannotCreate, failure.description)
 }
 
 /// Makes a folder, and those above it, unless it is there.
 ///
 /// - Throws: `.cannotCreate` with path and reason.
 func makeFolder(_ path: String) throws(CommandFailure) {
-    guard !fileExists(path) else { return }
-    if let end = path.lastIndex(of: "/"), end > path.startIndex { try makeFolder(String(path[..<end])) }
-    guard mkdir(path, 0o750) == 0 || errno == EEXIST else {
-        throw CommandFailure(.cannotCreate, "\(path): cannot be made: \(systemError())")
+    do { try Directory.create(path, mode: 0o750, parentMode: 0o750) } catch {
+        throw CommandFailure(.cannotCreate, error.description)
     }
 }
 
@@ -118,16 +76,7 @@ func fileExists(_ path: String) -> Bool { access(path, F_OK) == 0 }
 
 /// The names in a folder, sorted; empty when it cannot be read.
 func folderEntries(_ path: String) -> [String] {
-    guard let folder = opendir(path) else { return [] }
-    defer { closedir(folder) }
-    var names: [String] = []
-    while let entry = readdir(folder) {
-        let name = withUnsafePointer(to: &entry.pointee.d_name) {
-            $0.withMemoryRebound(to: CChar.self, capacity: 256) { String(cString: $0) }
-        }
-        if !name.hasPrefix(".") { names.append(name) }
-    }
-    return names.sorted()
+    Directory.names(in: path).filter { !$0.hasPrefix(".") }
 }
 
 /// What `errno` says.

@@ -7,6 +7,7 @@ internal import ClusterTypes
 internal import Glibc
 internal import JSONText
 internal import Scheduler
+internal import SystemAccess
 internal import ToolReports
 internal import XMLTree
 
@@ -120,7 +121,7 @@ private func pathOfTransition(before moment: Double, _ session: Session) throws(
 func savedInputs(in folder: String) -> [(number: UInt64, time: Int64, path: String)] {
     folderEntries(folder).compactMap { name in
         let path = "\(folder)/\(name)"
-        guard let input = SchedulerInputName.parse(name), let time = DurableFile.time(of: path) else { return nil }
+        guard let input = SchedulerInputName.parse(name), let time = File.modificationTime(of: path) else { return nil }
         return (input.number, Int64(time), path)
     }.sorted { $0.0 < $1.0 }
 }

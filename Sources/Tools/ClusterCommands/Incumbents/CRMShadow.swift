@@ -1,6 +1,7 @@
 internal import CIB
 internal import ClusterClient
 internal import Glibc
+internal import SystemAccess
 internal import ToolReports
 internal import XMLTree
 
@@ -96,7 +97,5 @@ private func startShell(using name: String, _ session: Session) {
     setenv("PS1", "shadow[\(name.prefix(40))] # ", 1)
     // Its start-up files would set another prompt.
     let options = shell.hasSuffix("bash") ? ["--norc", "--noprofile"] : []
-    let words: [UnsafeMutablePointer<CChar>?] = ([shell] + options).map { strdup($0) } + [nil]
-    execv(shell, words)
-    for word in words { free(word) }
+    _ = Subprocess.execute(shell, options)
 }

@@ -38,16 +38,17 @@ let crmFailcountProgram = Command(
         session.console.print("Cleaned up \(resource) on \(node)")
         return
     }
-    let name = "fail-count-\(resource)"
+    let count = FailureAttribute.count
     let interval = arguments.value("interval").flatMap { Duration(intervalText: $0) } ?? .zero
-    let operation = arguments.value("operation").map { "\(name)#\($0)_\(interval.milliseconds)" } ?? name
-    var sum = 0
-    for attribute in try session.transientAttributes(node: node)
-    where attribute.name == operation || operation == name && attribute.name.hasPrefix(name + "#") {
-        let value = attribute.value == "INFINITY" ? 1_000_000 : Int(attribute.value) ?? 0
-        sum = min(1_000_000, sum.addingReportingOverflow(max(0, value)).partialValue)
+    let exact = arguments.value("operation").map {
+        count.name(resource: resource, operation: $0, milliseconds: interval.milliseconds)
     }
-    let text = sum == 1_000_000 ? "INFINITY" : String(sum)
+    var sum = Score.zero
+    for attribute in try session.transientAttributes(node: node)
+    where exact.map({ $0 == attribute.name }) ?? count.matches(attribute.name, resource: resource) {
+        sum += max(.zero, Score(parsing: attribute.value) ?? .zero)
+    }
+    let (operation, text) = (exact ?? count.prefix + resource, sum.description)
     session.console.print(arguments.has("quiet") ? text : "scope=status  name=\(operation) value=\(text)")
 }
 

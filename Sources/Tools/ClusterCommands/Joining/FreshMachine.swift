@@ -1,5 +1,6 @@
 internal import ClusterConfiguration
 internal import Glibc
+internal import SystemAccess
 internal import ToolReports
 
 /// A machine that is in no cluster yet, and the files that put it into one.
@@ -75,9 +76,10 @@ struct FreshMachine {
         // The configuration comes last: it is what makes a node.
         for (path, _, _) in places(of: files).reversed() {
             if fileExists(path) { former.append(try setAside(path)) }
-            guard rename(path + Self.draft, path) == 0 else {
-                throw CommandFailure(.cannotCreate, "\(path): \(systemError())")
-            }
+            do throws(SystemCallFailure) {
+                try File.rename(path + Self.draft, to: path)
+                try Directory.sync(containing: path)
+            } catch { throw CommandFailure(.cannotCreate, error.description) }
         }
         return former
     }
@@ -105,8 +107,11 @@ func setAside(_ path: String) throws(CommandFailure) -> String {
         name = "\(path).former-\(number)"
     }
     // A folder that came with a container's image can be copied only.
-    guard rename(path, name) == 0 || errno == EXDEV && runShellLine("mv \"$@\"", path, name) else {
-        throw CommandFailure(.cannotCreate, "\(path): cannot be set aside: \(systemError())")
+    do { try File.rename(path, to: name) } catch {
+        guard error.code == EXDEV, runShellLine("mv \"$@\"", path, name) else {
+            throw CommandFailure(.cannotCreate, error.description)
+        }
     }
+    try? Directory.sync(containing: name)
     return name
 }

@@ -1,5 +1,6 @@
 internal import ClusterConfiguration
 internal import Glibc
+internal import SystemAccess
 internal import ToolReports
 
 /// Who is invited to this node at one of its addresses: a file for each, with when it ends, its secret, and the machine that it is bound to.
@@ -53,7 +54,9 @@ struct InvitationFolder {
     }
 
     /// Each invitation lets one machine in: false when another one is about to use it.
-    func take(_ name: String) -> Bool { rename(path + "/" + name, path + "/" + name + Self.takenMark) == 0 }
+    func take(_ name: String) -> Bool {
+        (try? File.rename(path + "/" + name, to: path + "/" + name + Self.takenMark)) != nil
+    }
 
     /// Binds an invitation that was taken to the machine that is about to get the cluster key, unless it is bound already.
     ///
@@ -72,7 +75,7 @@ struct InvitationFolder {
     }
 
     /// An attempt that failed does not use it up, but it stays bound.
-    func giveBack(_ name: String) { rename(path + "/" + name + Self.takenMark, path + "/" + name) }
+    func giveBack(_ name: String) { try? File.rename(path + "/" + name + Self.takenMark, to: path + "/" + name) }
 
     func withdraw(_ name: String) { for mark in ["", Self.takenMark] { unlink(path + "/" + name + mark) } }
 

@@ -3,6 +3,7 @@ internal import ClusterTypes
 internal import Glibc
 internal import JSONText
 internal import NetworkAddresses
+internal import SystemAccess
 internal import TLSSessions
 internal import ToolReports
 

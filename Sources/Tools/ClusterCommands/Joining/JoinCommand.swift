@@ -2,6 +2,7 @@ internal import ClusterConfiguration
 internal import Glibc
 internal import JSONText
 internal import NetworkAddresses
+internal import SystemAccess
 internal import TLSSessions
 internal import ToolReports
 
@@ -201,17 +202,15 @@ func shellOutput(
         throw .usage("\"\(host)\" is no name of a host")
     }
     let target = host.contains("@") ? host : "root@\(host)"
-    let manner = isPatient ? "" : "-T -o BatchMode=yes -o ConnectTimeout=3 "
-    if let input { setenv("LOCKSTEP_INPUT", input, 1) }
-    defer { unsetenv("LOCKSTEP_INPUT") }
-    let feed = input == nil ? "" : "printf '%s\\n' \"$LOCKSTEP_INPUT\" | "
-    let words = feed + "exec ssh \(manner)'\(target)' '\(command)'" + (isPatient ? "" : " 2>/dev/null </dev/null")
-    guard let pipe = popen(words, "r") else {
-        throw CommandFailure(.osError, "ssh cannot be started: \(systemError())")
-    }
-    var output: [UInt8] = []
-    while case let byte = getc(pipe), byte != EOF { output.append(UInt8(truncatingIfNeeded: byte)) }
-    guard pclose(pipe) == 0 else {
+    let options = isPatient ? [] : ["-T", "-o", "BatchMode=yes", "-o", "ConnectTimeout=3"]
+    var ssh = Subprocess("ssh", options + [target, command])
+    ssh.searchesPath = true
+    if let input { ssh.input = .bytes(Array("\(input)\n".utf8)) }
+    if !isPatient { (ssh.input, ssh.errorOutput) = (.null, .null) }
+    let termination: Subprocess.Termination
+    let output: [UInt8]
+    do { (termination, output) = try ssh.capture() } catch { throw CommandFailure(.failure, "cannot run \(error)") }
+    guard termination == .exited(0) else {
         throw CommandFailure(
             .failure, "this failed on \(host): \(command)",
             advice: "Can you type this without a password? ssh \(target)")

@@ -1,5 +1,6 @@
 internal import ClusterConfiguration
 internal import Glibc
+internal import SystemAccess
 internal import ToolReports
 
 /// `keygen`: the secret that the nodes of a cluster share.
@@ -28,18 +29,9 @@ let keygenCommand = Command(
 
 func newClusterKey() -> [UInt8] { randomBytes(256) }
 
-/// Bytes from the system's generator, which is fit for secrets.
-func randomBytes(_ count: Int) -> [UInt8] {
-    var generator = SystemRandomNumberGenerator()
-    return (0..<count).map { _ in UInt8.random(in: .min ... .max, using: &generator) }
-}
-
 func makeFolder(ofFile path: String) throws(CommandFailure) {
     guard let slash = path.lastIndex(of: "/"), slash != path.startIndex else { return }
-    let folder = String(path[..<slash])
-    if fileExists(folder) { return }
-    try makeFolder(ofFile: folder)
-    guard mkdir(folder, 0o755) == 0 || errno == EEXIST else {
-        throw CommandFailure(.cannotCreate, "\(folder): cannot be made: \(systemError())")
+    do { try Directory.create(String(path[..<slash]), mode: 0o755, isDurable: true) } catch {
+        throw CommandFailure(.cannotCreate, error.description)
     }
 }

@@ -28,14 +28,16 @@ func manageFailCount(_ session: Session, _ arguments: Arguments) throws {
     guard words[3] == "INFINITY" || UInt32(words[3]) != nil else {
         throw CommandFailure.usage("resource failcount: the value is \"\(words[3])\", expected a number or INFINITY")
     }
-    let prefix = "fail-count-\(words[0])#"
+    let prefix = FailureAttribute.count.prefix(resource: words[0])
     var names = try session.transientAttributes(node: node).map(\.name).filter { $0.hasPrefix(prefix) }
     if words.count > 4 {
         let wanted = words.count > 5 ? Duration(intervalText: words[5]) : .zero
         guard let wanted else {
             throw CommandFailure.usage("resource failcount: the interval is \"\(words[5])\", expected seconds")
         }
-        names = ["\(prefix)\(words[4])_\(wanted.milliseconds)"]
+        names = [
+            FailureAttribute.count.name(resource: words[0], operation: words[4], milliseconds: wanted.milliseconds)
+        ]
     }
     let value = words[3] == "0" ? nil : words[3]
     // Each operation has a count of its own.
@@ -53,11 +55,11 @@ extension Session {
     /// Says what happens when failures of a resource, or of all, no longer count on a node, or on all.
     func announceForgiveness(of resource: String?, on node: String?, _ draft: ConfigurationDraft) throws {
         guard commandLine.isEmpty, try connection().isLive else { return }
-        var prefixes = ["fail-count-"]
+        var prefixes = [FailureAttribute.count.prefix]
         if let resource {
             prefixes = []
             draft.resource(resource)?.forEachDescendant {
-                if isResource($0), let id = $0.id { prefixes.append("fail-count-\(id)#") }
+                if isResource($0), let id = $0.id { prefixes.append(FailureAttribute.count.prefix(resource: id)) }
             }
         }
         let counts = try transientAttributes(node: node).filter { count in

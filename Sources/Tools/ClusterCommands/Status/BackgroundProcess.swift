@@ -1,13 +1,11 @@
 internal import Glibc
+internal import SystemAccess
 internal import ToolReports
 
 /// This program, going on without a terminal.
 enum BackgroundProcess {
     /// Tells the new process that it is the one in the background.
     private static let mark = "LOCKSTEP_IN_BACKGROUND"
-
-    /// `POSIX_SPAWN_SETSID` of spawn.h, which Swift does not get to see.
-    private static let newSession: Int16 = 0x80
 
     static func isThisOne(_ environment: [String: String]) -> Bool { environment[mark] != nil }
 
@@ -37,27 +35,14 @@ enum BackgroundProcess {
     static func start(
         _ commandLine: [String], program: String = "/proc/self/exe", input: Int32? = nil, secret: String? = nil
     ) throws(CommandFailure) -> pid_t {
-        var actions = posix_spawn_file_actions_t()
-        posix_spawn_file_actions_init(&actions)
-        defer { posix_spawn_file_actions_destroy(&actions) }
-        for descriptor in Int32(0)...2 {
-            posix_spawn_file_actions_addopen(&actions, descriptor, "/dev/null", O_RDWR, 0)
-        }
-        if let input { posix_spawn_file_actions_adddup2(&actions, input, STDIN_FILENO) }
-        var attributes = posix_spawnattr_t()
-        posix_spawnattr_init(&attributes)
-        defer { posix_spawnattr_destroy(&attributes) }
-        posix_spawnattr_setflags(&attributes, newSession)
+        var child = Subprocess(program, mode: .detached)
+        child.commandLine = commandLine
+        (child.input, child.output, child.errorOutput) = (input.map { .descriptor($0) } ?? .null, .null, .null)
         if let secret { setenv(mark, secret, 1) }
         defer { unsetenv(mark) }
-        let words = commandLine.map { strdup($0) } + [nil]
-        defer { for word in words { free(word) } }
-        var child: pid_t = 0
-        let error = posix_spawn(&child, program, &actions, &attributes, words, environ)
-        guard error == 0 else {
-            throw CommandFailure(.cannotCreate, "no process in the background: \(String(cString: strerror(error)))")
+        do { return try child.start() } catch {
+            throw CommandFailure(.cannotCreate, "cannot start a background process: \(error)")
         }
-        return child
     }
 
     /// What a file with the number of a process says.

@@ -5,6 +5,7 @@ internal import ClusterStore
 internal import ClusterTypes
 internal import Fencing
 internal import Scheduler
+internal import SystemAccess
 internal import ToolReports
 
 extension Session {
@@ -70,7 +71,7 @@ extension Session {
         if activity.isWaitingForAll, !missing.isEmpty {
             let commands = missing.map { "\(programName) node clearstate \($0)" }.joined(separator: "; ")
             // The wait begins with the daemon, as its socket does.
-            let time = DurableFile.time(of: NodeDirectory(root: root).socket).map {
+            let time = File.modificationTime(of: NodeDirectory(root: root).socket).map {
                 " (\(roughly(facilities.now().seconds - Int64($0))) so far)"
             }
             obstacles.append(

@@ -1,6 +1,7 @@
 internal import Agents
 internal import CIB
 internal import Glibc
+internal import SystemAccess
 internal import ToolReports
 internal import XMLTree
 
@@ -81,10 +82,7 @@ struct OperationAgent {
         }
         // Nobody waits for it.
         signal(SIGCHLD, SIG_IGN)
-        let words = [strdup(path), nil]
-        defer { free(words[0]) }
-        var child: pid_t = 0
-        _ = posix_spawn(&child, path, nil, nil, words, environ)
+        _ = try? Subprocess(path).start()
     }
 }
 

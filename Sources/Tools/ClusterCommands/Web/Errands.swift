@@ -1,10 +1,10 @@
 internal import Accounts
 internal import CLinux
 internal import ClusterClient
-internal import EventLoop
 internal import Glibc
 internal import JSONText
 internal import LocalIPC
+internal import SystemAccess
 internal import ToolReports
 internal import WebServer
 

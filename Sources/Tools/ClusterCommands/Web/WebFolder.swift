@@ -1,6 +1,7 @@
 internal import ClusterConfiguration
 internal import Glibc
 internal import JSONText
+internal import SystemAccess
 internal import TLSSessions
 internal import ToolReports
 

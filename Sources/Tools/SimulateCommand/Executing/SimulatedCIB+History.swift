@@ -1,3 +1,4 @@
+internal import ClusterTypes
 internal import ToolReports
 internal import TransitionGraph
 internal import XMLTree
@@ -44,10 +45,10 @@ struct FailureCounter: Sendable {
     /// The attributes to set in the state of the node, in order; none when the status is no failure.
     func attributes(_ node: XMLElement?) -> [(name: String, value: String)] {
         if status == 0 || (status == 7 && interval == 0) { return [] }
-        let key = "\(resource)#\(task)_\(interval)"
-        let name = "fail-count-\(key)"
+        let name = FailureAttribute.count.name(resource: resource, operation: task, milliseconds: interval)
+        let timeName = FailureAttribute.lastFailure.name(resource: resource, operation: task, milliseconds: interval)
         let count = isFatal ? "INFINITY" : String(Int64(Self.recorded(name, in: node)) + 1)
-        return [(name, count), ("last-failure-\(key)", String(time))]
+        return [(name, count), (timeName, String(time))]
     }
 
     /// The count so far; 0 when it is no number, or recorded more than once.

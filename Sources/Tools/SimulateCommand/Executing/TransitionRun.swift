@@ -1,3 +1,4 @@
+internal import ClusterTypes
 internal import Scheduler
 internal import ToolReports
 internal import TransitionGraph
@@ -145,7 +146,7 @@ struct TransitionRun {
         default: return false
         }
         let offset = graph.settings.first { $0.name == setting }?.value ?? "INFINITY"
-        return offset == "INFINITY" || offset == "+INFINITY"
+        return Score(parsing: offset) == .infinity
     }
 
     /// The exit status that was asked for instead of the expected one, and the name it was asked for by.

@@ -3,6 +3,7 @@ internal import CIB
 internal import ClusterClient
 internal import ClusterConfiguration
 internal import Glibc
+internal import SystemAccess
 internal import ToolReports
 internal import XMLTree
 
@@ -69,8 +70,8 @@ private func readBytes(_ source: SimulateOptions.Source) throws(InputFailure) ->
     guard let path = source.path else { return ("the running cluster", try readLive()) }
     let place = path == "-" ? "standard input" : path
     let bytes: [UInt8]
-    do throws(FileFailure) {
-        bytes = try readFile(path)
+    do throws(SystemCallFailure) {
+        bytes = try File.input(path).readAll()
     } catch {
         throw InputFailure(message: "Could not read input XML: \(place): \(error.reason)", exit: .dataError)
     }

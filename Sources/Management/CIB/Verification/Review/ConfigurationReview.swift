@@ -93,11 +93,7 @@ struct MetaSets {
     init(_ sets: [XMLElement], first: String? = nil) {
         func rank(_ set: XMLElement) -> Int {
             if let first, set.id == first { return .max }
-            return switch set["score"] {
-            case "INFINITY", "+INFINITY": 1_000_000
-            case "-INFINITY": -1_000_000
-            case let text: text.flatMap { Int($0) } ?? 0
-            }
+            return Int(Score(parsing: set["score"])?.value ?? 0)
         }
         let ordered = sets.filter { $0.child("rule") == nil }.enumerated().sorted {
             (rank($1.element), $0.offset) < (rank($0.element), $1.offset)

@@ -1,5 +1,5 @@
 /// Calls `body` with a null-terminated array of C strings.
-package func withCStrings<Result>(
+func withCStrings<Result>(
     _ strings: [String], _ body: (UnsafePointer<UnsafeMutablePointer<CChar>?>) -> Result
 ) -> Result {
     var bytes: [UInt8] = []

@@ -1,0 +1,30 @@
+/// The transient node attributes that record resource failures: `fail-count-RESOURCE#OPERATION_INTERVAL` and
+/// `last-failure-RESOURCE#OPERATION_INTERVAL`. Old Pacemaker versions wrote them without the `#…` part.
+///
+/// - Source: Pacemaker Explained, "Handling Resource Failure".
+package enum FailureAttribute: String, Sendable, CaseIterable {
+    case count = "fail-count-"
+    case lastFailure = "last-failure-"
+
+    /// The start of the names of all attributes of this kind.
+    package var prefix: String { rawValue }
+
+    /// Returns the start of the names of a resource's attributes, up to and including the `#`.
+    package func prefix(resource: String) -> String { "\(prefix)\(resource)#" }
+
+    package func name(resource: String, operation: String, milliseconds: some BinaryInteger) -> String {
+        "\(prefix(resource: resource))\(operation)_\(milliseconds)"
+    }
+
+    /// Returns whether `name` is an attribute of this kind for a resource, with or without an operation.
+    package func matches(_ name: String, resource: String) -> Bool {
+        name == prefix + resource || name.hasPrefix(prefix(resource: resource))
+    }
+
+    /// Splits an attribute name into its kind, everything after the prefix, and the resource name. Returns `nil` for other attributes.
+    package static func parse(_ name: String) -> (kind: FailureAttribute, suffix: Substring, resource: Substring)? {
+        guard let kind = allCases.first(where: { name.hasPrefix($0.prefix) }) else { return nil }
+        let suffix = name.dropFirst(kind.prefix.utf8.count)
+        return (kind, suffix, suffix.prefix { $0 != "#" })
+    }
+}

@@ -1,0 +1,64 @@
+internal import Glibc
+
+extension File {
+    /// The owner and mode that a replaced file gets. The umask does not apply.
+    package enum Permissions: Sendable {
+        /// This mode and the current user, regardless of the old file.
+        case exactly(UInt32)
+        /// The owner and mode of the old file, or `orNew` if there is none. A secret loses all access for other users.
+        case preserved(orNew: UInt32, isSecret: Bool = false)
+    }
+
+    /// The temporary file that holds the new content until it is renamed.
+    package enum Temporary: Sendable {
+        /// `PATH.new`, for files that one process writes. A leftover is removed, because another process may have it open.
+        case recreated
+        /// `PATH.new`, for directories that only the daemon can access. A leftover is truncated.
+        case reused
+        /// `PATH.new.PID`, for command-line tools, which may run concurrently and in any directory.
+        case perProcess
+    }
+
+    /// Replaces a file atomically: after a crash it has either the old or the new content.
+    ///
+    /// - Parameter isDurable: whether to sync the file and its directory, so that the new content survives a power failure.
+    ///   Otherwise the file may be empty after one.
+    /// - Throws: if any step fails. The old file is then unchanged, unless only the directory could not be synced.
+    package static func replace(
+        _ path: String, with content: [UInt8], permissions: Permissions = .preserved(orNew: 0o600),
+        via temporary: Temporary = .recreated, isDurable: Bool = true
+    ) throws(SystemCallFailure) {
+        let name = temporary == .perProcess ? "\(path).new.\(getpid())" : "\(path).new"
+        if temporary == .recreated { unlink(name) }
+        let file = try File(name, flags: O_WRONLY | O_CREAT | (temporary == .reused ? O_TRUNC : O_EXCL))
+        do throws(SystemCallFailure) {
+            try file.write(content)
+            try file.apply(permissions, replacing: path)
+            if isDurable { try file.sync() }
+            try rename(name, to: path)
+        } catch {
+            unlink(name)
+            throw error
+        }
+        guard isDurable else { return }
+        do throws(SystemCallFailure) { try Directory.sync(containing: path) } catch {
+            // A user may name a directory that is not readable, or a file system that cannot sync directories.
+            guard temporary == .perProcess, [EACCES, EINVAL].contains(error.code) else { throw error }
+        }
+    }
+
+    private func apply(_ permissions: Permissions, replacing original: String) throws(SystemCallFailure) {
+        switch permissions {
+        case .exactly(let mode): try setMode(mode)
+        case .preserved(var mode, let isSecret):
+            if let old = Self.status(of: original) {
+                // Only root can change the owner, but other users can keep a group that they belong to.
+                let keepsGroup =
+                    fchown(descriptor, old.st_uid, old.st_gid) == 0 || fchown(descriptor, geteuid(), old.st_gid) == 0
+                // The old group's access must not pass to a different group.
+                mode = old.st_mode & (keepsGroup ? 0o7777 : 0o707)
+            }
+            try setMode(isSecret ? mode & 0o770 : mode)
+        }
+    }
+}

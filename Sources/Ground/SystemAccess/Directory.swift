@@ -1,0 +1,52 @@
+internal import Glibc
+
+/// Lists, creates and syncs directories. Every operation can block on the disk.
+package enum Directory {
+    package static func exists(_ path: String) -> Bool { File.status(of: path).map { $0.st_mode & S_IFMT } == S_IFDIR }
+
+    /// Returns the sorted names in a directory, without `.` and `..`. The result is empty if the directory cannot be read.
+    ///
+    /// - Parameter followingLink: whether `path` itself may be a symbolic link.
+    package static func names(in path: String, followingLink: Bool = true) -> [String] {
+        let descriptor = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC | (followingLink ? 0 : O_NOFOLLOW))
+        guard descriptor >= 0 else { return [] }
+        guard let stream = fdopendir(descriptor) else {
+            close(descriptor)
+            return []
+        }
+        defer { closedir(stream) }
+        var names: [String] = []
+        while let entry = readdir(stream) {
+            let name = withUnsafePointer(to: &entry.pointee.d_name) {
+                $0.withMemoryRebound(to: CChar.self, capacity: Int(NAME_MAX) + 1) { String(cString: $0) }
+            }
+            if name != ".", name != ".." { names.append(name) }
+        }
+        return names.sorted()
+    }
+
+    /// Returns the paths of the regular files in a directory, sorted by name.
+    package static func regularFiles(in path: String) -> [String] {
+        names(in: path).map { "\(path)/\($0)" }.filter { File.isRegular($0) }
+    }
+
+    /// Creates a directory and any missing parents. Existing directories keep their mode.
+    ///
+    /// - Parameter isDurable: whether to try to sync the parent of each new directory.
+    package static func create(
+        _ path: String, mode: UInt32, parentMode: UInt32 = 0o755, isDurable: Bool = false
+    ) throws(SystemCallFailure) {
+        if access(path, F_OK) == 0 { return }
+        if let slash = path.lastIndex(of: "/"), slash != path.startIndex {
+            try create(String(path[..<slash]), mode: parentMode, parentMode: parentMode, isDurable: isDurable)
+        }
+        guard mkdir(path, mode) == 0 || errno == EEXIST else { throw .latest("cannot create directory \(path)") }
+        if isDurable { try? sync(containing: path) }
+    }
+
+    /// Flushes the directory that contains `path`, so that new and changed names in it survive a power failure.
+    package static func sync(containing path: String) throws(SystemCallFailure) {
+        let parent = path.lastIndex(of: "/").map { String(path[...$0]) } ?? "."
+        try File(parent, flags: O_RDONLY | O_DIRECTORY).sync()
+    }
+}
