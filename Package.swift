@@ -70,11 +70,13 @@ let package = Package(
                 library("LibraryLoading"),
                 library("LineEditing", ["LibraryLoading"]),
                 library("PasswordChecking", ["LibraryLoading"]),
-                library("EventLoop", ["CLinux", "ClusterTypes"]),
+                library("SystemAccess", ["CLinux"]),
+                tests("SystemAccess"),
+                library("EventLoop", ["CLinux", "ClusterTypes", "SystemAccess"]),
                 tests("EventLoop", ["ClusterTypes"]),
                 library("NetworkAddresses", ["CLinux"]),
                 library("TLSSessions", ["EventLoop", "LibraryLoading"]),
-                library("LocalIPC", ["CLinux", "ClusterTypes", "EventLoop"]),
+                library("LocalIPC", ["CLinux", "ClusterTypes", "EventLoop", "SystemAccess"]),
                 tests("LocalIPC", ["ClusterTypes", "EventLoop"]),
                 .target(name: "CLinux"),
                 .target(name: "CLateLibraries", dependencies: ["CBZip2", "CLibXML2", "CMessageDigest"]),
@@ -102,7 +104,10 @@ let package = Package(
                 tests("PacketCryptography", ["ClusterConfiguration"]),
                 library(
                     "KronosnetTransport",
-                    ["CLinux", "ClusterConfiguration", "ClusterTypes", "EventLoop", "Kronosnet", "PacketCryptography"]),
+                    [
+                        "CLinux", "ClusterConfiguration", "ClusterTypes", "EventLoop", "Kronosnet",
+                        "PacketCryptography", "SystemAccess",
+                    ]),
                 tests(
                     "KronosnetTransport",
                     ["ClusterConfiguration", "ClusterTypes", "EventLoop", "Kronosnet", "LibknetTransport"]),
@@ -110,7 +115,7 @@ let package = Package(
                     "LibknetTransport",
                     [
                         "CKronosnet", "CLinux", "ClusterConfiguration", "ClusterTypes", "EventLoop",
-                        "KronosnetTransport",
+                        "KronosnetTransport", "SystemAccess",
                     ]),
                 tests("LibknetTransport"),
                 library("CorosyncMessaging", ["CCorosync", "ClusterTypes", "EventLoop", "LibraryLoading"]),
@@ -146,7 +151,8 @@ let package = Package(
                 library(
                     "RemoteTransport",
                     [
-                        "BZip2", "ClusterTypes", "EventLoop", "NetworkAddresses", "RemoteExecution", "TLSSessions",
+                        "BZip2", "ClusterTypes", "EventLoop", "NetworkAddresses", "RemoteExecution", "SystemAccess",
+                        "TLSSessions",
                         "XMLTree",
                     ]),
                 library("Fencing", ["Agents", "ClusterTypes", "RegularExpressions", "XMLTree"]),
@@ -166,7 +172,7 @@ let package = Package(
                         "RemoteExecution", "Replication", "Scheduler", "TransitionGraph", "XMLTree",
                     ],
                     resources: ["Language/Documents", "Samples"]),
-                library("AgentRunner", ["Agents", "CLinux", "ClusterTypes", "EventLoop"]),
+                library("AgentRunner", ["Agents", "CLinux", "ClusterTypes", "EventLoop", "SystemAccess"]),
                 tests(
                     "AgentRunner", ["Agents", "CLinux", "ClusterTypes", "EventLoop", "Executor", "Fencing", "XMLTree"]),
                 library("ClusterStore", ["Agents", "CIB", "CLinux", "ClusterTypes", "XMLTree"]),
@@ -188,14 +194,14 @@ let package = Package(
                     "PacemakerIPC",
                     [
                         "APIMessages", "BZip2", "ClientRights", "ClusterTypes", "EventLoop", "Executor", "Fencing",
-                        "LocalIPC", "PacemakerServices", "ResourceManager", "XMLTree",
+                        "LocalIPC", "PacemakerServices", "ResourceManager", "SystemAccess", "XMLTree",
                     ]),
                 tests("PacemakerIPC", ["BZip2", "ClusterTypes", "PacemakerServices", "XMLTree"]),
                 library(
                     "LocalAPI",
                     [
                         "APIMessages", "CIB", "ClientRights", "CLinux", "ClusterTypes", "EventLoop", "Fencing",
-                        "HTTPMessages", "JSONText", "LocalIPC", "ResourceManager", "XMLTree",
+                        "HTTPMessages", "JSONText", "LocalIPC", "ResourceManager", "SystemAccess", "XMLTree",
                     ]),
                 tests(
                     "LocalAPI",
@@ -218,13 +224,13 @@ let package = Package(
                         "CorosyncMessaging", "EventLoop", "Executor", "Fencing", "KronosnetTransport",
                         "LibknetTransport", "LocalAPI", "LocalIPC", "LocalServices", "Messaging", "NetworkAddresses",
                         "PacemakerIPC", "PacemakerServices", "RemoteExecution", "RemoteTransport", "Replication",
-                        "ResourceManager", "Scheduler", "TLSSessions", "Totem", "TransitionGraph", "XMLTree",
+                        "ResourceManager", "Scheduler", "SystemAccess", "TLSSessions", "Totem", "TransitionGraph", "XMLTree",
                     ]),
                 tests(
                     "NodeRuntime",
                     [
                         "Agents", "CLinux", "ClusterConfiguration", "ClusterStore", "ClusterTypes", "EventLoop",
-                        "LocalIPC", "Messaging", "ResourceManager", "Totem", "TransitionGraph", "XMLTree",
+                        "LocalIPC", "Messaging", "ResourceManager", "SystemAccess", "Totem", "TransitionGraph", "XMLTree",
                     ]),
                 .executableTarget(name: "lockstepd", dependencies: ["NodeRuntime"], swiftSettings: strict),
             ]),
@@ -238,13 +244,14 @@ let package = Package(
                     "SimulateCommand",
                     [
                         "Agents", "BZip2", "CIB", "ClusterClient", "ClusterConfiguration", "ClusterTypes", "Scheduler",
-                        "ToolReports", "TransitionGraph", "XMLTree",
+                        "SystemAccess", "ToolReports", "TransitionGraph", "XMLTree",
                     ]),
                 tests("SimulateCommand", ["ToolReports", "TransitionGraph", "XMLTree"], resources: ["Scenarios"]),
                 library(
                     "CorosyncTools",
                     [
-                        "ClusterConfiguration", "CorosyncClient", "CorosyncIPC", "LocalServices", "ToolReports",
+                        "ClusterConfiguration", "CorosyncClient", "CorosyncIPC", "LocalServices", "SystemAccess",
+                        "ToolReports",
                         "VoteSimulation",
                     ]),
                 tests("CorosyncTools", ["ClusterConfiguration"]),
@@ -254,7 +261,7 @@ let package = Package(
                     "ProcessSupervision",
                     [
                         "AgentRunner", "Agents", "CLinux", "ClusterConfiguration", "ClusterTypes", "CorosyncClient",
-                        "CorosyncIPC", "EventLoop", "LocalServices", "Supervision",
+                        "CorosyncIPC", "EventLoop", "LocalServices", "Supervision", "SystemAccess",
                     ]),
                 .target(
                     name: "WebServer",
@@ -325,7 +332,7 @@ let package = Package(
                         "ConfigurationLanguage", "LibraryLoading", "LineEditing", "PacemakerTools", "ToolReports",
                         "WebConsole", "XMLTree",
                     ]),
-                library("ConfigurationConversion", ["ClusterConfiguration", "XMLTree"]),
+                library("ConfigurationConversion", ["ClusterConfiguration", "SystemAccess", "XMLTree"]),
                 tests("ConfigurationConversion", ["ClusterConfiguration", "ClusterTypes"]),
                 library(
                     "Demonstration",
@@ -349,7 +356,7 @@ let package = Package(
                     [
                         "Agents", "APIMessages", "CIB", "ClusterConfiguration", "ClusterTypes", "CorosyncClient",
                         "Executor", "Fencing", "Kronosnet", "LocalServices", "Messaging", "PacketCryptography",
-                        "RemoteExecution", "Replication", "ResourceManager", "Scheduler", "Totem", "TransitionGraph",
+                        "RemoteExecution", "Replication", "ResourceManager", "Scheduler", "SystemAccess", "Totem", "TransitionGraph",
                         "XMLTree",
                     ]),
                 tests("Simulation", ["ClusterTypes"]),
@@ -358,7 +365,7 @@ let package = Package(
                     "SchedulerComparison",
                     [
                         "Agents", "CIB", "CIBGenerator", "ClusterTypes", "Executor", "Scheduler", "SimulateCommand",
-                        "ToolReports",
+                        "SystemAccess", "ToolReports",
                         "TransitionGraph", "XMLTree",
                     ]),
                 tests(

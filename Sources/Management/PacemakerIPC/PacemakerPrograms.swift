@@ -8,6 +8,7 @@ internal import Glibc
 internal import LocalIPC
 package import PacemakerServices
 package import ResourceManager
+internal import SystemAccess
 package import XMLTree
 
 /// Serves Pacemaker clients on the IPC sockets where Pacemaker's libraries expect its daemons.

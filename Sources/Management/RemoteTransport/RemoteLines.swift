@@ -2,6 +2,7 @@ package import EventLoop
 internal import Glibc
 internal import NetworkAddresses
 package import RemoteExecution
+internal import SystemAccess
 package import TLSSessions
 
 /// The I/O layer for connections to remote nodes. It handles sockets, TLS and framing on one event loop, and makes no

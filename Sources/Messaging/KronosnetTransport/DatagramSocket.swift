@@ -1,6 +1,7 @@
 internal import CLinux
 internal import Glibc
 internal import Kronosnet
+internal import SystemAccess
 
 /// A UDP socket bound to one of this node's addresses. All fragments of a packet are sent or received in one system
 /// call.

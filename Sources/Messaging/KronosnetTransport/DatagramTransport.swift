@@ -3,6 +3,7 @@ package import ClusterTypes
 package import EventLoop
 internal import Glibc
 internal import Kronosnet
+internal import SystemAccess
 
 /// Sends Totem packets as plain UDP datagrams, as Corosync does with `transport: udpu` (unicast) and `transport: udp`
 /// (multicast or broadcast).

@@ -2,6 +2,7 @@ package import ClusterTypes
 package import EventLoop
 internal import Glibc
 internal import Kronosnet
+internal import SystemAccess
 
 /// The built-in knet transport, which runs the ``Kronosnet`` protocol over UDP sockets on one event loop.
 ///
@@ -222,7 +223,7 @@ package final class KronosnetTransport: PacketTransport {
 
     /// - Returns: whether the message was logged, rather than suppressed as a recent duplicate.
     @discardableResult
-    func complain(_ text: String, _ severity: TransportEvent.Severity, _ now: Instant) -> Bool {
+    func complain(_ text: String, _ severity: LogLevel, _ now: Instant) -> Bool {
         guard complaints.admits(text, at: now) else { return false }
         receiver.pass(.reported(severity, text))
         return true
@@ -252,7 +253,7 @@ package final class KronosnetTransport: PacketTransport {
         case .linkChanged: receiver.pass(.linkChanged)
         case .formerLinksUnneeded(let node): forgetFormerLinks(to: node)
         case .mtuChanged(let bytes): receiver.pass(.mtuChanged(bytes))
-        case .report(let text): receiver.pass(.reported(.information, text))
+        case .report(let text): receiver.pass(.reported(.info, text))
         case .complain(let text): complain(text, .error, .now())
         }
     }

@@ -18,8 +18,5 @@ package enum TransportEvent: Sendable, Equatable {
     case packetsUnreadable(from: NodeID)
     /// The size in bytes of the largest packet that reaches every node without fragmentation.
     case mtuChanged(Int)
-    case reported(Severity, String)
-
-    /// Who must act: an operator now, an operator some time, nobody, a developer.
-    package enum Severity: Sendable, Equatable { case error, warning, information, debugging }
+    case reported(LogLevel, String)
 }

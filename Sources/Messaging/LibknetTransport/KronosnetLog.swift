@@ -1,6 +1,8 @@
 internal import CKronosnet
+internal import ClusterTypes
 internal import Glibc
 internal import KronosnetTransport
+internal import SystemAccess
 
 /// The pipe through which libknet logs: a stream of `struct knet_log_msg`, each written atomically.
 final class KronosnetLog {
@@ -23,7 +25,7 @@ final class KronosnetLog {
     }
 
     struct Line {
-        var severity: TransportEvent.Severity
+        var severity: LogLevel
         var text: String
         /// The host that reported "connection refused", if this line is such a report.
         var refusedHost: String?
@@ -69,11 +71,11 @@ final class KronosnetLog {
 
     /// Maps libknet's developer-oriented log levels. Link changes are worth logging, but internal details are not, and
     /// the transport itself reports when a node has no links left.
-    private func severity(_ message: knet_log_msg) -> TransportEvent.Severity {
+    private func severity(_ message: knet_log_msg) -> LogLevel {
         switch Int32(message.msglevel) {
         case KNET_LOG_ERR: .error
-        case KNET_LOG_INFO where [KNET_SUB_LINK, KNET_SUB_RX].contains(Int32(message.subsystem)): .information
-        default: .debugging
+        case KNET_LOG_INFO where [KNET_SUB_LINK, KNET_SUB_RX].contains(Int32(message.subsystem)): .info
+        default: .debug
         }
     }
 }

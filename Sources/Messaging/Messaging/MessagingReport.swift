@@ -1,17 +1,15 @@
+package import ClusterTypes
 internal import Totem
 
 /// A log message from the messaging layer.
 package struct MessagingReport: Sendable, Equatable, CustomStringConvertible {
-    /// Who must act: nobody (`debug`, `notice`), somebody soon (`warning`), somebody now (`error`).
-    package enum Level: Sendable, Equatable { case debug, notice, warning, error }
-
-    package let level: Level
+    package let level: LogLevel
     package let text: String
     /// For a membership change report, how long there was no working ring. `nil` for all other reports, which are not
     /// part of the cluster's timeline.
     package let interruption: Duration?
 
-    package init(_ level: Level, _ text: String, interruption: Duration? = nil) {
+    package init(_ level: LogLevel, _ text: String, interruption: Duration? = nil) {
         self.level = level
         self.text = text
         self.interruption = interruption
@@ -22,7 +20,7 @@ package struct MessagingReport: Sendable, Equatable, CustomStringConvertible {
 
 extension MessagingReport {
     init(_ report: RingReport) {
-        let level: Level =
+        let level: LogLevel =
             switch report {
             case .gathering, .ringInstalled: .notice
             case .packetRejected, .tokenLate, .processPaused: .warning

@@ -1,5 +1,6 @@
 internal import CorosyncIPC
 internal import Glibc
+internal import SystemAccess
 
 /// A tool's output streams and the location of its daemon. As in C programs, standard output is buffered and standard
 /// error is not.
@@ -43,16 +44,7 @@ final class ToolStreams {
 
     /// Writes the text to a descriptor, stopping at the first error.
     static func write(_ text: String, to descriptor: Int32) {
-        var text = text
-        text.withUTF8 { bytes in
-            var sent = 0
-            while sent < bytes.count {
-                let count = Glibc.write(descriptor, bytes.baseAddress.map { $0 + sent }, bytes.count - sent)
-                if count < 0, errno == EINTR { continue }
-                guard count > 0 else { return }
-                sent += count
-            }
-        }
+        writeAll(descriptor, Array(text.utf8))
     }
 }
 

@@ -1,5 +1,5 @@
-internal import AgentRunner
 internal import Glibc
+internal import SystemAccess
 
 /// Runs `lockstep demo [--messaging=KIND]`.
 package func runDemoCommand(arguments: [String]) -> Int32 {
@@ -60,17 +60,13 @@ private func becomeAbleToMount() throws(DemoFailure) {
             "--messaging=corosync requires root or user namespaces, but 'unshare --user --map-root-user' failed")
     }
     let program = try DemoPrograms().command
-    let words = namespace + [program, "demo", "--messaging=\(DemoMessaging.corosync.rawValue)"]
-    withCStrings(words) { _ = execvp(words[0], $0) }
-    throw DemoFailure("cannot run unshare: \(String(cString: strerror(errno)))")
+    let words = namespace.dropFirst() + [program, "demo", "--messaging=\(DemoMessaging.corosync.rawValue)"]
+    throw DemoFailure(Subprocess.execute(namespace[0], Array(words)).description)
 }
 
 /// Runs a command from the standard bin and sbin directories, discards its output, and returns whether it succeeded.
 private func succeeds(_ command: [String]) -> Bool {
     let path = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
     let process = NodeProcesses.start("/usr/bin/env", arguments: command, environment: [path], log: "/dev/null")
-    guard let process else { return false }
-    var status: Int32 = 0
-    while waitpid(process, &status, 0) < 0 && errno == EINTR {}
-    return status == 0
+    return process.flatMap { try? Subprocess.wait(for: $0) } == .exited(0)
 }

@@ -2,6 +2,7 @@ internal import APIMessages
 internal import ClusterClient
 internal import ClusterConfiguration
 internal import Glibc
+internal import SystemAccess
 
 /// One node of the demo: its directory, its daemon, and the daemon's child processes.
 struct DemoNode: Sendable {
@@ -43,11 +44,7 @@ struct DemoNode: Sendable {
         let pid = NodeProcesses.start(
             programs.command, arguments: ["--root", root] + words, environment: environment, log: output)
         guard let pid else { return (69, "\(programs.command) could not be started") }
-        var status: Int32 = 0
-        while waitpid(pid, &status, 0) < 0 && errno == EINTR {}
-        let text = String(decoding: readFile(output, limit: 1 << 20), as: UTF8.self)
-        // The wait status holds the exit code in its second byte, and a signal in the low seven bits.
-        return (status & 0x7F == 0 ? (status >> 8) & 0xFF : 128 + (status & 0x7F), text)
+        return ((try? Subprocess.wait(for: pid))?.shellStatus ?? 0, (try? File.readText(output)) ?? "")
     }
 
     /// The environment for this node's processes. `LOCKSTEP_ROOT` marks them so that they can be found and killed.

@@ -4,6 +4,7 @@ internal import ClusterCommands
 internal import ClusterSession
 internal import CommandLineSupport
 internal import Glibc
+internal import SystemAccess
 internal import ToolReports
 internal import XMLTree
 
@@ -101,7 +102,5 @@ private func startShell(using name: String, _ session: Session) {
     setenv("PS1", "shadow[\(name.prefix(40))] # ", 1)
     // Its start-up files would set another prompt.
     let options = shell.hasSuffix("bash") ? ["--norc", "--noprofile"] : []
-    let words: [UnsafeMutablePointer<CChar>?] = ([shell] + options).map { strdup($0) } + [nil]
-    execv(shell, words)
-    for word in words { free(word) }
+    _ = Subprocess.execute(shell, options)
 }

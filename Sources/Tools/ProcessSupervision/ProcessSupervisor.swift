@@ -6,6 +6,7 @@ package import CorosyncIPC
 internal import EventLoop
 internal import Glibc
 package import Supervision
+internal import SystemAccess
 
 /// Runs a command under a ``Supervisor``. This is the I/O layer, which starts processes, runs timers and talks to the
 /// daemon.

@@ -4,10 +4,10 @@ internal import ClusterClient
 internal import ClusterCommands
 internal import ClusterSession
 internal import CommandLineSupport
-internal import EventLoop
 internal import Glibc
 internal import JSONText
 internal import LocalIPC
+internal import SystemAccess
 internal import ToolReports
 internal import WebServer
 

@@ -3,6 +3,7 @@ internal import ClusterSetup
 internal import CommandLineSupport
 internal import Glibc
 internal import JSONText
+internal import SystemAccess
 internal import TLSSessions
 internal import ToolReports
 

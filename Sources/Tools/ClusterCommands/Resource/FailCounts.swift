@@ -33,7 +33,7 @@ func manageFailCount(_ session: Session, _ arguments: Arguments) throws {
     guard words[3] == "INFINITY" || UInt32(words[3]) != nil else {
         throw CommandFailure.usage("resource failcount: invalid value \"\(words[3])\", expected a number or INFINITY")
     }
-    let prefix = "fail-count-\(words[0])#"
+    let prefix = FailureAttribute.count.prefix(resource: words[0])
     var names = try session.transientAttributes(node: node).map(\.name).filter { $0.hasPrefix(prefix) }
     if words.count > 4 {
         let wanted = words.count > 5 ? Duration(intervalText: words[5]) : .zero
@@ -41,7 +41,9 @@ func manageFailCount(_ session: Session, _ arguments: Arguments) throws {
             throw CommandFailure.usage(
                 "resource failcount: invalid interval \"\(words[5])\", expected a number of seconds")
         }
-        names = ["\(prefix)\(words[4])_\(wanted.milliseconds)"]
+        names = [
+            FailureAttribute.count.name(resource: words[0], operation: words[4], milliseconds: wanted.milliseconds)
+        ]
     }
     let value = words[3] == "0" ? nil : words[3]
     // Each operation has a count of its own.
@@ -59,11 +61,11 @@ extension Session {
     /// Says what happens when failures of a resource, or of all, no longer count on a node, or on all.
     func announceForgiveness(of resource: String?, on node: String?, _ draft: ConfigurationDraft) throws {
         guard commandLine.isEmpty, try connection().isLive else { return }
-        var prefixes = ["fail-count-"]
+        var prefixes = [FailureAttribute.count.prefix]
         if let resource {
             prefixes = []
             draft.resource(resource)?.forEachDescendant {
-                if isResource($0), let id = $0.id { prefixes.append("fail-count-\(id)#") }
+                if isResource($0), let id = $0.id { prefixes.append(FailureAttribute.count.prefix(resource: id)) }
             }
         }
         let counts = try transientAttributes(node: node).filter { count in

@@ -8,6 +8,7 @@ internal import ClusterTypes
 internal import CommandLineSupport
 internal import Fencing
 package import Scheduler
+internal import SystemAccess
 internal import ToolReports
 
 extension Session {
@@ -74,7 +75,7 @@ extension Session {
         if activity.isWaitingForAll, !missing.isEmpty {
             let commands = missing.map { "\(programName) node clearstate \($0)" }.joined(separator: "; ")
             // The wait begins with the daemon, as its socket does.
-            let time = DurableFile.time(of: NodeDirectory(root: root).socket).map {
+            let time = File.modificationTime(of: NodeDirectory(root: root).socket).map {
                 "; waiting for \(roughly(facilities.now().seconds - Int64($0))) so far"
             }
             obstacles.append(

@@ -3,6 +3,7 @@ internal import CIB
 internal import ClusterSession
 internal import CommandLineSupport
 internal import Glibc
+internal import SystemAccess
 internal import ToolReports
 internal import XMLTree
 
@@ -83,10 +84,7 @@ struct OperationAgent {
         }
         // Nobody waits for it.
         signal(SIGCHLD, SIG_IGN)
-        let words = [strdup(path), nil]
-        defer { free(words[0]) }
-        var child: pid_t = 0
-        _ = posix_spawn(&child, path, nil, nil, words, environ)
+        _ = try? Subprocess(path).start()
     }
 }
 

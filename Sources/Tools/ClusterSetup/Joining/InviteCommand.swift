@@ -7,6 +7,7 @@ internal import CommandLineSupport
 internal import Glibc
 internal import JSONText
 internal import NetworkAddresses
+internal import SystemAccess
 internal import TLSSessions
 internal import ToolReports
 
