@@ -193,7 +193,7 @@ let package = Package(
                     "LocalAPI",
                     ["CIB", "ClusterClient", "ClusterTypes", "Fencing", "JSONText", "ResourceManager", "XMLTree"]),
                 library("ClusterClient", ["Accounts", "CLinux", "ClusterTypes", "HTTPMessages", "JSONText"]),
-                tests("ClusterClient", ["JSONText"]),
+                tests("ClusterClient", ["ClusterTypes", "JSONText"]),
             ]),
         // One daemon out of both.
         wing(

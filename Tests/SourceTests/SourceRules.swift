@@ -100,6 +100,24 @@ import Testing
         }
     }
 
+    /// Fixed bugs are kept as patches in `Tests/reintroduced-bugs`, never as switches in the product.
+    @Test func fixedBugsDoNotShip() {
+        for file in Self.sources {
+            #expect(
+                !file.lines.contains { $0.contains("Relapse") || $0.contains("relapse") }, "\(file.testDescription)")
+        }
+    }
+
+    /// An ordering that depends on the graph alone belongs in the scheduler, where tools and fuzzers see it.
+    @Test func theControllerChangesAGraphOnlyForActionsInFlight() {
+        let signs = [
+            "extension TransitionGraph {", "addInputs(", "inout TransitionGraph", "var graph = ", "ForProbes(",
+        ]
+        let lines = Self.sources.filter { $0.target == "ResourceManager" }.flatMap(\.lines)
+        let found = signs.map { sign in lines.count { $0.contains(sign) } }
+        #expect(found == [1, 1, 0, 1, 0], "only `keepOrder(after:)` may change a graph")
+    }
+
     @Test func uncheckedPromisesGiveTheirReason() {
         for file in Self.sources {
             for (number, line) in file.lines.enumerated()

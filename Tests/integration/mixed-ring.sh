@@ -196,7 +196,7 @@ fi
 form "1+1, Lockstep represents, aes256/sha256" 1 n1 n2 "crypto_cipher: aes256" "crypto_hash: sha256"
 kill -TERM "$(corosync_of n2)"
 wait_for 5 "n1 alone after corosync's clean leave" sees n1 1
-grep -q "left: 2 (it left)" "$scratch/n1/daemon.log" || fail "n1 does not know that n2 left by itself"
+grep -q "left: 2 (it left cleanly)" "$scratch/n1/daemon.log" || fail "n1 does not know that n2 left by itself"
 wait_for 10 "corosync to end" ended n2
 start_corosync n2
 wait_for 20 "corosync to join again" all_see "1 2" n1 n2

@@ -33,8 +33,8 @@ package struct SimulationOptions: Sendable {
     /// Whole nodes have no fence device and rely on their watchdogs. A quorum device then also stalls and loses its server.
     package var hasWatchdogs = false
     package var sabotage: Sabotage?
-    /// A mended fault that every node has again.
-    package var relapse: Relapse?
+    /// Whether unprivileged users attack half of the hard runs.
+    package var allowsHostileUsers = true
     /// The run ends as soon as this is broken, where that shows before the end; `nil`: it tells the whole story.
     package var soughtPromise: Violation.Promise?
     /// Without hardship: only faults that strike one by one, and fewer promises.

@@ -1,3 +1,4 @@
+package import ClusterTypes
 internal import JSONText
 
 /// The answer of `GET /v1/status`.
@@ -5,14 +6,6 @@ package struct StatusReport: Sendable, Equatable {
     package struct Node: Sendable, Equatable {
         package var id: UInt32
         package var name: String
-    }
-
-    package enum Activity: Sendable, Equatable {
-        /// Nothing to do.
-        case idle
-        /// The scheduler runs, or waits.
-        case computing
-        case transition(id: Int, completed: Int, actions: Int)
     }
 
     package struct PendingAction: Sendable, Equatable {
@@ -62,7 +55,7 @@ package struct StatusReport: Sendable, Equatable {
     package var clockDifferences: [String: Int64]
     /// The name of the designated controller.
     package var controller: String?
-    package var activity: Activity
+    package var activity: ControllerActivity
     package var pendingActions: [PendingAction]
     package var fencing: [Fencing]
     /// The version of the node's CIB: `admin_epoch.epoch.num_updates`.
@@ -113,7 +106,7 @@ package struct StatusReport: Sendable, Equatable {
         }
     }
 
-    private static func activity(_ json: JSON?) throws(RequestFailure) -> Activity {
+    private static func activity(_ json: JSON?) throws(RequestFailure) -> ControllerActivity {
         switch json?["state"]?.string {
         case "idle": return .idle
         case "computing": return .computing

@@ -79,12 +79,10 @@ package struct Fencer: Sendable {
     /// Which nodes could not be fenced, and when they are tried again: the same on all members.
     package private(set) var pace = FencingPace()
 
-    /// - Parameters:
-    ///   - generator: draws the random part of delays.
-    ///   - relapse: a mended fault put back, for tests; `nil` otherwise.
-    package init(settings: FencerSettings, generator: SeededGenerator, relapse: Relapse? = nil) {
+    /// - Parameter generator: draws the random part of delays.
+    package init(settings: FencerSettings, generator: SeededGenerator) {
         self.settings = settings
-        coordinator = FencingCoordinator(nodeName: settings.nodeName, relapse: relapse)
+        coordinator = FencingCoordinator(nodeName: settings.nodeName)
         runner = DeviceRunner(settings: settings, generator: generator)
     }
 

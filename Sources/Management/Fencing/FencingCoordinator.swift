@@ -21,11 +21,8 @@ struct FencingCoordinator: Sendable {
     /// What members said that have just met.
     private var knowledge = FencingKnowledge()
 
-    private let relapse: Relapse?
-
-    init(nodeName: String, relapse: Relapse? = nil) {
+    init(nodeName: String) {
         self.nodeName = nodeName
-        self.relapse = relapse
     }
 
     /// The life in which a node is now, or was last.
@@ -66,7 +63,6 @@ struct FencingCoordinator: Sendable {
     }
 
     mutating func membersChanged(controller: String, _ world: World) -> [Effect] {
-        if relapse == .successorFencesAgain, controller != self.controller { operations = [] }
         self.controller = controller
         for member in world.members {
             lives[member.name] = member.life

@@ -160,7 +160,7 @@ extension ResourceManagerNode {
     /// none for this one.
     private func endsThisLife(_ outcome: FencingOutcome) -> Bool {
         outcome.target == settings.nodeName && outcome.result == .succeeded && outcome.action != .on
-            && (outcome.life.incarnation == incarnation || settings.relapse == .oldNewsEndsNode)
+            && outcome.life.incarnation == incarnation
     }
 
     /// A fence device works, or somebody has looked after it: what could not be fenced need not wait long any more.

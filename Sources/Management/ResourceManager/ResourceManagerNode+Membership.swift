@@ -19,7 +19,7 @@ extension ResourceManagerNode {
             hello.fencing = unsettledFencing.tell(fencer.operations, absent: fencer.absent(except: present))
             let meetsOthers = groupMembers.contains { other in !roster.members.contains { $0.node == other.node } }
             // Who tells what it knows makes up for a leader that knows nothing.
-            if meetsOthers || !unwritten.joined.isEmpty, settings.relapse != .emptyNodeLeads {
+            if meetsOthers || !unwritten.joined.isEmpty {
                 hello.history = ownHistory.tell(from: document, node: settings.node)
             }
             send(.hello(hello))
@@ -164,11 +164,6 @@ extension ResourceManagerNode {
                 operations.append(
                     NodeAttributeEdits(document: document).permanent(change, id: member.node.description))
             }
-            if settings.relapse == .leftoverAttributes,
-                let time = document.transientAttribute("shutdown", of: member.node)
-            {
-                operations.append(NodeStates.setAttribute("shutdown", to: time, of: member.node))
-            }
         }
         change(operations, for: .controller)
     }
@@ -181,7 +176,7 @@ extension ResourceManagerNode {
             // What was let go, and yet had something to do, may have left it half done.
             let isClean = state["expected"] == "down" && !unwritten.interrupted.contains(id)
             let edits = isClean ? NodeStates.departed(node) : NodeStates.lost(node)
-            operations += edits.prefix(settings.relapse == .leftoverAttributes ? 1 : edits.count)
+            operations += edits
         }
         change(operations, for: .verdict)
     }

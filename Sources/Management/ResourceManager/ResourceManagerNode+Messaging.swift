@@ -221,7 +221,7 @@ extension ResourceManagerNode {
     }
 
     /// The controller publishes more of its transitions where it runs; the others hear of beginning and end.
-    private mutating func publishActivity(_ activity: NodeStatus.Activity, from controller: NodeID) {
+    private mutating func publishActivity(_ activity: ControllerActivity, from controller: NodeID) {
         guard controller != settings.node else { return }
         switch (activity, announcement?.activity) {
         case (.transition(let id, _, let actions), _):

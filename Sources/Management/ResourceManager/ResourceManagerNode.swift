@@ -106,8 +106,7 @@ package struct ResourceManagerNode: Sendable {
         roster = Roster(own: settings.member, incarnation: 0)
         executor = OperationExecutor(settings: settings.executor)
         controller = Controller(lastSchedule: settings.lastSchedule)
-        fencer = Fencer(
-            settings: settings.fencer, generator: SeededGenerator(seed: settings.seed), relapse: settings.relapse)
+        fencer = Fencer(settings: settings.fencer, generator: SeededGenerator(seed: settings.seed))
     }
 
     /// Applies one event and appends what the driver must do, in order.
@@ -199,11 +198,9 @@ package struct ResourceManagerNode: Sendable {
             member: settings.member, document: document?.withoutStatus ?? CIBDocument(),
             storedVersion: document?.version,
             lineage: lineage)
-        replica.relapse = settings.relapse
         // The messaging may have been quicker.
         if let quorum { perform(replica.receive(.quorumChanged(quorum))) }
         roster = Roster(own: settings.member, incarnation: incarnation)
-        roster.relapse = settings.relapse
         refreshConfiguration()
         emit(.messaging(.join(.resourceManager)))
     }

@@ -12,7 +12,8 @@ package func schedule(_ input: SchedulerInput) -> SchedulerOutput {
     let placement: Placement = place(cluster, constraints, &notes)
     let plan: ActionPlan = planActions(cluster, placement, chores, &notes)
     let graph: TransitionGraph = buildGraph(cluster, plan, &notes)
-    return report(cluster, plan, graph, notes)
+    let ordered: TransitionGraph = orderAfterProbes(graph, input.options)
+    return report(cluster, plan, ordered, notes)
 }
 
 /// Reads only the present state of a cluster, as status commands show it.

@@ -48,7 +48,7 @@ package struct MessagingNode: Sendable {
         let alone = RingID(representative: settings.node, sequence: settings.storedRingSequence)
         localNode = settings.node
         ring = PackedRing(settings: settings)
-        groups = ProcessGroups(localNode: localNode, ring: alone, relapse: settings.relapse)
+        groups = ProcessGroups(localNode: localNode, ring: alone)
         quorum = VoteQuorum(localNode: localNode, rules: rules, ring: alone)
         versions = ConfigurationVersions(own: configurationVersion)
         let services =

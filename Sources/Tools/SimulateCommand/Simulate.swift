@@ -150,7 +150,7 @@ private struct SimulationRun {
             collectsScores: options.showsScores, picturesGraph: options.dotFile != nil,
             isSanitized: options.source != .live)
         choices.transitionID = 0
-        choices.repeatsIncumbent = true
+        choices.repeatsIncumbent = options.source != .live && !options.showsLockstepPlan
         choices.collectsUtilization = options.showsUtilization
         choices.reportsDetails =
             options.showsAttributes || options.showsFailCounts || !options.injections.operations.isEmpty

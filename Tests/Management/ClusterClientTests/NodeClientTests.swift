@@ -1,3 +1,4 @@
+import ClusterTypes
 import JSONText
 import Testing
 

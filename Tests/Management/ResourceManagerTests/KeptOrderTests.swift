@@ -1,9 +1,14 @@
+import CIB
+import ClusterTypes
+import Executor
+import Fencing
+import Scheduler
 import Testing
 import TransitionGraph
 
 @testable import ResourceManager
 
-/// What waits for more than its schedule says.
+/// The orderings that are added to a finished graph: for probes by the scheduler, for actions in flight by the controller.
 @Suite struct KeptOrderTests {
     private func action(_ id: Int, _ resource: String, _ operation: String = "start") -> TransitionGraph.Action {
         TransitionGraph.Action(
@@ -69,6 +74,29 @@ import TransitionGraph
         var plan = graph(probes + [action(3, promoted, "promote")], [2: [1]])
         plan.holdPromotionsForProbes()
         #expect(inputs(plan) == [[], [1], [2]])
+    }
+
+    /// The graph lacks both probe orderings. If the controller added them, it would start only the probes.
+    @Test func theControllerAddsNoOrderingWhileNothingIsInFlight() throws {
+        let probes = [action(1, "database", "monitor"), action(2, "queue", "monitor")]
+        let changes = [
+            action(3, "database"), action(4, "shop", "stop"), action(5, "shop"), action(6, "queue", "promote"),
+        ]
+        let plan = graph(probes + changes, [3: [1], 5: [3, 4]])
+        let surroundings = Controller.Surroundings(
+            settings: ManagerSettings(
+                member: GroupMember(node: NodeID(1), processID: 1), nodeName: "n1",
+                nodes: [NamedNode(id: NodeID(1), name: "n1")]),
+            document: CIBDocument(), options: ClusterOptions(), dependencies: ResourceDependencies(),
+            inFlight: InFlightActions(), pace: FencingPace(), now: .origin, wallTime: WallTime(seconds: 0),
+            isSettled: true, awaitsChanges: false)
+        var controller = Controller()
+        var effects: [Controller.Effect] = []
+        controller.receive(.activated(transitionUUID: "uuid"), in: surroundings, into: &effects)
+        let id = try #require(controller.pendingSchedule)
+        controller.receive(.computed(id, .computed(ComputedSchedule(graph: plan))), in: surroundings, into: &effects)
+        let started = effects.compactMap { if case .execute(let order) = $0 { order.action } else { nil } }
+        #expect(started == [1, 2, 4, 6])
     }
 
     @Test func aPromotionDoesNotWaitForAProbeThatFollowsOne() {

@@ -32,7 +32,7 @@ import TransitionGraph
         _ controller: inout Controller, _ graph: TransitionGraph, isNews: Bool = false
     ) -> [Controller.Effect] {
         var effects: [Controller.Effect] = []
-        if case .computing(let id) = controller.phase {
+        if let id = controller.pendingSchedule {
             controller.receive(
                 .computed(id, .computed(ComputedSchedule(graph: graph))), in: surroundings, into: &effects)
         }

@@ -52,7 +52,7 @@ import XMLTree
             <resources>\(resources)</resources>
             <constraints>\(constraints)</constraints></configuration><status>\(status)</status></cib>
             """
-        var choices = SchedulerOptions(collectsScores: true)
+        var choices = SchedulerOptions(collectsScores: true, picturesGraph: true)
         choices.repeatsIncumbent = repeatsIncumbent
         return schedule(
             SchedulerInput(
@@ -93,6 +93,25 @@ import XMLTree
                 </instance_attributes>
                 """)
         #expect(output.graph.actions.contains { $0.kind == .resource && $0.operation == "promote" } == story.promotes)
+    }
+
+    @Test(
+        "a promotion waits for probes in the graph and its picture, except in Pacemaker mode", arguments: [false, true])
+    func probeOrdering(repeatsIncumbent: Bool) throws {
+        let output = try decide(
+            """
+            <clone id="b"><meta_attributes id="m"><nvpair id="m1" name="promotable" value="true"/>
+            <nvpair id="m2" name="clone-max" value="1"/></meta_attributes>\(primitive("q", type: "Stateful"))</clone>
+            """,
+            constraints: #"<rsc_location id="l" rsc="b" role="Promoted" node="n1" score="50"/>"#,
+            status: state(1, history("q", result("q", "start", 0, call: 2), type: "Stateful")) + state(2),
+            options: unfenced, repeatsIncumbent: repeatsIncumbent)
+        let probe = try #require(output.graph.actions.first { $0.isProbe })
+        let promotion = try #require(output.graph.actions.first { $0.kind == .resource && $0.operation == "promote" })
+        let waits = GraphAncestry(output.graph).everything(before: [promotion.id]).contains(probe.id)
+        #expect(waits == !repeatsIncumbent)
+        let picture = output.pictured.dot(allActions: false)
+        #expect(picture.contains(#"_monitor_0 n2" -> "q_promote_0 n1" [ style = bold]"#) == !repeatsIncumbent)
     }
 
     @Test("an instance that is not managed counts for dependents with the score of its node, not with its stickiness")

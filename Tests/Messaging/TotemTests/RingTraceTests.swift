@@ -173,17 +173,17 @@ struct RingTraceTests {
     func wording() {
         #expect(
             GatherReason.nodesUnreachable([NodeID(2), NodeID(3)]).description
-                == "no link to 2, 3 and the token is gone")
+                == "the token was lost and all links to nodes 2, 3 are down")
         let ring = RingID(representative: Self.me, sequence: 0x10)
         let installed = RingConfiguration(
             kind: .regular, ring: ring, members: [Self.me], left: [Self.peer], joined: [])
         #expect(
             RingReport.ringInstalled(installed, departures: [Departure(Self.peer, .unreachable)], interruption: .zero)
                 .description
-                == "Ring 1.10 installed, members: 1, left: 2 (no link to it works)")
-        #expect(GatherReason.daemonGone(Self.peer).description == "no daemon listens on node 2 any more")
+                == "Ring 1.10 installed, members: 1, left: 2 (all links to it are down)")
+        #expect(GatherReason.daemonGone(Self.peer).description == "the daemon on node 2 is no longer running")
         #expect(
             RingReport.tokenLate(by: .milliseconds(750), limit: .seconds(1)).description
-                == "The token has not come for 750 ms; it counts as lost after 1000 ms")
+                == "Token has not been received in 750 ms; the token timeout is 1000 ms")
     }
 }

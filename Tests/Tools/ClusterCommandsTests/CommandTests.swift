@@ -1,5 +1,6 @@
 import CIB
 import ClusterClient
+import ClusterTypes
 import Testing
 import ToolReports
 import XMLTree
@@ -216,7 +217,7 @@ import XMLTree
     @Test func waitingShowsWhatHappens() throws {
         let cluster = try TestCluster(pair)
         let busy = ClusterActivity(
-            node: "n1", work: .transition(id: 4, completed: 1, actions: 3),
+            node: "n1", work: .member(.transition(id: 4, completed: 1, actions: 3)),
             pendingActions: [
                 .init(operation: "a_stop_0", node: "n1"), .init(operation: "d_monitor_0", node: "n2"),
                 .init(operation: "b_stop_0", node: "n1"),

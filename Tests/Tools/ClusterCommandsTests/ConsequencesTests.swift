@@ -1,4 +1,5 @@
 import CIB
+import ClusterTypes
 import Foundation
 import Testing
 import ToolReports
@@ -194,7 +195,7 @@ import XMLTree
 
     @Test func anInterruptedRestartStartsAgain() throws {
         let cluster = try TestCluster(["primitive a ocf:heartbeat:Dummy"])
-        cluster.activities = [ClusterActivity(node: "n1", work: .computing)]
+        cluster.activities = [ClusterActivity(node: "n1", work: .member(.computing))]
         var held = 0
         let interruptions = Interruptions(
             hold: { held += 1 }, isWaiting: { held == 1 && cluster.changes.count == 1 }, release: { held -= 1 })

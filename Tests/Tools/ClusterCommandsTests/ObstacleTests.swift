@@ -117,7 +117,7 @@ import XMLTree
         cluster.activities = [ClusterActivity(node: "n1", work: .joining)]
         #expect(try run("status", on: cluster).output == "Attention:\n  * n1 is joining the cluster\n")
         // The document is from before this start: not even the node that answers counts as there.
-        cluster.activities = [ClusterActivity(node: "n1", members: ["n1"], work: .computing)]
+        cluster.activities = [ClusterActivity(node: "n1", members: ["n1"], work: .member(.computing))]
         #expect(try run("status", on: cluster).output == "Attention:\n  * n1 is joining the cluster\n")
     }
 

@@ -8,7 +8,7 @@ extension SimulatedCluster {
     /// In half of the hard worlds: lets the users begin, and returns the configuration with their access rules.
     func inviteHostileUsers(to document: CIBDocument?) -> CIBDocument? {
         var users = HostileUsers(generator: SeededGenerator(seed: options.seed ^ 0x7573_6572_73))
-        let isDrawn = !options.isMild && options.relapse == nil && users.generator.chance(0.5)
+        let isDrawn = !options.isMild && options.allowsHostileUsers && users.generator.chance(0.5)
         guard var document, isDrawn || options.sabotage == .trustUsers else { return document }
         let origin = CIBOrigin(node: name(0), client: "simulator", user: "root", seconds: 0)
         do { try document.apply(CIBChange(HostileUsers.rules, origin: origin)) } catch {

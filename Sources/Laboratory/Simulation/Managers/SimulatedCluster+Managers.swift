@@ -33,7 +33,6 @@ extension SimulatedCluster {
             member: member, nodeName: name(node),
             nodes: nodes.indices.map { .init(id: nodes[$0].id, name: name($0)) }, clusterName: "simulated",
             seed: options.seed &+ UInt64(member.processID))
-        settings.relapse = options.relapse
         configureProtocol(&settings.replication, node: node)
         settings.watchdog = watchdogLimits
         nodes[node].lastMember = member

@@ -22,7 +22,8 @@ package struct SimulatorArguments: Sendable, Equatable {
     package var sabotage: Sabotage?
     /// Visits every state of two and of three nodes instead: `MergeExploration`.
     package var exploresMerges = false
-    package var relapse: Relapse?
+    package var soughtPromise: Violation.Promise?
+    package var allowsHostileUsers = true
     package var isMild = true
     package var wantsHelp = false
 
@@ -49,8 +50,8 @@ package struct SimulatorArguments: Sendable, Equatable {
           --trace             print every event
           --sabotage LIE      let the world lie, to see that the checkers notice: \(
             Sabotage.allCases.map(\.rawValue).joined(separator: ", "))
-          --relapse FAULT     put a mended fault back, to see that it is found again: \(
-            Relapse.allCases.map(\.rawValue).joined(separator: ", "))
+          --stop-at CHECK     end a run as soon as this check fails, for example "one fencing"
+          --no-hostile-users  with --hard: leave out the attacks by unprivileged users
           --mild, --hard      cluster: nothing but faults that strike one by one, or also what machines and people do at
                               the worst moment
           --help              print this
@@ -83,7 +84,8 @@ package struct SimulatorArguments: Sendable, Equatable {
             case "--loss": lossPercent = Int(try Self.number(option, &rest, in: 0...90))
             case "--scope": scope = try Self.choice(option, &rest)
             case "--sabotage": sabotage = try Self.choice(option, &rest)
-            case "--relapse": relapse = try Self.choice(option, &rest)
+            case "--stop-at": soughtPromise = try Self.choice(option, &rest)
+            case "--no-hostile-users": allowsHostileUsers = false
             case "--mild": isMild = true
             case "--hard": isMild = false
             default: throw Failure(description: "unknown option '\(option)'; see --help")

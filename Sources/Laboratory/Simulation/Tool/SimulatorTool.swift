@@ -107,7 +107,8 @@ package enum SimulatorTool {
         options.lossPercent = arguments.lossPercent
         if arguments.isTracing { options.trace = { print($0) } }
         options.sabotage = arguments.sabotage
-        options.relapse = arguments.relapse
+        options.soughtPromise = arguments.soughtPromise
+        options.allowsHostileUsers = arguments.allowsHostileUsers
         options.hasQuorumDevice = arguments.hasQuorumDevice
         options.hasWatchdogs = arguments.hasWatchdogs && options.scope == .cluster
         options.isMild = arguments.isMild || (listed != nil && options.isMild)
@@ -127,7 +128,7 @@ package enum SimulatorTool {
         if options.hasQuorumDevice { command += " --quorum-device" }
         if options.hasWatchdogs { command += " --watchdog" }
         if let lie = options.sabotage { command += " --sabotage \(lie.rawValue)" }
-        if let fault = options.relapse { command += " --relapse \(fault.rawValue)" }
+        if !options.allowsHostileUsers { command += " --no-hostile-users" }
         if options.scope == .cluster { command += options.isMild ? " --mild" : " --hard" }
         lines.append("seed \(outcome.seed): replay with: \(command) --trace")
         return lines

@@ -82,7 +82,6 @@ extension SimulatedCluster {
             timeouts: .derived(token: token), storedRingSequence: nodes[node].storedRingSequence)
         settings.packetSizeLimit = 1500
         settings.firstSequence = firstSequence
-        settings.relapse = options.relapse
         return settings
     }
 

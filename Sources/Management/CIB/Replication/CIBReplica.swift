@@ -84,8 +84,6 @@ package struct CIBReplica: Sendable {
     /// The members whose copy the present membership began with, ascending.
     package private(set) var holders: [GroupMember] = []
     private var stability: Stability
-    /// A mended fault put back, for tests; `nil` otherwise.
-    package var relapse: Relapse?
 
     /// - Parameters:
     ///   - member: this node in the process group.
@@ -248,20 +246,16 @@ extension CIBReplica {
     /// What the present membership may promise; `nil` where no membership may.
     private var standing: PrimaryMembership? {
         guard isSynchronised, let quorum else { return nil }
-        if relapse == .departureCostsQuorum, transfer.view?.ring != quorum.ring { return nil }
         let nodes = members.map(\.node)
         return PrimaryMembership(
             nodes: nodes, remembering: remembering, isNew: isNew, view: quorum, othersAreOff: othersAreOff)
     }
 
     /// Whether the present membership is the primary one, so that what its members have in common stays.
-    private var isPrimary: Bool {
-        if relapse == .countersDecide { return isSynchronised && quorum?.isQuorate == true }
-        return standing?.isPrimary ?? false
-    }
+    private var isPrimary: Bool { standing?.isPrimary ?? false }
 
     /// Whether what is acknowledged now lasts; asked only when lineage and disks allow it, if the membership is primary.
-    private var promises: Bool { relapse == .countersDecide ? isPrimary : standing?.isLasting ?? false }
+    private var promises: Bool { standing?.isLasting ?? false }
 
     /// Whether no copy without what is on every disk now can win against these.
     private var isLasting: Bool { nextLineage == nil && isPrimary && stability.isLineageEverywhere }

@@ -51,7 +51,7 @@ extension ResourceManagerNode {
     }
 
     /// Idle only where the announcement takes account of this node's configuration and of everything that was asked for.
-    private var activity: NodeStatus.Activity {
+    private var activity: ControllerActivity {
         if controller.isActive, isSettledController, let own = controller.announced, own != .idle { return own }
         guard roster.isEstablished, replica.isSynchronised, let announcement else { return .computing }
         switch announcement.activity {

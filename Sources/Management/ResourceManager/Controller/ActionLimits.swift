@@ -1,11 +1,12 @@
-/// How many actions may run at once: `batch-limit` in the cluster, `node-action-limit` on a node, `migration-limit`
-/// live migrations on a node; fewer on machines that are busy (see `LoadLevel`).
+/// Limits the number of concurrent actions: `batch-limit` for the cluster, `node-action-limit` for each node, and
+/// `migration-limit` for live migrations on each node. The limits are lower on heavily loaded nodes (see `LoadLevel`).
 ///
-/// - Source: Pacemaker Explained, "Cluster Options". A `batch-limit` of 0 is none.
+/// - Source: Pacemaker Explained, "Cluster Options". A `batch-limit` of 0 means no limit.
 struct ActionLimits: Sendable {
-    /// Where `node-action-limit` is not set: as in Pacemaker, but no fewer than 16, since agents mostly wait.
+    /// Returns the limit that applies if `node-action-limit` is not set: twice the CPU count as in Pacemaker, but at
+    /// least 16, because agents spend most of their time waiting.
     ///
-    /// - Parameter processors: `nil` for a machine that has not told: a small or a remote one.
+    /// - Parameter processors: The node's CPU count; `nil` if it has not reported one (a small or remote node).
     static func usualNodeLimit(processors: Int? = nil) -> Int { max(16, 2 * (processors ?? 1)) }
 
     private let batchLimit: Int
@@ -22,11 +23,11 @@ struct ActionLimits: Sendable {
         nodeLimit = options.nodeActionLimit
     }
 
-    /// Whether a node may have one more operation.
+    /// Returns whether another operation may start on a node.
     ///
     /// - Parameters:
-    ///   - load: what it has to do.
-    ///   - runningCount: the actions that run on all nodes.
+    ///   - load: The node's current operations.
+    ///   - runningCount: The number of actions running on all nodes.
     func admitOperation(
         on node: String, isMigration: Bool, besides load: TransitionRun.Load, runningCount: Int
     ) -> Bool {

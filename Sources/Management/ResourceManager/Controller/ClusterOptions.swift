@@ -2,46 +2,47 @@ import CIB
 import ClusterTypes
 import XMLTree
 
-/// The cluster options that the controller itself obeys.
+/// The cluster options that the controller uses.
 ///
 /// - Source: Pacemaker Explained, "Cluster Options"; pacemaker-controld(7).
 struct ClusterOptions: Equatable, Sendable {
-    /// Added to an action's own timeout before the controller gives it up.
+    /// `cluster-delay`: added to an action's timeout before the controller considers the action lost.
     var clusterDelay: Duration
     var recheckInterval: Duration
-    /// How long a cold start waits for nodes that are not there yet; `nil` for the daemon's own default.
+    /// `dc-deadtime`: how long a cold start waits for missing nodes; `nil` for the daemon's default.
     var startWait: Duration?
     var shutdownEscalation: Duration
-    /// How long nothing new may have happened before a schedule is asked for.
+    /// `transition-delay`: how long the controller waits after the last event before it runs the scheduler.
     var transitionDelay: Duration
     var fencingTimeout: Duration
-    /// `fencing-watchdog-timeout`: how long a lost node has to be reset by its watchdog; zero: as long as that takes at most, `nil`:
-    /// nobody relies on it.
+    /// `fencing-watchdog-timeout`: how long to wait until a lost node has been reset by its watchdog. Zero means that
+    /// the wait is derived from the configured timeouts; `nil` means that watchdog fencing is not used.
     var watchdogWait: Duration?
-    /// Attempts in a row to fence a node before the cluster waits for something to change.
+    /// `fencing-max-attempts`: the number of consecutive failures after which fencing is retried less often.
     var fencingMaxAttempts: Int
     var startFailureIsFatal: Bool
-    /// `fencing-reaction`: whether a node that learns of its own fencing resets its machine instead of just ending its daemon.
+    /// `fencing-reaction`: whether a node that learns that it was fenced reboots instead of only stopping its daemon.
     var panicsWhenFenced: Bool
-    /// `shutdown-lock`: whether resources wait for a node that was shut down.
+    /// `shutdown-lock`: whether resources stay locked to a node that was shut down cleanly.
     var locksAtShutdown: Bool
-    /// `enable-startup-probes`: whether a schedule looks for services where nothing is known of them.
+    /// `enable-startup-probes`: whether resources are probed on nodes where their state is unknown.
     var looksForServices: Bool
-    /// `symmetric-cluster`: whether resources run wherever no constraint forbids it.
+    /// `symmetric-cluster`: whether resources can run on any node unless a constraint forbids it.
     var isSymmetric: Bool
-    /// Actions that run on one node at a time; `nil` when not set: then its machine decides (see `ActionLimits`).
+    /// `node-action-limit`: the maximum number of concurrent actions on a node; `nil` if it is not set (see
+    /// `ActionLimits`).
     var nodeActionLimit: Int?
-    /// `load-threshold`, as a part of what a machine can do; `nil` when nobody set it: then recovery is not slowed down by load, which
-    /// Pacemaker does from 80% on.
+    /// `load-threshold`, as a fraction of a node's CPU capacity. If it is not set (`nil`), load never slows down
+    /// recovery, whereas Pacemaker defaults to 80%.
     var loadThreshold: Double?
 
-    /// What holds when nothing is configured.
+    /// Creates the default options.
     init() { self.init([:]) }
 
-    /// - Parameter isInEffect: whether a rule is satisfied now.
+    /// - Parameter isInEffect: Returns whether a rule is currently satisfied.
     init(of document: CIBDocument, isInEffect: (XMLElement) -> Bool = { _ in true }) {
         let sets = document.section(.clusterOptions)?.children("cluster_property_set") ?? []
-        // The set that the tools write wins over all others.
+        // The set that the command-line tools write takes precedence over all others.
         self.init(valuesInEffect(in: sets, first: "cib-bootstrap-options", isInEffect: isInEffect))
     }
 

@@ -1,13 +1,13 @@
 import CIB
 import XMLTree
 
-/// What the log says of a configuration that takes effect: what in it has no effect, each thing once for as long as it is there.
+/// Finds the parts of the configuration that have no effect, so that each is logged once for as long as it is present.
 struct ConfigurationRemarks: Sendable {
     private var said: Set<String> = []
-    /// What was found in each part of the document, for as long as that stays as it is.
+    /// The warnings for each section of the CIB, cached until the section changes.
     private var parts: [(part: XMLElement, remarks: [String])] = []
 
-    /// What is new in a document, section by section.
+    /// Returns the warnings that did not apply to the previous CIB.
     mutating func news(in root: XMLElement) -> [String] {
         var bare = root
         bare.children = []

@@ -1,23 +1,23 @@
 import ClusterTypes
 import Executor
 
-/// Operations that were ordered and have not been reported yet.
+/// The actions that have been requested and whose results have not been reported yet.
 ///
-/// Orders and reports are delivered to all members in the same order, so every member holds the same table, and a new
-/// designated controller knows what still runs. Only the controller knows its orders before they are delivered.
+/// Requests and results are delivered to all nodes in the same order, so every node has the same table, and a new DC
+/// knows which actions are still running. Only the DC knows about its requests before they are delivered.
 struct InFlightActions: Sendable {
     struct Entry: Equatable, Sendable {
         var node: NodeID
-        /// The remote node on which it runs, through that member's connection.
+        /// The remote node on which the action runs, through the connection hosted by `node`.
         var remote: String?
-        /// Which controller ordered it.
+        /// The DC that requested the action.
         var controller: NodeID
         var transition: Int64
         var action: Int64
         var request: OperationRequest
-        /// What is operated on: for a cancellation the operation that ends.
+        /// The operation. For a cancellation, this is the operation that is cancelled.
         var key: OperationKey
-        /// False at the controller that ordered it until the order came back in the agreed order.
+        /// False on the requesting DC until the request has been delivered back to it.
         var isDelivered: Bool
 
         var place: OperationPlace { OperationPlace(member: node, remote: remote) }
@@ -25,7 +25,7 @@ struct InFlightActions: Sendable {
         var resource: String { request.resource }
         var timeout: Duration { request.timeout }
         var recurs: Bool { request.interval > .zero }
-        /// Whether it looks for a resource once.
+        /// Whether the action is a probe (a one-time monitor).
         var isProbe: Bool { key.operation == "monitor" && !recurs }
     }
 
@@ -41,13 +41,13 @@ struct InFlightActions: Sendable {
 
     private var table: [Key: (turn: Int, entry: Entry)] = [:]
     private var lastTurn = 0
-    /// How many there are of each graph.
+    /// The number of entries for each transition.
     private var counts: [Graph: Int] = [:]
 
-    /// In the order in which they were ordered.
+    /// All entries, in the order in which they were requested.
     var entries: [Entry] { table.values.sorted { $0.turn < $1.turn }.map(\.entry) }
 
-    /// Those that another graph ordered. Costs nothing where there are none.
+    /// Returns the entries of all other transitions. Takes constant time if there are none.
     func entries(exceptOf transition: Int, from controller: NodeID) -> [Entry] {
         let graph = Graph(controller: controller, transition: Int64(transition))
         if counts[graph, default: 0] == table.count { return [] }
@@ -73,15 +73,15 @@ struct InFlightActions: Sendable {
         counts[Self.graph(of: entry), default: 0] += 1
     }
 
-    /// Takes out what a report answers; `nil` when nothing of that name was in flight.
+    /// Removes and returns the entry that a result belongs to; `nil` if no such action was in flight.
     mutating func remove(node: NodeID, transitionKey: String) -> Entry? {
         remove(Key(node: node, transitionKey: transitionKey))
     }
 
-    /// The group changed: orders that were not delivered before it never will be.
+    /// Removes the undelivered requests after a membership change, because they will never be delivered.
     mutating func removeUndelivered() { removeAll { !$0.isDelivered } }
 
-    /// A node is gone, and with it what ran there.
+    /// Removes the actions of a node that has left the cluster.
     mutating func removeAll(on node: NodeID) { removeAll { $0.node == node } }
 
     private mutating func removeAll(where isMeant: (Entry) -> Bool) {

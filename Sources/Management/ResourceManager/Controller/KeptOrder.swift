@@ -1,18 +1,19 @@
 import TransitionGraph
 
-// What a former graph had begun goes on while the next one is carried out. A schedule made meanwhile takes a resource that starts for
-// one that runs, so nothing in it waits for that start: what the former graph ordered after it would begin too early.
+// Operations of a replaced transition keep running during the next one. The scheduler treats a resource that is
+// starting as already started, so nothing in the new graph waits for that start. Without the orderings added here, the
+// actions that the old graph ordered after the start would begin too early.
 
 extension TransitionGraph {
-    /// An operation that is under way.
+    /// An operation that is in flight.
     struct Begun {
-        /// What this graph calls it.
+        /// The operation's ID in this graph.
         var action: ActionID
-        /// What a former graph would have begun after it.
+        /// The actions that the previous graph ordered after the operation.
         var later: [Action]
     }
 
-    /// What an action does; its key has the number of an instance, which a later graph may give to another one.
+    /// Identifies an action across graphs. Its key is unsuitable, because clone instance numbers can change.
     private struct Work: Hashable {
         var resource: String?
         var operation: String
@@ -25,8 +26,8 @@ extension TransitionGraph {
         }
     }
 
-    /// Has the actions of this graph wait for operations that are under way, as a former graph wanted it; but not those that this one
-    /// wants done before any of them.
+    /// Makes actions wait for in-flight operations, as they did in the previous graph. Actions that this graph orders
+    /// before any of those operations are left unchanged.
     mutating func keepOrder(after operations: [Begun]) {
         var wanted: [Work: [ActionID]] = [:]
         for operation in operations {
@@ -38,6 +39,6 @@ extension TransitionGraph {
         for action in actions where action.kind == .resource && !earlier.contains(action.id) {
             awaited[action.id] = wanted[Work(action)]
         }
-        wait(for: awaited)
+        addInputs(awaited)
     }
 }

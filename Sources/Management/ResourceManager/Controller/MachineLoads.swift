@@ -1,14 +1,14 @@
-/// How busy a machine is, measured by the cluster option `load-threshold`: the busier, the fewer actions at a time.
+/// A node's load relative to the cluster option `load-threshold`. The higher the load, the fewer actions run at once.
 ///
 /// - Source: Pacemaker Explained, "Cluster Options"; behaviour of Pacemaker 2.1.5.
 enum LoadLevel: UInt8, Sendable {
     case negligible, noticeable, moderate, high
 
     /// - Parameters:
-    ///   - average: the processes that wanted to run in the last minute, on average.
-    ///   - threshold: as a part of what the processors can do.
+    ///   - average: The one-minute load average.
+    ///   - threshold: `load-threshold`, as a fraction of the CPU capacity.
     init(average: Double, processors: Int, threshold: Double) {
-        // One processor is busy already when somebody always waits for it.
+        // A single CPU is already saturated when one process is always runnable.
         let capacity = processors > 1 ? Double(processors) : 0.6
         switch average / (threshold * capacity) {
         case ...1.2: self = .negligible
@@ -19,19 +19,19 @@ enum LoadLevel: UInt8, Sendable {
     }
 }
 
-/// What the members say of their machines: how much they can do, and how busy they are. By the names of the nodes.
+/// The CPU counts and load levels that the nodes have reported, by node name.
 struct MachineLoads: Sendable {
     var processors: [String: Int] = [:]
     var levels: [String: LoadLevel] = [:]
     private var said = LoadLevel.negligible
 
-    /// All begin anew: who is new has heard nothing.
+    /// Resets the load levels after a membership change, because new members have not received the earlier reports.
     mutating func groupChanged() {
         levels = [:]
         said = .negligible
     }
 
-    /// - Returns: what the others must be told, if anything.
+    /// Records this node's load level, and returns it if it has changed and must be sent to the other nodes.
     mutating func measured(_ level: LoadLevel) -> LoadLevel? {
         if level == said { return nil }
         said = level

@@ -1,39 +1,40 @@
-/// The actions of a graph that are ready, in queues by what they may have to wait for: when a place becomes free on one node, nobody looks
-/// at what waits for the others.
+/// The ready actions of a transition, queued by the condition that they wait for. When a slot becomes free on one node,
+/// the actions that wait for other nodes do not have to be examined.
 struct ReadyActions: Sendable {
-    /// What the actions of a queue need before they may begin.
+    /// The condition that the actions of a queue wait for.
     enum Queue: Hashable, Sendable {
         case nothing
-        /// A free place among the operations on a node, by its name.
+        /// A free action slot on the named node.
         case operation(node: String)
-        /// The same, and one among its live migrations.
+        /// A free action slot and a free live migration slot on the node.
         case migration(node: String)
-        /// A free place on a node that no other operation waits for: to watch a service is less urgent than to bring the next one back.
+        /// A free action slot that no other operation is waiting for. Monitoring a resource is less urgent than
+        /// recovering the next one.
         case monitor(node: String)
-        /// That a node has nothing left to do.
+        /// The node has no operations left, so it can shut down.
         case departure(node: String)
-        /// That no other graph operates on resources of this component.
+        /// No other transition has an action in flight for this component.
         case component(Int)
     }
 
     private struct Entry {
-        /// The place in the order in which the actions became ready.
+        /// The position in the order in which the actions became ready.
         var turn: Int
-        /// By index into the graph's actions.
+        /// An index into the graph's actions.
         var action: Int
     }
 
-    /// None is empty.
+    /// Empty queues are removed.
     private var queues: [Queue: ArraySlice<Entry>] = [:]
     private var lastTurn = 0
 
-    /// An action has become ready.
+    /// Adds an action that has become ready.
     mutating func append(_ action: Int, to queue: Queue) {
         lastTurn += 1
         queues[queue, default: []].append(Entry(turn: lastTurn, action: action))
     }
 
-    /// Of the queues that are open, the one whose first action has waited longest.
+    /// Returns the open queue whose first action has waited longest.
     func next(where isOpen: (Queue) -> Bool) -> Queue? {
         var next: (queue: Queue, turn: Int)?
         for (queue, entries) in queues {
@@ -55,14 +56,14 @@ struct ReadyActions: Sendable {
         return entry
     }
 
-    /// Has the first action of a queue wait for something else; it keeps its turn.
+    /// Moves the first action of a queue to another queue. The action keeps its position in the overall order.
     mutating func moveFirst(of queue: Queue, to other: Queue) {
         guard let entry = takeFirst(of: queue) else { return }
         let place = queues[other]?.firstIndex { $0.turn > entry.turn }
         queues[other, default: []].insert(entry, at: place ?? queues[other]?.endIndex ?? 0)
     }
 
-    /// The components that actions wait for.
+    /// The components that actions are waiting for.
     var components: [Int] {
         queues.keys.compactMap { if case .component(let component) = $0 { component } else { nil } }
     }

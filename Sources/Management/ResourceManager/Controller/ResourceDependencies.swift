@@ -3,21 +3,21 @@ import ClusterTypes
 import Scheduler
 import XMLTree
 
-/// Which resources can influence each other: the connected components of the configuration under membership in groups,
-/// clones and bundles, colocation, ordering, tickets and tags.
+/// Partitions the resources into components that cannot affect each other. Resources are in the same component if they
+/// are connected by a group, clone, bundle, colocation, ordering, ticket or tag.
 ///
-/// While an action of an earlier transition still runs, only resources of its component have to wait for it; everything
-/// else is recovered at once.
+/// While an action of an earlier transition is still running, only the resources of its component wait for it. All
+/// other resources are recovered immediately.
 struct ResourceDependencies: Sendable {
-    /// The component of each resource.
+    /// Each resource's index into `parents`, which is a union-find forest.
     private var componentOf: [String: Int] = [:]
     private var parents: [Int] = []
-    /// What the names of a bundle's containers and addresses begin with, which the configuration does not name: `web-`.
+    /// The name prefix (such as `web-`) of each bundle's implicit container and IP address resources.
     private var bundlePrefixes: [(text: String, bundle: String)] = []
 
     init() {}
 
-    /// The sections of a configuration that it is made from.
+    /// The configuration sections that the components depend on.
     static let sections = ["resources", "tags", "constraints"]
 
     init(configuration: XMLElement) {
@@ -33,8 +33,8 @@ struct ResourceDependencies: Sendable {
         for index in parents.indices { parents[index] = root(of: index) }
     }
 
-    /// The component of a resource. An instance (`web:0`) belongs to that of its primitive, a container to that of its bundle, and
-    /// what the configuration does not know any more is one of its own.
+    /// Returns a resource's component. A clone instance (`web:0`) belongs to the component of its primitive, and a
+    /// container to that of its bundle. An orphaned resource has a component of its own.
     func component(of resource: String) -> Int {
         if let index = componentOf[resource] { return parents[index] }
         if let index = componentOf[baseName(resource)] { return parents[index] }
@@ -43,11 +43,11 @@ struct ResourceDependencies: Sendable {
         {
             return parents[index]
         }
-        // Below all numbers of known components. Two resources with one number only wait for each other.
+        // Orphans get negative numbers. A hash collision only makes two orphans wait for each other.
         return -1 - Int(FNV1a(resource.utf8).value >> 2)
     }
 
-    /// Whether the configuration has the resource.
+    /// Returns whether the resource is in the configuration.
     func knows(_ resource: String) -> Bool { component(of: resource) >= 0 }
 
     private mutating func addTree(_ resource: XMLElement, parent: String?) {
@@ -56,7 +56,7 @@ struct ResourceDependencies: Sendable {
         }
         join([id] + [parent].compactMap { $0 })
         if resource.name == "bundle" { bundlePrefixes.append((id + "-", id)) }
-        // The connection to a guest is a resource that only its machine names.
+        // A guest node's connection is an implicit resource, named only by this meta-attribute.
         for pair in resource.children("meta_attributes").flatMap(\.children) where pair["name"] == "remote-node" {
             if let guest = pair["value"] { join([id, guest]) }
         }

@@ -3,43 +3,45 @@ import ClusterTypes
 import Executor
 import TransitionGraph
 
-/// Notices that schedules plan the same again and again although nothing was configured, nobody came or went and nothing
-/// failed that had not failed before: what they plan does not have the effect that the scheduler expects, or a service fails as
-/// soon as it runs. The next schedule then waits, longer each time.
+/// Detects a transition loop and computes an exponential backoff for the next scheduler run.
 ///
-/// Deviation from Pacemaker, which goes on at full speed.
+/// In a loop, the scheduler plans the same actions repeatedly without a configuration change, membership change or new
+/// failure. Either the actions do not have the effect that the scheduler expects, or a resource fails as soon as it
+/// starts.
+///
+/// - Deviation: Pacemaker continues at full speed.
 struct ScheduleRepetition: Sendable {
-    /// So many repetitions are taken for coincidence.
+    /// The number of repetitions that are tolerated as coincidence.
     private static let allowance = 4
-    /// Plans that come in turns are noticed up to this many.
+    /// The longest cycle of alternating transitions that is detected.
     private static let longestCycle = 4
     private static let longestPause = Duration.seconds(60)
-    /// What fails may be well again at any time: then nobody should wait long.
+    /// A failing resource may recover at any time, so the backoff stays short.
     private static let longestPauseAfterFailures = Duration.seconds(8)
     private static let rememberedFailures = 16
 
-    /// Something that an operation reported on a node, and that no one expected.
+    /// An unexpected result of an operation on a node.
     struct Failure: Sendable, Equatable {
         var operation: OperationKey
         var node: NodeID
         var code: ResultCode
     }
 
-    /// Fingerprints of the last plans.
+    /// The fingerprints of the most recent transitions.
     private var recent: [UInt64] = []
-    /// How often in a row a plan was one of the recent ones.
+    /// The number of consecutive transitions that repeated a recent one.
     private(set) var count = 0
-    /// The last failures that differ, for which the recent plans were made.
+    /// The most recent distinct failures.
     private var failures: [Failure] = []
     private var lastPlan = Instant.origin
 
-    /// Another schedule has come; how long the one after it has to wait.
+    /// Records a new transition, and returns how long the next scheduler run must wait.
     mutating func note(_ graph: TransitionGraph, at now: Instant) -> Duration {
-        // A service that fails once an hour is not one that fails without end.
+        // A resource that fails once an hour is not in a loop.
         if now - lastPlan > Self.longestPause * 2 { forget() }
         lastPlan = now
         guard let fingerprint = Self.fingerprint(of: graph) else {
-            // Between two failures of a service there may be nothing to do.
+            // An empty transition between two failures does not end the loop.
             if failures.isEmpty { forget() }
             return .zero
         }
@@ -50,7 +52,7 @@ struct ScheduleRepetition: Sendable {
         return min(.seconds(1 << min(count - Self.allowance, 6)), longest)
     }
 
-    /// Something failed. Returns whether that is news, for which the same plan may well be right once more.
+    /// Records a failure and returns whether it is new. A new failure can justify the same transition again.
     mutating func note(_ failure: Failure) -> Bool {
         if failures.contains(failure) { return false }
         failures = failures.suffix(Self.rememberedFailures - 1) + [failure]
@@ -58,17 +60,17 @@ struct ScheduleRepetition: Sendable {
         return true
     }
 
-    /// Something happened for which the same plan may well be right once more.
+    /// Resets the detection after an event that can justify the same transition again.
     mutating func forget() { self = ScheduleRepetition() }
 
-    /// Of what is done where; `nil` for a plan that does nothing.
+    /// Returns a hash of the graph's operations and their nodes; `nil` if the graph has only pseudo-actions.
     private static func fingerprint(of graph: TransitionGraph) -> UInt64? {
         let actions = graph.actions.filter { $0.kind != .pseudo }
         guard !actions.isEmpty else { return nil }
         var digest = FNV1a()
         for text in actions.flatMap({ [$0.operationKey, $0.node] }) {
             digest.add((text ?? "").utf8)
-            digest.add(UInt8(0xFF))  // In no text.
+            digest.add(UInt8(0xFF))  // A separator that cannot occur in UTF-8.
         }
         return digest.value
     }

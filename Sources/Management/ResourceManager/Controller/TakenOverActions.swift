@@ -1,15 +1,15 @@
 import Executor
 import TransitionGraph
 
-/// Operations that earlier graphs ordered and the present one plans as well. They are taken over as they stand, under way or done,
-/// instead of being ordered again; so a change in the middle of a large transition costs one new schedule, and not one for each
-/// operation that was under way.
+/// The operations that an earlier transition started and the current one also plans. They are taken over, whether
+/// running or complete, instead of being started again. A change in the middle of a large transition therefore costs
+/// one scheduler run, not one for each operation in flight.
 struct TakenOverActions: Sendable {
     enum Standing: Sendable { case isUnderWay, isDone }
 
-    /// An operation that the state the graph was made from did not show as ended.
+    /// An operation that had not completed when the scheduler's input was captured.
     struct Earlier {
-        /// The node, or remote node, on which it runs.
+        /// The cluster node or remote node on which the operation runs.
         var node: String
         var request: OperationRequest
         var standing: Standing
@@ -25,8 +25,8 @@ struct TakenOverActions: Sendable {
 
     init() {}
 
-    /// Finds the operations in a graph. What the graph wants done before them must be taken over too, on the same node with the same
-    /// resource: an operation that is under way is not the one that it plans after a stop.
+    /// Matches the operations to the actions of a graph. An action is taken over only if all earlier actions for the
+    /// same resource and node are too: a running start is not the start that the graph plans after a stop.
     init(_ earlier: [Earlier], in graph: TransitionGraph) {
         if earlier.isEmpty { return }
         let places = Set(earlier.map { Place(node: $0.node, resource: $0.request.resource) })
@@ -51,12 +51,12 @@ struct TakenOverActions: Sendable {
         }
     }
 
-    /// When an operation has its turn among all of a resource on a node; 0 for those that cannot be taken over: who they concern is
-    /// decided by the rest of the graph.
+    /// Returns an action's position among the operations of one resource on one node. Returns 0 for an action that
+    /// cannot be taken over, because the rest of the graph determines which instances it affects.
     private static func turn(of action: TransitionGraph.Action) -> Int {
-        // Others are told of it, by this graph or by the one that ordered it.
+        // Its notifications belong either to this transition or to the one that started it.
         if action["CRM_meta_notify"] == "true" { return 0 }
-        // Its agent says who had best be promoted: what follows is not to be planned without that.
+        // The agent sets promotion scores, which the scheduler must see before it plans further.
         if action["CRM_meta_master_max"] != nil || action["CRM_meta_promoted_max"] != nil { return 0 }
         switch action.operation {
         case "demote": return 1
@@ -68,24 +68,24 @@ struct TakenOverActions: Sendable {
         }
     }
 
-    /// What the graph calls an operation that was ordered under this key.
+    /// Returns the current graph's ID for the operation that was started with this transition key.
     func action(_ transitionKey: String) -> TransitionGraph.ActionID? { actions[transitionKey] }
 
     func standing(of action: TransitionGraph.ActionID) -> Standing? { standings[action] }
 
-    /// The operation has ended as everybody expected.
+    /// Records that the operation completed as expected.
     mutating func end(_ transitionKey: String) {
         if let action = actions[transitionKey] { standings[action] = .isDone }
     }
 
-    /// It has ended otherwise: the graph may not count on it.
+    /// Removes an operation that had an unexpected result, so that the transition does not rely on it.
     mutating func forget(_ transitionKey: String) {
         if let action = actions.removeValue(forKey: transitionKey) { standings[action] = nil }
     }
 }
 
 extension OperationRequest {
-    /// Whether this is what an action asks for, with the same parameters.
+    /// Returns whether this request has the same operation and parameters as an action.
     fileprivate func isSame(as action: TransitionGraph.Action) -> Bool {
         operation == action.operation && attributes == action.parameters
     }

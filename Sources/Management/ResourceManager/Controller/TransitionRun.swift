@@ -1,45 +1,44 @@
 import TransitionGraph
 import XMLTree
 
-/// One transition graph and how far it has got: which actions are ready, running, done or failed.
+/// The progress of one transition graph: which actions are ready, running, done or failed.
 ///
-/// A synapse's actions become ready when all of its inputs are done; a failed action holds back what depends on it for
-/// good. Every step costs time in proportion to the edges it touches.
+/// A synapse's actions become ready when all of its inputs are done. A failed action permanently blocks the actions
+/// that depend on it. Each step takes time proportional to the number of edges that it touches.
 struct TransitionRun: Sendable {
     enum State: UInt8, Sendable { case waiting, ready, running, done, failed }
 
-    /// What a node has to do.
+    /// The number of operations on one node.
     struct Load: Sendable {
         /// Operations that are ready or running.
         var open = 0
         var running = 0
-        /// Live migrations among those that run.
+        /// Running live migrations.
         var migrations = 0
     }
 
     let id: Int
     let graph: TransitionGraph
-    /// The node that carries the graph out, if it is one: it leaves after everything else, so that the others still get what the graph
-    /// has for them.
+    /// The DC that executes the graph, if any. It shuts down last, so that the other nodes still receive their actions.
     private let conductor: String?
-    /// By index into the graph's actions.
+    /// The state of each action, indexed like the graph's actions.
     private(set) var states: [State]
     private let indices: [TransitionGraph.ActionID: Int]
     private let synapseActions: [[Int]]
-    /// The synapses that have an action as input, by action.
+    /// For each action, the synapses that have it as an input.
     private let dependents: [[Int]]
-    /// Inputs that are not done yet, by synapse.
+    /// For each synapse, the number of inputs that are not done yet.
     private var openInputs: [Int]
     private var ready = ReadyActions()
     private var readyCount = 0
-    /// What others are owed once the things it tells of have happened, whatever becomes of the rest of the graph: notifications
-    /// after a change. Empty where nobody wants any.
+    /// The post-notifications. They are "owed": they must be sent once the operations that they report have happened,
+    /// even if the transition is aborted. Empty if no clone uses notifications.
     private let owed: Set<TransitionGraph.ActionID>
-    /// Those that have become ready.
+    /// The indices of the owed actions that have become ready.
     private var dueActions: [Int] = []
-    /// The owed actions that tell of something that has failed, by index. Nothing follows them but what is owed as well.
+    /// The indices of the owed actions that report a failed operation. Only other owed actions may follow them.
     private var afterFailure: Set<Int> = []
-    /// By the name of the node.
+    /// Keyed by node name.
     private var loads: [String: Load] = [:]
     private(set) var runningCount = 0
     private(set) var doneCount = 0
@@ -53,7 +52,7 @@ struct TransitionRun: Sendable {
         self.indices = indices
         states = Array(repeating: .waiting, count: graph.actions.count)
         var dependents: [[Int]] = Array(repeating: [], count: graph.actions.count)
-        // An input that the graph does not hold can never be done: its synapse stays closed.
+        // An input that is missing from the graph never completes, so its synapse stays closed.
         openInputs = graph.synapses.map(\.inputs.count)
         for (synapse, description) in graph.synapses.enumerated() {
             for input in description.inputs {
@@ -79,7 +78,7 @@ struct TransitionRun: Sendable {
 
     private static let owedPriority = 1_000_000
 
-    /// A number among the graph's settings, such as `batch-limit`.
+    /// Returns a numeric attribute of the graph, such as `batch-limit`.
     func setting(_ name: String) -> Int? {
         for attribute in graph.settings where attribute.name == name { return Int(attribute.value) }
         return nil
@@ -89,7 +88,7 @@ struct TransitionRun: Sendable {
 
     private func load(of node: String) -> Load { loads[node] ?? Load() }
 
-    /// The operations of resources that wait for an action, directly or through others.
+    /// Returns the resource operations that wait for an action, directly or indirectly.
     func operations(after action: TransitionGraph.ActionID) -> [TransitionGraph.Action] {
         guard let index = indices[action] else { return [] }
         var isFound = Array(repeating: false, count: states.count)
@@ -105,33 +104,34 @@ struct TransitionRun: Sendable {
         return found
     }
 
-    /// Whether an action is ready, though it may not be allowed to begin.
+    /// Whether any action is ready. A limit may still prevent it from starting.
     var hasReadyActions: Bool { readyCount > 0 }
 
-    /// Nothing runs and nothing can begin.
+    /// Whether no action is running and none can start.
     var isFinished: Bool { runningCount == 0 && readyCount == 0 }
 
-    /// Whether something may still come to be owed.
+    /// Whether further notifications may become due.
     var mayOwe: Bool { !owed.isEmpty && runningCount > 0 }
 
-    /// Whether something is owed for a failure, which holds up all else that concerns its resource.
+    /// Whether notifications are owed for a failure, which blocks all other actions of the resource.
     var owesForFailure: Bool { !afterFailure.isEmpty }
 }
 
-// MARK: - Beginning
+// MARK: - Starting actions
 
 extension TransitionRun {
-    /// Takes the action that has been ready longest among those that may begin; it counts as running until it is confirmed or failed.
+    /// Starts and returns the action that has been ready longest among those that may start. It counts as running until
+    /// it is confirmed or failed.
     ///
     /// - Parameters:
-    ///   - mayLeave: whether a node can be let go that has nothing to do for this graph.
-    ///   - obstacle: the component whose operations an action must wait for, if there is one (see `release`).
+    ///   - mayLeave: Returns whether a node with no remaining actions in this graph may shut down.
+    ///   - obstacle: Returns the component that an action must wait for, if any (see `release`).
     mutating func takeNext(
         within limits: ActionLimits, mayLeave: (String) -> Bool = { _ in true },
         obstacle: (TransitionGraph.Action) -> Int? = { _ in nil }
     ) -> TransitionGraph.Action? {
         while let queue = ready.next(where: { isOpen($0, limits, mayLeave) }), let index = ready.first(of: queue) {
-            // What was owed may have begun out of turn.
+            // An owed action may already have been started by `takeOwed`.
             guard states[index] == .ready else {
                 ready.removeFirst(of: queue)
                 continue
@@ -161,7 +161,7 @@ extension TransitionRun {
         }
     }
 
-    /// Nobody has to wait any more for the components that are not among these.
+    /// Releases the actions that wait for any component other than `held`.
     mutating func release(except held: Set<Int>) {
         for component in ready.components where !held.contains(component) {
             while let index = ready.first(of: .component(component)) {
@@ -170,7 +170,7 @@ extension TransitionRun {
         }
     }
 
-    /// Takes the ready actions that are owed.
+    /// Starts and returns the owed actions that are ready.
     mutating func takeOwed() -> [TransitionGraph.Action] {
         let due = dueActions
         dueActions = []
@@ -194,10 +194,10 @@ extension TransitionRun {
     }
 }
 
-// MARK: - Ending
+// MARK: - Completing actions
 
 extension TransitionRun {
-    /// The action is done as the graph expects.
+    /// Records that an action completed as expected.
     mutating func confirm(_ action: TransitionGraph.ActionID) {
         guard let index = end(action, as: .done) else { return }
         doneCount += 1
@@ -205,7 +205,7 @@ extension TransitionRun {
         for synapse in dependents[index] { countInput(of: synapse) }
     }
 
-    /// The action came to another end than the graph expects. Who was told that an agent's operation would come still hears that it is over.
+    /// Records an unexpected result. The post-notifications of a failed resource operation still become due.
     mutating func fail(_ action: TransitionGraph.ActionID) {
         guard let index = end(action, as: .failed), graph.actions[index].kind == .resource else { return }
         openOwed(after: index)
@@ -240,7 +240,7 @@ extension TransitionRun {
 extension TransitionGraph.Action {
     fileprivate var isMigration: Bool { operation == "migrate_to" || operation == "migrate_from" }
 
-    /// What it has to wait for once it is ready. Pseudo-actions and the controller's own need nothing.
+    /// The queue that the action waits in once it is ready. Pseudo-actions and cluster actions wait for nothing.
     fileprivate var queue: ReadyActions.Queue {
         if operation == "do_shutdown" { return .departure(node: node ?? "") }
         guard kind == .resource, let node else { return .nothing }

@@ -39,8 +39,6 @@ package struct ManagerSettings: Sendable, Equatable {
     package var remotePort = RemoteAddress.standardPort
     /// As whom the programs of alerts run; `nil` for the daemon's own user.
     package var alertAccount: AgentInvocation.Account?
-    /// A mended fault put back, for tests; `nil` otherwise.
-    package var relapse: Relapse?
 
     package init(
         member: GroupMember, nodeName: String, nodes: [NamedNode], clusterName: String? = nil, seed: UInt64 = 0,

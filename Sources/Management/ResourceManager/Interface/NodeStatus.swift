@@ -14,14 +14,6 @@ package struct NodeStatus: Sendable, Equatable {
         case leaving
     }
 
-    package enum Activity: Sendable, Equatable {
-        /// Nothing to do, and the last schedule is for the present document.
-        case idle
-        /// The scheduler runs, or waits for something in flight.
-        case computing
-        case transition(id: Int, completed: Int, actions: Int)
-    }
-
     /// An action that runs on some node.
     package struct PendingAction: Sendable, Equatable {
         /// `web_start_0`.
@@ -58,7 +50,7 @@ package struct NodeStatus: Sendable, Equatable {
     /// The name of the designated controller.
     package var controller: String?
     /// As the designated controller last announced it; the same on every member.
-    package var activity: Activity
+    package var activity: ControllerActivity
     package var pendingActions: [PendingAction]
     /// Nodes that are being fenced, or could not be fenced yet.
     package var fencing: [FencingProgress]
@@ -68,7 +60,8 @@ package struct NodeStatus: Sendable, Equatable {
     package init(
         node: NamedNode, phase: Phase, members: [NamedNode] = [], isQuorate: Bool = false,
         isWaitingForAll: Bool = false, unreadableNodes: [String] = [], controller: String? = nil,
-        activity: Activity = .computing, pendingActions: [PendingAction] = [], fencing: [FencingProgress] = [],
+        activity: ControllerActivity = .computing, pendingActions: [PendingAction] = [],
+        fencing: [FencingProgress] = [],
         documentVersion: CIBVersion = .initial
     ) {
         self.node = node

@@ -48,8 +48,6 @@ struct Roster: Sendable {
     private(set) var controller: NodeID?
     /// Whether all members of the present group have said hello.
     private(set) var isEstablished = false
-    /// A mended fault put back, for tests; `nil` otherwise.
-    var relapse: Relapse?
 
     init(own: GroupMember, incarnation: UInt64) {
         self.own = own
@@ -117,7 +115,7 @@ struct Roster: Sendable {
     ///
     /// - Parameter holders: the members whose copy of the document all have now.
     mutating func chooseController(among holders: [GroupMember]) {
-        let informed = relapse == .emptyNodeLeads ? [] : hellos.filter { holders.contains($0.member) }
+        let informed = hellos.filter { holders.contains($0.member) }
         let eligible = informed.isEmpty ? hellos : informed
         let incumbents = eligible.filter(\.hello.isController)
         let candidates = incumbents.isEmpty ? eligible : incumbents

@@ -143,7 +143,7 @@ struct ActionReport: Equatable {
 
 /// What the designated controller is doing.
 struct ActivityAnnouncement: Equatable {
-    var activity: NodeStatus.Activity
+    var activity: ControllerActivity
     /// Of the document that an `.idle` was computed for.
     var version: CIBVersion
     /// How many `reconsider` of the present group configuration it takes account of.

@@ -4,7 +4,7 @@ import TransitionGraph
 extension PlanReader {
     mutating func output(_ graph: TransitionGraph) -> SchedulerOutput {
         let summary = buildSummary()  // Gives actions without a node the one they are for; the picture shows it.
-        let pictured = state.input.options.picturesGraph ? picture() : PicturedGraph()
+        let pictured = state.input.options.picturesGraph ? picture(of: graph) : PicturedGraph()
         var output = SchedulerOutput(
             placement: placedResources(), graph: graph, summary: summary, scores: notes.scoreLines,
             recheckAt: notes.recheckAt.map { WallTime(seconds: $0) }, notices: notes.notices,

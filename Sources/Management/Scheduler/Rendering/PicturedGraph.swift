@@ -1,3 +1,5 @@
+import TransitionGraph
+
 /// The plan as a picture shows it: nodes are actions, edges are orderings.
 package struct PicturedGraph: Sendable {
     package struct Action: Sendable {
@@ -21,7 +23,7 @@ package struct PicturedGraph: Sendable {
 }
 
 extension PlanReader {
-    func picture() -> PicturedGraph {
+    func picture(of graph: TransitionGraph) -> PicturedGraph {
         var result = PicturedGraph()
         var positions: [ActionIndex: Int] = [:]
         for index in plan.actions.indices.reversed() {
@@ -36,12 +38,16 @@ extension PlanReader {
         func isShown(_ action: PicturedGraph.Action) -> Bool {
             action.isInGraph || (action.isManaged && !action.isOptional)
         }
+        let inputs = Dictionary(graph.synapses.map { ($0.actions[0], $0.inputs) }) { first, _ in first }
         for index in plan.actions.indices.reversed() {
+            // The orderings that `orderAfterProbes` added are in the graph, but not in the plan.
+            var added = Set(inputs[graphID(index)] ?? [])
             var next = plan.firstEdge(before: index)
             while let edge = next {
                 next = plan.nextBefore(edge)
                 let link = plan.edges[edge]
                 guard let first = positions[link.first], let then = positions[index] else { continue }
+                if link.isGraphed { added.remove(graphID(link.first)) }
                 if !link.isGraphed, link.relation.isEmpty { continue }
                 let isDrawn =
                     link.isGraphed
@@ -49,6 +55,12 @@ extension PlanReader {
                         && link.relation != .ifSameNodeOrTarget)
                 result.edges.append(
                     PicturedGraph.Edge(first: first, then: then, isGraphed: link.isGraphed, isDrawn: isDrawn))
+            }
+            for input in added.sorted() {
+                guard let first = positions[ActionIndex(input.rawValue - 1)], let then = positions[index] else {
+                    continue
+                }
+                result.edges.append(PicturedGraph.Edge(first: first, then: then, isGraphed: true, isDrawn: true))
             }
         }
         return result

@@ -40,11 +40,9 @@ struct ProcessGroups: Sendable {
     private var synchronisedMembers: [NodeID] = []
     private var members: [NodeID] = []
     private var leftNodes: [NodeID] = []
-    private let relapse: Relapse?
 
-    init(localNode: NodeID, ring: RingID, relapse: Relapse? = nil) {
+    init(localNode: NodeID, ring: RingID) {
         self.localNode = localNode
-        self.relapse = relapse
         self.ring = ring
     }
 
@@ -191,8 +189,7 @@ extension ProcessGroups {
     mutating func synchronisationBegan(ring: RingID, members: [NodeID], together: [NodeID]) {
         self.ring = ring
         self.members = members
-        let stayed = relapse == .unnoticedAbsence ? members : together
-        leftNodes = synchronisedMembers.filter { !stayed.contains($0) }
+        leftNodes = synchronisedMembers.filter { !together.contains($0) }
         lists = []
     }
 
@@ -242,9 +239,6 @@ extension ProcessGroups {
     }
 
     private mutating func addListed(_ listed: Set<GroupMember>, to group: GroupName) -> [Effect] {
-        if relapse == .joiningOneByOne, listed.count > 1 {
-            return listed.sorted().flatMap { addListed([$0], to: group) }
-        }
         let joined = listed.sorted().filter { insert($0, into: group) }
         return joined.isEmpty ? [] : notify(group, joined: joined.map { GroupMembershipChange($0, .nodeUp) })
     }

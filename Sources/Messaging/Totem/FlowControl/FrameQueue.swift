@@ -1,4 +1,4 @@
-/// Packets that wait for the token, first in, first out, in a ring buffer.
+/// A FIFO ring buffer of packets that are waiting for the token.
 struct FrameQueue: Sendable, Equatable {
     private var packets: [[UInt8]]
     private var head = 0
@@ -16,7 +16,7 @@ struct FrameQueue: Sendable, Equatable {
         count += 1
     }
 
-    /// The oldest packet, no longer referenced by the queue, so that it can be changed in place.
+    /// Removes and returns the oldest packet. The queue keeps no reference, so the caller can modify it without a copy.
     mutating func popFirst() -> [UInt8]? {
         guard count > 0 else { return nil }
         var packet: [UInt8] = []

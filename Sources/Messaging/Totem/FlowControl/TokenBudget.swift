@@ -1,10 +1,10 @@
-/// How many messages a token visit may send, so that the ring as a whole stays within its window.
+/// Flow control: limits the messages sent in one token visit, so that the whole ring stays within its window.
 ///
-/// - Source: Amir et al. 1995, section 4.3; `fcc_calculate` and its neighbours in Corosync 3.
+/// - Source: Amir et al. 1995, section 4.3; `fcc_calculate` and related functions in Corosync 3.
 struct TokenBudget: Sendable, Equatable {
     private var windowSize: Int
     private var messagesPerToken: Int
-    /// What this node sent at its last visit, which its next visit takes off the token again.
+    /// The number of messages sent in the last visit. The next visit subtracts it from the token's count.
     private var sentCount = 0
     private var previousBacklog = 0
     private var backlog = 0
@@ -14,19 +14,19 @@ struct TokenBudget: Sendable, Equatable {
         resize(windowSize: windowSize, messagesPerToken: messagesPerToken)
     }
 
-    /// Changes the limits, within what the receive window can hold.
+    /// Changes the limits. The window is capped to what the receive window can hold.
     mutating func resize(windowSize: Int, messagesPerToken: Int) {
         self.windowSize = max(1, min(windowSize, WireLimits.windowSize / 4))
         self.messagesPerToken = max(1, messagesPerToken)
     }
 
-    /// Forgets what was sent: a new ring starts with an empty count.
+    /// Resets the counts for a new ring.
     mutating func reset() { self = TokenBudget(windowSize: windowSize, messagesPerToken: messagesPerToken) }
 
-    /// The messages that may be sent now, repetitions included.
+    /// Returns the number of messages that may be sent now, including retransmissions.
     ///
-    /// - Parameter backlog: messages waiting at this node.
-    /// - Parameter windowBase: the last message that left the receive window, which must not overflow.
+    /// - Parameter backlog: The number of messages queued on this node.
+    /// - Parameter windowBase: The last message released from the receive window, which must not overflow.
     mutating func allowance(for token: Token, backlog: Int, windowBase: SequenceNumber) -> Int {
         self.backlog = backlog
         let window = max(0, windowSize - Int(token.flowControlCount))
@@ -40,7 +40,7 @@ struct TokenBudget: Sendable, Equatable {
         return reach < token.sequence ? 0 : allowed
     }
 
-    /// Writes what was sent at this visit into the token.
+    /// Updates the token's flow control fields with the messages sent in this visit.
     mutating func account(sent: Int, in token: inout Token) {
         token.flowControlCount = Self.moved(token.flowControlCount, by: sent - sentCount)
         token.backlog = Self.moved(token.backlog, by: backlog - previousBacklog)

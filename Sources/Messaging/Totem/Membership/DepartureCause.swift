@@ -1,34 +1,34 @@
 package import ClusterTypes
 
-/// Why a member of the old ring is not in the new one, as far as this node knows.
+/// The reason why a member of the old ring is not in the new one, as far as this node knows.
 package enum DepartureCause: Sendable, Equatable, CustomStringConvertible {
-    /// It sent a leave message.
+    /// The node sent a leave message.
     case leftItself
-    /// All links to it are down.
+    /// All links to the node are down.
     case unreachable
-    /// Its machine answered, but no daemon listens there.
+    /// The node refused a packet because no daemon is listening.
     case daemonGone
-    /// Nothing was heard from it since the token was lost.
+    /// No packet has arrived from the node since the token was lost.
     case silent
-    /// It did not agree on the members in time.
+    /// The node did not agree on the membership within the consensus timeout.
     case disagreed
-    /// It says that this node failed.
+    /// The node reports this node as failed.
     case rejectsThisNode
-    /// It is a member, but lost what it had: it was started anew, or comes from another ring.
+    /// The node is in the new ring, but has lost its state because it restarted or was in another ring.
     case comesAnew
-    /// Another member says so.
+    /// Another member reports the node as failed.
     case reported(by: NodeID)
 
     package var description: String {
         switch self {
-        case .leftItself: "it left"
-        case .unreachable: "no link to it works"
-        case .daemonGone: "its daemon is gone"
-        case .silent: "nothing was heard from it"
-        case .disagreed: "it did not agree on the members in time"
-        case .rejectsThisNode: "it cannot hear this node"
-        case .comesAnew: "it comes from elsewhere"
-        case .reported(let node): "node \(node) says that it failed"
+        case .leftItself: "it left cleanly"
+        case .unreachable: "all links to it are down"
+        case .daemonGone: "its daemon is not running"
+        case .silent: "it did not respond"
+        case .disagreed: "it did not agree on the membership within the consensus timeout"
+        case .rejectsThisNode: "it considers this node failed"
+        case .comesAnew: "it restarted or was in another ring"
+        case .reported(let node): "node \(node) reported it as failed"
         }
     }
 }

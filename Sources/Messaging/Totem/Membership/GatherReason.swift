@@ -1,21 +1,21 @@
 package import ClusterTypes
 
-/// Why a node stopped ordinary work to form a new ring.
+/// The reason why a node entered the gather phase to form a new ring.
 package enum GatherReason: Sendable, Equatable, CustomStringConvertible {
     case started
     case tokenLost
-    /// All links to the nodes are down and the token is gone.
+    /// The token was lost, and all links to these nodes are down.
     case nodesUnreachable([NodeID])
     /// The token was late for `heartbeat_failures_allowed` retransmissions.
     case heartbeatMissed
-    /// Nothing was heard from the nodes although they should have answered.
+    /// These nodes did not answer in time.
     case nodesSilent([NodeID])
-    /// The node's machine answered that no daemon listens there.
+    /// The node refused a packet because no daemon is listening.
     case daemonGone(NodeID)
     case tokenLostWhileCommitting
     case tokenLostInRecovery
     case consensusTimedOut
-    /// Every other member says that this node receives nothing.
+    /// This node has failed to receive a message for `fail_recv_const` token visits.
     case failedToReceive
     case foreignMessage(from: NodeID)
     case mergeDetected(from: NodeID)
@@ -23,45 +23,49 @@ package enum GatherReason: Sendable, Equatable, CustomStringConvertible {
     case joinReceivedWhileCommitting(from: NodeID)
     case joinReceivedInRecovery(from: NodeID)
     case nodeLeft(NodeID)
-    /// By an administrator.
+    /// An administrator requested a new ring.
     case requested
 
     package var description: String {
         switch self {
         case .started: "the node started"
         case .tokenLost: "the token was lost"
-        case .nodesUnreachable(let nodes):
-            "no link to \(nodes.map(\.description).joined(separator: ", ")) and the token is gone"
-        case .heartbeatMissed: "the token is later than the heartbeat settings allow"
-        case .nodesSilent(let nodes): "nothing is heard from \(nodes.map(\.description).joined(separator: ", "))"
-        case .daemonGone(let node): "no daemon listens on node \(node) any more"
+        case .nodesUnreachable(let nodes): "the token was lost and all links to \(Self.list(nodes)) are down"
+        case .heartbeatMissed: "the token is later than heartbeat_failures_allowed permits"
+        case .nodesSilent(let nodes): "no response from \(Self.list(nodes))"
+        case .daemonGone(let node): "the daemon on node \(node) is no longer running"
         case .tokenLostWhileCommitting: "the token was lost while a ring was being committed"
         case .tokenLostInRecovery: "the token was lost during recovery"
-        case .consensusTimedOut: "not every node agreed in time"
+        case .consensusTimedOut: "the consensus timeout expired"
         case .failedToReceive: "this node failed to receive messages"
-        case .foreignMessage(let node): "node \(node) sent a message of another ring"
+        case .foreignMessage(let node): "node \(node) sent a message from another ring"
         case .mergeDetected(let node): "node \(node) announced another ring"
         case .joinReceived(let node): "node \(node) wants to form a new ring"
         case .joinReceivedWhileCommitting(let node):
             "node \(node) wants to form a new ring while one was being committed"
         case .joinReceivedInRecovery(let node): "node \(node) wants to form a new ring during recovery"
         case .nodeLeft(let node): "node \(node) left"
-        case .requested: "an administrator asked for one"
+        case .requested: "an administrator requested it"
         }
+    }
+
+    private static func list(_ nodes: [NodeID]) -> String {
+        (nodes.count == 1 ? "node " : "nodes ") + nodes.map(\.description).joined(separator: ", ")
     }
 }
 
-/// What an operator may want to read in the log.
+/// An event of the ring protocol that is written to the log.
 package enum RingReport: Sendable, Equatable, CustomStringConvertible {
     case gathering(GatherReason)
-    /// With those who are not members any more, and why; `interruption` is the time since the ring before it last worked.
+    /// A ring was installed. `departures` lists the nodes that left and why; `interruption` is the time since the
+    /// previous ring last worked.
     case ringInstalled(RingConfiguration, departures: [Departure], interruption: Duration)
-    /// A packet was dropped because it is malformed; at most one report a second.
+    /// A malformed packet was dropped. This is reported at most once per second.
     case packetRejected(from: NodeID?, WireFailure)
     case retransmitRequested(count: Int)
-    /// The token is late, but not lost yet. `token_warning`.
+    /// The token is later than `token_warning` allows, but is not considered lost yet.
     case tokenLate(by: Duration, limit: Duration)
-    /// This process did not run for a while, so what it believes of the others is old.
+    /// This process was not scheduled for a while, so its view of the other nodes is out of date.
     case processPaused(Duration)
 
     package var description: String {
@@ -74,10 +78,11 @@ package enum RingReport: Sendable, Equatable, CustomStringConvertible {
                     ? "" : ", left: \(departures.map(\.description).joined(separator: ", "))")
         case .packetRejected(let node, let failure):
             "Dropped a packet from \(node.map { "node \($0)" } ?? "an unknown node"): \(failure)"
-        case .retransmitRequested(let count): "Asked for \(count) missing messages"
+        case .retransmitRequested(let count): "Requested retransmission of \(count) message\(count == 1 ? "" : "s")"
         case .tokenLate(let duration, let limit):
-            "The token has not come for \(duration.milliseconds) ms; it counts as lost after \(limit.milliseconds) ms"
-        case .processPaused(let duration): "This process was paused for \(duration.milliseconds) ms"
+            "Token has not been received in \(duration.milliseconds) ms; the token timeout is \(limit.milliseconds) ms"
+        case .processPaused(let duration):
+            "The daemon was not scheduled for \(duration.milliseconds) ms; check the load on this node or its hypervisor"
         }
     }
 

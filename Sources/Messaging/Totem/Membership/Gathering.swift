@@ -1,40 +1,41 @@
 internal import ClusterTypes
 
-/// What a node believes while a new ring is being formed: who takes part, who failed, and who is known to believe the same.
+/// A node's view of the membership while a new ring is forming: the known nodes, the failed nodes, and the nodes that
+/// agree with both lists.
 ///
-/// - Source: Amir et al. 1995, section 5.2, figure "join"; a join message of a leaving node is Corosync's addition.
+/// - Source: Amir et al. 1995, section 5.2, join algorithm. The leave message is Corosync's addition.
 struct Gathering: Sendable, Equatable {
     enum JoinOutcome: Sendable, Equatable {
-        /// The sender believes what this node believes.
+        /// The sender has the same lists as this node.
         case agrees
-        /// The sender knows less than this node, or counts as failed.
+        /// The sender knows less than this node, or is considered failed.
         case nothingNew
-        /// This node learned something, and must say so.
+        /// This node's lists have changed, so it must send a new join message.
         case changed
     }
 
     private(set) var processors: NodeSet
     private(set) var failed = NodeSet()
-    /// Why they count as failed, in the order in which it was learned.
+    /// The reason for each failed node, in the order in which the failures became known.
     private(set) var departures: [Departure] = []
     private var agreeing = NodeSet()
-    /// Those whose joins arrived while this ring was being formed.
+    /// The nodes that have sent a join message while this ring was forming.
     private(set) var heard = NodeSet()
-    /// When something of a node arrived last while this ring was being formed.
+    /// When the last packet from each node arrived while this ring was forming.
     private var heardAt: [NodeID: Instant] = [:]
-    /// Whom each node called failed last.
+    /// The failed list of each node's last join message.
     private var accusations: [NodeID: NodeSet] = [:]
-    /// Who has been out of the installed ring since it was formed, such as a member whose daemon has ended and begun again.
+    /// The nodes that have been outside the installed ring since it formed, such as a member whose daemon restarted.
     private var returned = NodeSet()
-    /// Set when this node cannot receive what the others send: it will go on alone.
+    /// Whether this node cannot receive the other nodes' messages and will therefore form a ring by itself.
     private(set) var isOnlyForItself = false
 
     init(processors: NodeSet) { self.processors = processors }
 
-    /// The members of the new ring, as far as this node knows.
+    /// The members of the new ring, according to this node.
     var candidates: NodeSet { processors.subtracting(failed) }
 
-    /// Every candidate is known to have the same lists.
+    /// Whether every candidate is known to have the same lists as this node.
     var isAgreed: Bool { candidates.isSubset(of: agreeing) }
 
     mutating func restartAgreement(of node: NodeID) {
@@ -53,7 +54,7 @@ struct Gathering: Sendable, Equatable {
         departures += news.nodes.map { Departure($0, cause) }
     }
 
-    /// This node gives itself up: the others go on without it.
+    /// Marks this node as failed, so that the other nodes continue without it.
     mutating func failSelf(_ node: NodeID) {
         isOnlyForItself = true
         failed.insert(node)
@@ -61,21 +62,22 @@ struct Gathering: Sendable, Equatable {
 
     mutating func heard(_ node: NodeID, at now: Instant) { heardAt[node] = now }
 
-    /// The node's machine has said that no daemon runs there: whatever speaks in its name from now on comes from elsewhere.
+    /// Records that a node refused a packet. Any later packet from that node comes from a new daemon.
     mutating func missDaemon(of node: NodeID) { returned.insert(node) }
 
-    /// Merges what a join message says.
+    /// Merges the lists of a join message into this node's lists.
     ///
     /// - Parameters:
-    ///   - members: the installed ring; its nodes are believed about others' failures. Who comes from another ring is believed only about
-    ///     those who come from elsewhere too.
-    ///   - silentSince: who has not been heard since then says nothing; `nil` while this node has not listened for long enough.
+    ///   - members: The members of the installed ring. Their failure reports are trusted for all nodes; the reports of
+    ///     an outsider are trusted only for other outsiders.
+    ///   - silentSince: A node with no packet since this time counts as silent; `nil` until this node has listened for
+    ///     long enough.
     mutating func apply(
         _ join: JoinMessage, node: NodeID, members: NodeSet, silentSince: Instant?
     ) -> JoinOutcome {
         heard.insert(join.sender)
         accusations[join.sender] = join.failed
-        // Who is still of the ring names all its members.
+        // A node that still belongs to the installed ring lists all of its members.
         if !members.isSubset(of: join.processors) { returned.insert(join.sender) }
         if matches(join) {
             if !join.isLeave { agreeing.insert(join.sender) }
@@ -92,17 +94,18 @@ struct Gathering: Sendable, Equatable {
                 judge(each, accusedBy: join.sender, members: members, silentSince: silentSince)
             }
         }
-        // Two nodes that cannot believe each other must not answer each other for ever: the consensus timeout decides.
+        // Two nodes that reject each other's reports must not keep replying forever; the consensus timeout decides.
         return before == (processors, failed) ? .nothingNew : .changed
     }
 
-    /// Whether to believe that a node failed.
+    /// Decides whether to accept a report that a node has failed.
     ///
-    /// Nobody is believed before this node has listened for itself: a member that hears badly would take its followers out of the ring with it.
-    /// One that is heard has not failed, unless most do without it. If it calls its accuser failed in turn, the two don't hear each other, and no
-    /// ring can have both: out stays who comes from elsewhere, or else the one that more nodes do without. All who hear both decide alike then;
-    /// were the first word believed, each side would find followers, who call the other side failed, and so on: of many nodes all would soon
-    /// have somebody against them.
+    /// No report is accepted before this node has listened for itself; otherwise a member with a faulty receive path
+    /// would take other nodes out of the ring with it. A node whose packets still arrive has not failed, unless a
+    /// majority reports it. If two nodes report each other, they cannot communicate and no ring can contain both. The
+    /// outsider is then excluded, or else the node with more reports against it. Every node that can reach both makes
+    /// the same choice. If the first report won instead, each side would gain followers that report the other side, and
+    /// in a large cluster every node would soon be reported as failed.
     private mutating func judge(
         _ accused: NodeID, accusedBy accuser: NodeID, members: NodeSet, silentSince: Instant?
     ) {
@@ -126,20 +129,20 @@ struct Gathering: Sendable, Equatable {
 
     private func isHeard(_ node: NodeID, since moment: Instant) -> Bool { heardAt[node].map { moment <= $0 } ?? false }
 
-    /// Of the candidates who did not agree in time the ones that say nothing; where all say something, all of them. So every consensus
-    /// timeout without agreement leaves fewer candidates, and the forming of a ring comes to an end.
+    /// Returns the candidates to exclude after a consensus timeout: the silent ones among those that did not agree, or
+    /// all that did not agree if none is silent. Each timeout thus removes a candidate, so gathering terminates.
     func unreliable(silentSince: Instant) -> NodeSet {
         let disagreeing = candidates.subtracting(agreeing)
         let quiet = disagreeing.filter { !isHeard($0, since: silentSince) }
         return quiet.isEmpty ? disagreeing : quiet
     }
 
-    /// Counts the sender as agreeing when its message says exactly what this node now believes.
+    /// Counts the sender as agreeing if its lists are identical to this node's.
     mutating func noteAgreement(of join: JoinMessage) {
         if !join.isLeave, matches(join) { agreeing.insert(join.sender) }
     }
 
-    /// The message says nothing that this node does not believe already.
+    /// Returns whether a join message contains nothing that is new to this node.
     func knows(_ join: JoinMessage) -> Bool {
         join.processors.isSubset(of: processors) && join.failed.isSubset(of: failed)
     }

@@ -1,6 +1,6 @@
 package import ClusterTypes
 
-/// A small set of nodes in ascending order, so that whatever iterates it is deterministic.
+/// A small set of nodes that is kept in ascending order, so that iteration is deterministic.
 package struct NodeSet: Sendable, Equatable, CustomStringConvertible {
     package private(set) var nodes: [NodeID]
 
@@ -25,7 +25,7 @@ package struct NodeSet: Sendable, Equatable, CustomStringConvertible {
         return index < nodes.count && nodes[index] == node
     }
 
-    /// The place of a node in ascending order; `nil` when it is no element.
+    /// Returns a node's index in ascending order; `nil` if it is not in the set.
     package func index(of node: NodeID) -> Int? {
         let index = position(of: node)
         return index < nodes.count && nodes[index] == node ? index : nil
@@ -55,7 +55,7 @@ package struct NodeSet: Sendable, Equatable, CustomStringConvertible {
 
     package var description: String { nodes.map(\.description).joined(separator: " ") }
 
-    /// The first index whose node is not lower than `node`.
+    /// Returns the index of the first node that is not less than `node`.
     private func position(of node: NodeID) -> Int {
         var low = 0
         var high = nodes.count

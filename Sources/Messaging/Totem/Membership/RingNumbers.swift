@@ -1,32 +1,41 @@
-/// The numbers of the rings that a node names: none is used twice, and yet no ring waits for a disk.
+/// Generates ring sequence numbers that are never reused, without making ring formation wait for the disk.
 ///
-/// Each start of the daemon stores a number that ends in other bits than that of the start before, and only for that it waits. All rings
-/// that it names afterwards end in these bits, so they have other numbers than those which an earlier life used and could not store.
-/// The same bits come again after `startCount` starts, each of which begins higher by `startCount` times `ringsAhead`.
+/// At startup, the daemon stores a number whose low bits differ from those of the previous start. This is the only
+/// write that it waits for. All rings that it creates afterwards have the same low bits, so they cannot collide with
+/// numbers that an earlier incarnation used but failed to store. The low bits repeat after `startCount` starts, each of
+/// which begins `startCount` times `ringsAhead` higher.
 ///
-/// The stored number is kept ahead of the used ones, too, but nobody waits for that: it lets others tell at once that a node has started anew.
+/// The stored number is also kept ahead of the numbers in use, asynchronously. This lets other nodes recognise a
+/// restart immediately.
 struct RingNumbers: Sendable, Equatable {
     static let startCount: UInt64 = 1 << 12
     static let ringsAhead: UInt64 = 16
 
-    /// To be on disk before the node takes part in any ring, and what was asked for since.
+    /// The number that must be on disk before the node joins any ring; later, the last number passed to the disk.
     private(set) var stored: UInt64
+    /// The highest ring sequence number that this node has seen.
+    private(set) var highest: UInt64
 
-    /// - Parameter stored: what the disk has from the last start; 0 on a new node.
+    /// - Parameter stored: The number on disk from the previous start; 0 on a new node.
     init(after stored: UInt64) {
-        // A file says it.
+        // The number comes from a file, so limit it to prevent an overflow.
         self.stored = min(stored, UInt64.max / 2) + Self.ringsAhead * Self.startCount + 1
+        highest = self.stored - Self.ringsAhead * Self.startCount
     }
 
-    /// What the node says of itself before its first ring: more than what the disk had.
+    mutating func note(_ sequence: UInt64) { highest = max(highest, sequence) }
+
+    /// The sequence number that the node advertises before its first ring. It is higher than the number that was on
+    /// disk.
     var first: UInt64 { stored - Self.ringsAhead * Self.startCount }
 
-    /// The number of a new ring that this node names; `highest` is the highest number that it knows.
+    /// Returns the sequence number for a new ring that this node creates, given the highest number that it knows.
     func next(above highest: UInt64) -> UInt64 {
         highest &+ 1 &+ (stored &- highest &- 1) % Self.startCount
     }
 
-    /// What to store, without waiting, because a ring has this number; `nil` when the stored one is far enough ahead.
+    /// Returns the number to store asynchronously now that a ring uses `sequence`; `nil` if the stored number is far
+    /// enough ahead.
     mutating func store(for sequence: UInt64) -> UInt64? {
         guard stored < sequence &+ Self.ringsAhead / 2 * Self.startCount else { return nil }
         stored = next(above: sequence &+ Self.ringsAhead * Self.startCount)

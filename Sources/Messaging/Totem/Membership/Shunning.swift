@@ -1,9 +1,9 @@
 internal import ClusterTypes
 
-/// Nodes that this node can hear, but that a member of its ring cannot: they are left alone for a while.
+/// Delays merging with nodes that this node can reach but another member of its ring cannot.
 ///
-/// Otherwise a node whose links differ from those of its neighbours would make the rings around it form again and again at the speed
-/// of the network. The time doubles with each repetition, and ends when the links to the node change.
+/// Without this backoff, a node with partial connectivity would make the rings around it re-form continuously. The
+/// delay doubles with each failed merge, and is reset when the links to the node change.
 struct Shunning: Sendable, Equatable {
     private struct Entry: Sendable, Equatable {
         let node: NodeID
@@ -11,7 +11,7 @@ struct Shunning: Sendable, Equatable {
         var count: Int
     }
 
-    /// 200 ms, doubled so often, are 51 s: links that lead nowhere for good cost a membership change a minute.
+    /// Doubling 200 ms eight times gives 51 s, so a permanent link fault causes about one membership change per minute.
     private static let doublingLimit = 8
     private var entries: [Entry] = []
 
@@ -19,7 +19,7 @@ struct Shunning: Sendable, Equatable {
         entries.contains { $0.node == node && now < $0.until }
     }
 
-    /// A ring was installed without `nodes` although they are within reach, and with `members`.
+    /// Records that a ring of `members` was installed without `nodes`, although they are reachable.
     mutating func ringInstalled(without nodes: NodeSet, members: NodeSet, base: Duration, now: Instant) {
         entries.removeAll { members.contains($0.node) }
         for node in nodes.nodes {

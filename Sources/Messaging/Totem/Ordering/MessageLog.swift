@@ -1,6 +1,6 @@
 internal import ClusterTypes
 
-/// The messages of one ring at one node: what arrived, how far there is no gap, how far they were delivered.
+/// The messages of one ring on one node, with the progress of their reception and delivery.
 ///
 /// - Source: Amir et al. 1995, section 4: `my_aru`, `my_high_seq_received`, `my_high_delivered`.
 struct MessageLog: Sendable, Equatable {
@@ -23,7 +23,7 @@ struct MessageLog: Sendable, Equatable {
 
     var hasGap: Bool { allReceivedUpTo != highestReceived }
 
-    /// Takes a packet; false when it was there already or lies outside the window.
+    /// Stores a packet. Returns false if it is a duplicate or is outside the window.
     @discardableResult
     mutating func insert(_ packet: [UInt8], at sequence: SequenceNumber) -> Bool {
         guard window.insert(packet, at: sequence) else { return false }
@@ -32,14 +32,14 @@ struct MessageLog: Sendable, Equatable {
         return true
     }
 
-    /// Forgets what every member has and this node delivered.
+    /// Discards the messages that every member has received and this node has delivered.
     mutating func release(upTo sequence: SequenceNumber) {
         window.release(upTo: min(sequence, min(highestDelivered, allReceivedUpTo)))
     }
 
     mutating func countMiss(_ sequence: SequenceNumber) -> Int { window.countMiss(sequence) }
 
-    /// The next message in order, if it is here and, when it asks for safe delivery, is known to be everywhere.
+    /// Returns the next message in order, if it has arrived. A safe message is returned only once all members have it.
     mutating func nextDeliverable(safeUpTo: SequenceNumber) -> (RingMessage, [UInt8])? {
         let next = highestDelivered.next
         guard next <= highestReceived, let packet = window.packet(next) else { return nil }
@@ -51,7 +51,7 @@ struct MessageLog: Sendable, Equatable {
         return (message, packet)
     }
 
-    /// Like `nextDeliverable`, but passes over missing messages: for the last messages of a ring that has ended.
+    /// Like `nextDeliverable`, but skips missing messages. Used for the last messages of a ring that has ended.
     mutating func nextRemaining() -> (RingMessage, [UInt8])? {
         while highestDelivered < highestReceived {
             if let next = nextDeliverable(safeUpTo: highestReceived) { return next }

@@ -1,17 +1,18 @@
-/// The packets of a ring that may still be asked for, in a ring buffer indexed by sequence number.
+/// The packets that may still have to be retransmitted, in a ring buffer indexed by sequence number.
 ///
-/// It holds the `capacity` numbers after `base`. Everything up to `base` is known to be everywhere, and gone.
+/// The window covers the `capacity` numbers after `base`. All members have the packets up to `base`, so those have been
+/// discarded.
 ///
-/// - Complexity: amortised constant for every operation but `release`, which costs one step a released number.
+/// - Complexity: Amortised O(1), except that `release` is linear in the number of released packets.
 struct ReceiveWindow: Sendable, Equatable {
     static let capacity = WireLimits.windowSize
 
     /// The last number that was released.
     private(set) var base: SequenceNumber
-    /// The number that has the first slot.
+    /// The sequence number that maps to the first slot.
     private let origin: SequenceNumber
-    /// A missing packet is an empty array. Slots are made when they are first needed: while nodes find together, rings follow each other
-    /// that carry a handful of messages.
+    /// A missing packet is an empty array. Slots are allocated on demand, because membership changes create many
+    /// short-lived rings that carry only a few messages.
     private var packets: [[UInt8]] = []
     private var missCounts: [UInt8] = []
 
@@ -29,10 +30,10 @@ struct ReceiveWindow: Sendable, Equatable {
         covers(sequence) && slot(sequence) < packets.count && !packets[slot(sequence)].isEmpty
     }
 
-    /// The packet with that number; `nil` when it is missing, released or out of the window.
+    /// Returns the packet with a sequence number; `nil` if it is missing, released or outside the window.
     func packet(_ sequence: SequenceNumber) -> [UInt8]? { contains(sequence) ? packets[slot(sequence)] : nil }
 
-    /// False when the packet is there already or lies outside the window.
+    /// Stores a packet. Returns false if it is a duplicate or is outside the window.
     mutating func insert(_ packet: [UInt8], at sequence: SequenceNumber) -> Bool {
         guard !packet.isEmpty, covers(sequence) else { return false }
         let slot = makeSlot(sequence)
@@ -42,7 +43,7 @@ struct ReceiveWindow: Sendable, Equatable {
         return true
     }
 
-    /// Counts one more token visit that found the number missing, and returns how many there were.
+    /// Counts a token visit during which a packet was missing, and returns the total for that packet.
     mutating func countMiss(_ sequence: SequenceNumber) -> Int {
         guard covers(sequence) else { return 0 }
         let slot = makeSlot(sequence)
@@ -50,7 +51,7 @@ struct ReceiveWindow: Sendable, Equatable {
         return Int(missCounts[slot])
     }
 
-    /// Forgets everything up to and including `sequence`; a number outside the window changes nothing.
+    /// Discards the packets up to and including `sequence`. A number outside the window has no effect.
     mutating func release(upTo sequence: SequenceNumber) {
         guard covers(sequence) else { return }
         while base != sequence {

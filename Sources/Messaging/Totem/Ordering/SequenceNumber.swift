@@ -1,6 +1,6 @@
-/// The number of a message in a ring, or of a token visit. It wraps around; order is the sign of the distance.
+/// The sequence number of a message or token visit. It wraps around, so numbers are compared by their signed distance.
 ///
-/// The order holds between numbers less than 2^31 apart, which the receive window guarantees.
+/// The comparison is valid for numbers less than 2^31 apart, which the receive window guarantees.
 package struct SequenceNumber: Hashable, Sendable, Comparable, CustomStringConvertible {
     package let rawValue: UInt32
 
@@ -13,7 +13,7 @@ package struct SequenceNumber: Hashable, Sendable, Comparable, CustomStringConve
         SequenceNumber(rawValue &+ UInt32(truncatingIfNeeded: count))
     }
 
-    /// How far `other` lies after this number; negative when it lies before.
+    /// Returns how far `other` is ahead of this number; negative if it is behind.
     package func distance(to other: SequenceNumber) -> Int {
         Int(Int32(bitPattern: other.rawValue &- rawValue))
     }

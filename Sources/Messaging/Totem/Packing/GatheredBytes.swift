@@ -1,6 +1,6 @@
-/// Bytes that are to be one string, while they still lie where they came from.
+/// A scatter-gather list: byte ranges that will be concatenated, but are still in their original buffers.
 ///
-/// A piece names its block by number, so that many pieces of one block count its references once.
+/// Pieces refer to their buffer by index, so that many pieces of one buffer cost only one reference count update.
 struct GatheredBytes: Sendable, Equatable {
     private struct Piece: Sendable, Equatable {
         var block: Int
@@ -11,19 +11,19 @@ struct GatheredBytes: Sendable, Equatable {
     private var pieces: [Piece] = []
     private(set) var count = 0
 
-    /// Makes a block known; its number is for `append`.
+    /// Registers a buffer and returns its index for `append`.
     mutating func add(_ block: ArraySlice<UInt8>) -> Int {
         blocks.append(block)
         return blocks.count - 1
     }
 
-    /// Adds what a block has there.
+    /// Appends a range of a registered buffer.
     mutating func append(_ range: Range<Int>, ofBlock block: Int) {
         pieces.append(Piece(block: block, range: range))
         count += range.count
     }
 
-    /// Adds all pieces to the end of a string.
+    /// Copies all pieces to the end of `string`.
     func append(to string: inout [UInt8]) {
         for piece in pieces { string.append(contentsOf: blocks[piece.block][piece.range]) }
     }

@@ -1,34 +1,33 @@
 internal import ClusterTypes
 
-/// Puts messages together again from the frames of each sender.
+/// Reassembles messages from the frames of each sender.
 ///
-/// A sender may have two messages unfinished: one of the application, whose rest waits until the members have synchronised
-/// after a configuration change, and one of that synchronisation. So a message that begins while another is unfinished is put
-/// on top of it if a configuration change came in between; else the unfinished one can never be completed, and is dropped. What
-/// continues a message whose beginning this node never saw is dropped as well.
+/// A sender can have two incomplete messages: an application message, whose remainder waits until the members have
+/// synchronised after a configuration change, and a synchronisation message. A message that begins while another is
+/// incomplete is therefore stacked on top of it if a configuration change came in between. Otherwise the incomplete
+/// message can never be completed and is dropped. A fragment of a message whose beginning this node never received is
+/// also dropped.
 ///
-/// - Source: the format is Corosync's; it keeps two sets of buffers and switches between them by its own state (issue 660
-///   of Corosync tells how that lost messages).
+/// - Source: The format is Corosync's. Corosync keeps two sets of buffers and selects one by its own state; its issue
+///   660 describes how that lost messages.
 struct MessageAssembler: Sendable, Equatable {
     private struct Unfinished: Sendable, Equatable {
-        /// Put together when the last one is there.
+        /// The fragments, which are concatenated when the last one arrives.
         var parts: [ArraySlice<UInt8>]
         var byteCount: Int
         var fragment: UInt8
-        /// The configuration in which its last fragment came.
+        /// The configuration in which the latest fragment arrived.
         var configuration: UInt64
     }
 
-    /// Never iterated. The last of a sender's unfinished messages is the one being continued.
+    /// Each sender's incomplete messages; the last one is being continued. Never iterated, which keeps runs
+    /// deterministic.
     private var unfinished: [NodeID: [Unfinished]] = [:]
     private var configuration: UInt64 = 0
     private var departed: [NodeID] = []
-    private let relapse: Relapse?
 
-    init(relapse: Relapse? = nil) { self.relapse = relapse }
-
-    /// Reads a frame and passes on the messages that it completes, in order: one that began in an earlier frame by itself, all
-    /// others together, where they lie in the frame.
+    /// Reads a frame and emits the messages that it completes, in order. A message that began in an earlier frame is
+    /// emitted separately; all others are emitted together as ranges of the frame.
     mutating func receive(
         _ frame: ArraySlice<UInt8>, from sender: NodeID, order: ByteOrder, emit: (ByteStrings) -> Void
     ) throws(WireFailure) {
@@ -59,13 +58,13 @@ struct MessageAssembler: Sendable, Equatable {
         if !whole.isEmpty { emit(whole) }
     }
 
-    /// What is kept keeps its frame: not for a few bytes.
+    /// Returns a fragment for storage. A small fragment is copied, so that it does not keep the whole frame alive.
     private func kept(_ part: Range<Int>, of frame: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
         part.count * 2 < frame.count ? Array(frame[part])[...] : frame[part]
     }
 
-    /// Members that left will never send the rest. The last messages of the old ring still come after the transitional
-    /// configuration, so this takes effect with the regular one.
+    /// Drops the incomplete messages of members that left. This happens with the regular configuration, because the
+    /// last messages of the old ring are delivered after the transitional one.
     mutating func configurationChanged(_ change: RingConfiguration) {
         switch change.kind {
         case .transitional:
@@ -81,8 +80,7 @@ struct MessageAssembler: Sendable, Equatable {
         let message = Unfinished(
             parts: [part], byteCount: part.count, fragment: fragment, configuration: configuration)
         var messages = unfinished[sender] ?? []
-        let capacity = relapse == .mixedFragments ? 1 : 2
-        if let last = messages.last, messages.count == capacity || last.configuration == configuration {
+        if let last = messages.last, messages.count == 2 || last.configuration == configuration {
             messages.removeLast()
         }
         messages.append(message)
@@ -99,7 +97,7 @@ struct MessageAssembler: Sendable, Equatable {
         unfinished[sender]?[index].configuration = configuration
     }
 
-    /// The whole message.
+    /// Appends the last fragment and returns the complete message.
     private mutating func finish(
         _ sender: NodeID, _ continuation: UInt8, with part: ArraySlice<UInt8>
     ) -> [UInt8]? {
@@ -115,7 +113,8 @@ struct MessageAssembler: Sendable, Equatable {
         return bytes
     }
 
-    /// The topmost message that ends in that fragment. One that grew too long is dropped on the way.
+    /// Returns the index of the newest incomplete message that ends in the given fragment. Drops that message and
+    /// returns `nil` if it has exceeded the size limit.
     private mutating func indexContinued(by continuation: UInt8, from sender: NodeID) -> Int? {
         guard let messages = unfinished[sender] else { return nil }
         guard let index = messages.lastIndex(where: { $0.fragment == continuation }) else { return nil }

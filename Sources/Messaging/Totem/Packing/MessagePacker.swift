@@ -1,17 +1,18 @@
 internal import ClusterTypes
 
-/// Cuts and packs the messages of one lane into frames: small ones share a frame, long ones span several.
+/// Packs the messages of one lane into frames. Small messages share a frame, and large ones are fragmented.
 ///
-/// Each lane has a packer of its own, so a message that is cut in two never has a frame of the other lane in between.
+/// Each lane has its own packer, so that a frame never mixes messages of both lanes.
 ///
-/// - Source: the comment at the head of Corosync's totempg.c states the format; Corosync has one packer for both lanes.
+/// - Source: The comment at the top of Corosync's totempg.c describes the format. Corosync has one packer for both
+///   lanes.
 struct MessagePacker: Sendable, Equatable {
-    /// A frame that is ready, without the ring's header.
+    /// A complete frame, without the Totem message header.
     struct Frame: Sendable, Equatable {
         var fragment: UInt8
         var continuation: UInt8
         var lengths: [UInt16]
-        /// The bytes of the messages.
+        /// The concatenated messages.
         var content: GatheredBytes
         var guarantee: Guarantee
     }
@@ -24,16 +25,17 @@ struct MessagePacker: Sendable, Equatable {
     private var continuation: UInt8 = 0
     private var lastFragment: UInt8 = 0
 
-    /// - Parameter payloadLimit: the bytes a frame may have, lengths and packing header included; at least 100.
+    /// - Parameter payloadLimit: The maximum frame size in bytes, including the packing header and lengths; at least
+    ///   100.
     init(payloadLimit: Int) {
-        // A length has 16 bits, and so has the number of messages.
+        // Message lengths and the message count are 16-bit fields.
         limit = min(max(100, payloadLimit) - PackedFrame.fixedSize, 65535)
     }
 
     var hasPartial: Bool { !lengths.isEmpty }
     var waitingByteCount: Int { content.count }
 
-    /// Adds messages and passes on every frame that they fill; leaves out what is too long for a message.
+    /// Adds messages and emits every frame that becomes full. Messages above the size limit are skipped.
     mutating func add(_ run: MessageRun, _ guarantee: Guarantee, emit: (Frame) -> Void) {
         var blocks: (heads: Int, payloads: Int)?
         for index in 0..<run.count {
@@ -63,7 +65,7 @@ struct MessagePacker: Sendable, Equatable {
         }
     }
 
-    /// Adds a range of a message, which may lie in its head, in its payload, or in both.
+    /// Appends a range of a message. The range may cover its head, its payload, or both.
     private mutating func append(
         _ part: Range<Int>, ofMessage index: Int, in run: MessageRun, _ blocks: (heads: Int, payloads: Int)
     ) {
@@ -79,7 +81,7 @@ struct MessagePacker: Sendable, Equatable {
         }
     }
 
-    /// The messages that do not fill a frame yet; `nil` when there are none.
+    /// Returns the partly filled frame; `nil` if it is empty.
     mutating func flush() -> Frame? { takePartial(endingIn: 0) }
 
     private mutating func takePartial(endingIn fragment: UInt8) -> Frame? {

@@ -1,13 +1,13 @@
 package import ClusterTypes
 
-/// Messages that are sent together, each in two parts: a head, all of one size, and a payload.
+/// A batch of messages, each consisting of a fixed-size head and a payload.
 package struct MessageRun: Sendable, Equatable {
-    /// The heads, one after the other.
+    /// The concatenated heads.
     package let heads: [UInt8]
     package let headSize: Int
     package let payloads: ByteStrings
 
-    /// - Parameter heads: as many as there are payloads, all of one size.
+    /// - Parameter heads: One head for each payload, all of the same size.
     package init(heads: [UInt8], payloads: ByteStrings) {
         headSize = payloads.isEmpty ? 0 : heads.count / payloads.count
         precondition(heads.count == headSize * payloads.count)
@@ -15,14 +15,14 @@ package struct MessageRun: Sendable, Equatable {
         self.payloads = payloads
     }
 
-    /// One message.
+    /// Creates a batch of one message.
     package init(_ head: [UInt8], tail: ArraySlice<UInt8> = []) {
         self.init(heads: head, payloads: ByteStrings(tail))
     }
 
     package var count: Int { payloads.count }
 
-    /// The bytes of a message.
+    /// Returns the size of a message in bytes.
     package func size(_ index: Int) -> Int { headSize + payloads.ranges[index].count }
 
     package func head(_ index: Int) -> ArraySlice<UInt8> { heads[index * headSize..<(index + 1) * headSize] }

@@ -1,23 +1,23 @@
 internal import ClusterTypes
 
-/// The start of a frame's payload: how many messages it holds, and whether the first and the last are parts of longer ones.
+/// The packing header of a frame: the lengths of its messages, and whether the first and last are fragments.
 ///
-/// - Source: `struct totempg_mcast` of Corosync 3: version, type, fragmented, continuation, count, then a length for each
-///   message, then their bytes.
+/// - Source: `struct totempg_mcast` in Corosync 3: version, type, fragmented, continuation and count, followed by the
+///   length of each message and then the messages.
 struct PackedFrame: Sendable, Equatable {
     static let fixedSize = 8
     static let lengthSize = 2
 
-    /// The number of the fragment that the last message ends in; 0 when it is complete.
+    /// The fragment number of the last message; 0 if that message is complete.
     var fragment: UInt8
-    /// The number of the fragment that the first message continues; 0 when it begins here.
+    /// The number of the fragment that the first message continues; 0 if that message begins in this frame.
     var continuation: UInt8
-    /// In bytes.
+    /// The length of each message in bytes.
     var lengths: [Int]
-    /// Where the first message begins.
+    /// The index of the first message's first byte.
     var dataStart: Int
 
-    /// Reads the start of a frame and checks that the lengths fill it exactly.
+    /// Parses the header, and checks that the message lengths add up to the rest of the frame.
     init(_ frame: ArraySlice<UInt8>, order: ByteOrder) throws(WireFailure) {
         var cursor = frame.startIndex
         guard frame.count >= Self.fixedSize else {
@@ -51,7 +51,7 @@ struct PackedFrame: Sendable, Equatable {
         return order == .little ? second << 8 | first : first << 8 | second
     }
 
-    /// Begins a frame's payload; the bytes of the messages follow.
+    /// Appends a packing header. The caller then appends the messages.
     static func append(fragment: UInt8, continuation: UInt8, lengths: [UInt16], to frame: inout [UInt8]) {
         frame.append(contentsOf: [0, 0, 0, 0, fragment, continuation])
         append(UInt16(clamping: lengths.count), to: &frame)

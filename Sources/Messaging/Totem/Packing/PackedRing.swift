@@ -1,80 +1,86 @@
 package import ClusterTypes
 
-/// A node of a Totem ring that carries messages of up to 1 MiB: the ring protocol below, packing and fragmentation above.
+/// A Totem ring node that carries messages of up to 1 MiB, by adding packing and fragmentation to `RingProtocol`.
 ///
-/// Drivers feed every event in order and perform every effect in order. Timers and packets may arrive late: stale ones are
-/// recognised. **Loopback is internal**: `broadcast` means every *other* node, nothing is ever sent to oneself, and own
-/// messages are delivered like any other. A packet that comes back from the network is harmless.
+/// The driver passes in all events in order and performs all effects in order. Timers and packets may arrive late;
+/// stale ones are ignored. **Loopback is internal**: `broadcast` means all *other* nodes, no packet is sent to this
+/// node itself, and this node's messages are delivered like all others. A packet that the network echoes back is
+/// harmless.
 ///
 /// - Source: Amir et al. 1995; Corosync 3's totemsrp and totempg for the packet formats.
 package struct PackedRing: Sendable {
     package enum Event: Sendable, Equatable {
-        /// The first event: the node begins to look for others.
+        /// The first event. The node starts looking for other nodes.
         case started
-        /// `from` is the node the transport authenticated, if it knows.
+        /// `from` is the sender that the transport authenticated, if known.
         case packetReceived([UInt8], from: NodeID?)
         case timerFired(RingTimer)
-        /// Messages of at most `PackedRing.messageSizeLimit` bytes each; longer and empty ones are dropped.
+        /// Messages of at most `PackedRing.messageSizeLimit` bytes each. Longer messages and empty ones are dropped.
         case multicastRequested(MessageRun, Guarantee, Lane)
-        /// The links to a peer: true when at least one is up.
+        /// A peer's link state has changed. The peer is reachable if at least one link is up.
         case reachabilityChanged(NodeID, isReachable: Bool)
-        /// The machine of a node answered that no daemon listens there.
+        /// A node refused a packet because no daemon is listening.
         case daemonMissing(NodeID)
         case addressesMayChange
-        /// The sequence of a `storeRingSequence` effect is on stable storage.
+        /// The sequence number of a `storeRingSequence` effect has been written to disk.
         case ringSequenceStored(UInt64)
-        /// The layers above finished synchronising after this ring was installed: application messages may flow again.
+        /// The upper layers have finished synchronising in this ring, so application messages may be sent again.
         case synchronisationCompleted(RingID)
-        /// Peers, timeouts and limits follow the new settings; what cannot change while a node runs is left out.
+        /// Updates the peers, timeouts and limits. Settings that cannot change at run time are ignored.
         case settingsChanged(RingSettings)
-        /// Form a new ring although nothing has happened.
+        /// Forms a new ring even though the membership has not changed.
         case newRingRequested
-        /// Tell the others and stop. Nothing is sent or delivered afterwards.
+        /// Sends a leave message and stops. Nothing is sent or delivered afterwards.
         case leaveRequested
     }
 
     package enum Effect: Sendable, Equatable {
         case send([UInt8], to: NodeID)
-        /// To every other node.
+        /// Sends a packet to all other nodes.
         case broadcast([UInt8])
         case arm(RingTimer, after: Duration)
         case cancel(RingTimer)
-        /// The next messages in the agreed order: all that one frame completes.
+        /// Delivers the messages that one frame completes, in the agreed order.
         case deliver(from: NodeID, ByteStrings)
         case configurationChanged(RingConfiguration)
-        /// Make this durable, then report `ringSequenceStored`. A node that starts takes part in no ring before; later nobody waits.
+        /// The driver must write the number to disk and then report `ringSequenceStored`. Only a node's first ring
+        /// waits for this.
         case storeRingSequence(UInt64)
-        /// True when the queue of application messages exceeds `queueLimit`, false when a quarter of it is free again.
+        /// Reports true when the queued application messages exceed `queueLimit`, and false when they fall to three
+        /// quarters of it.
         case flowControlChanged(isBlocked: Bool)
         case report(RingReport)
     }
 
-    /// Which queue a message waits in.
+    /// The queue that a message waits in.
     package enum Lane: Sendable, Equatable {
-        /// Held back from a configuration change until `synchronisationCompleted`.
+        /// Messages that are held back from a configuration change until `synchronisationCompleted`.
         case application
-        /// Sent between a configuration change and `synchronisationCompleted`, before what waits in the other lane. What is still
-        /// queued at a further configuration change is sent in that one, as Corosync does: receivers tell by the ring that it is old.
+        /// Messages that are sent between a configuration change and `synchronisationCompleted`, ahead of the
+        /// application lane. As in Corosync, messages that are still queued at the next configuration change are sent
+        /// in the new ring; receivers recognise them as stale by their ring ID.
         case synchronisation
     }
 
-    /// The largest message, in bytes: 1 MiB, as `MESSAGE_SIZE_MAX` of Corosync.
+    /// The maximum message size in bytes: 1 MiB, like Corosync's `MESSAGE_SIZE_MAX`.
     package static let messageSizeLimit = 1024 * 1024
 
-    /// Waiting application messages that make `flowControlChanged` say blocked, in bytes. Messages are still taken then.
+    /// The size of queued application messages, in bytes, above which `flowControlChanged` reports a blocked queue.
+    /// Further messages are still accepted.
     package static let queueLimit = 4 * 1024 * 1024
 
-    /// The regular configuration that messages are delivered in; `nil` until the first one is installed.
+    /// The regular configuration in which messages are delivered; `nil` until the first ring is installed.
     package private(set) var configuration: RingConfiguration?
 
     private var ring: RingProtocol
     private var applicationPacker: MessagePacker
     private var synchronisationPacker: MessagePacker
-    private var assembler: MessageAssembler
+    private var assembler = MessageAssembler()
     private var isBlocked = false
-    /// Kept between events for its capacity.
+    /// A buffer that is reused between events to avoid allocations.
     private var ringEffects: [RingProtocol.Effect] = []
-    /// Frames and configuration changes for the layers above, in order, of which the first `passedOnCount` are done.
+    /// The frames and configuration changes for the upper layers, in order. The first `passedOnCount` have been
+    /// delivered.
     private var arrived: [RingProtocol.Effect] = []
     private var passedOnCount = 0
 
@@ -82,32 +88,31 @@ package struct PackedRing: Sendable {
         ring = RingProtocol(settings: settings)
         applicationPacker = MessagePacker(payloadLimit: ring.framePayloadLimit)
         synchronisationPacker = applicationPacker
-        assembler = MessageAssembler(relapse: settings.relapse)
     }
 
-    /// Whether this packet is a token: what is to go with it must be asked for before.
+    /// Returns whether a packet is a token. Messages must be queued before the token is processed to be sent in that
+    /// visit.
     package static func isToken(_ packet: [UInt8]) -> Bool { RingProtocol.isToken(packet) }
 
-    /// What this node has sent, received and gone through.
     package var statistics: RingStatistics { ring.statistics }
 
-    /// The latest moment at which no member of a ring can have left it yet; `nil` unless that ring is operational here.
+    /// Returns the latest time at which all members were certainly still in a ring; `nil` unless that ring is
+    /// operational on this node.
     package func lastConfirmed(_ id: RingID, at now: Instant) -> Instant? { ring.lastConfirmed(id, at: now) }
 
-    /// Starts counting anew.
     package mutating func resetStatistics() { ring.resetStatistics() }
 
-    /// Applies one event at the driver's time and appends what must be done, in order.
+    /// Handles one event and appends the resulting effects in order.
     package mutating func receive(_ event: Event, at now: Instant, into effects: inout [Effect]) {
         begin(event, at: now, into: &effects)
         while proceed(at: now, into: &effects) {}
     }
 
-    /// Applies one event like `receive`, but leaves what the layers above get to `proceed`, which is called until it returns false;
-    /// once for several `multicastRequested` that come together.
+    /// Handles one event like `receive`, but defers deliveries to `proceed`. The caller must then call `proceed` until
+    /// it returns false, and may do so once for a batch of `multicastRequested` events.
     ///
-    /// So messages and the token are on their way before anybody here works on what the token permits to deliver: the whole
-    /// ring waits for the token, and only local programs for deliveries.
+    /// This sends the messages and the token before any delivery is processed. The whole ring waits for the token,
+    /// whereas only local clients wait for deliveries.
     package mutating func begin(_ event: Event, at now: Instant, into effects: inout [Effect]) {
         switch event {
         case .started:
@@ -137,13 +142,13 @@ package struct PackedRing: Sendable {
         case .leaveRequested:
             pass(.leaveRequested, at: now, into: &effects)
         }
-        // A token that waits here has nothing to wait for when there is a message. In a ring of one it would go round for each
-        // message by itself, before the next can be asked for: there `proceed` ends what was begun.
+        // A held token can be released as soon as there is a message. In a single-node ring, that would cost one
+        // rotation for each message, so `proceed` sends the whole batch instead.
         if ring.isTokenHeld, !ring.isAlone { queuePartialFrame(at: now, into: &effects) }
         updateFlowControl(into: &effects)
     }
 
-    /// Passes on one frame or configuration change that events left behind; false when there is none.
+    /// Delivers one deferred frame or configuration change. Returns false if there is none.
     package mutating func proceed(at now: Instant, into effects: inout [Effect]) -> Bool {
         if passedOnCount == arrived.count, ring.isTokenHeld, hasPartialFrame {
             queuePartialFrame(at: now, into: &effects)
@@ -170,7 +175,7 @@ package struct PackedRing: Sendable {
                 effects.append(.report(.packetRejected(from: sender, error)))
             }
         case .send, .broadcast, .arm, .cancel, .storeRingSequence, .report:
-            preconditionFailure("only what the layers above get is kept")
+            preconditionFailure("only deliveries and configuration changes are deferred")
         }
         return true
     }
@@ -178,8 +183,8 @@ package struct PackedRing: Sendable {
     private mutating func multicast(
         _ run: MessageRun, _ guarantee: Guarantee, _ lane: Lane, at now: Instant, into effects: inout [Effect]
     ) {
-        // Between synchronisations there is one lane only, or receivers could not put cut messages together.
-        let lane = ring.isSynchronising ? lane : .application
+        // Outside synchronisation, only one lane may be used, or receivers could not reassemble fragmented messages.
+        let lane = ring.queues.isSynchronising ? lane : .application
         var frames: [MessagePacker.Frame] = []
         switch lane {
         case .application: applicationPacker.add(run, guarantee) { frames.append($0) }
@@ -190,10 +195,10 @@ package struct PackedRing: Sendable {
 
     private var hasPartialFrame: Bool { applicationPacker.hasPartial || synchronisationPacker.hasPartial }
 
-    /// Gives the ring the messages that do not fill a frame, unless it has plenty to send already.
+    /// Queues the partly filled frame, unless the ring already has enough frames for a token visit.
     private mutating func queuePartialFrame(at now: Instant, into effects: inout [Effect]) {
         guard ring.wantsFrames else { return }
-        if ring.isSynchronising {
+        if ring.queues.isSynchronising {
             if let frame = synchronisationPacker.flush() { queue(frame, .synchronisation, at: now, into: &effects) }
         } else if let frame = applicationPacker.flush() {
             queue(frame, .application, at: now, into: &effects)

@@ -1,15 +1,16 @@
-/// The frames of one lane that wait for the token. It can send a message again from its beginning when only a part of it
-/// went out before the ring changed.
+/// The frames of one lane that are waiting for the token. If the ring changes after part of a message was sent, the
+/// queue can resend the message from its beginning.
 ///
-/// A node that joined with the new ring has not seen that part, so the message would be complete at some members and lost at
-/// others. Instead the members drop the part they have, on a frame that says so, and all see the whole message in the new ring.
-/// Corosync's nodes do the same when they see that frame: it neither continues their part nor is for a group they know.
+/// A node that joined with the new ring has not received the first part, so the message would be complete on some
+/// members and lost on others. Instead, a special frame makes the members discard that part, and all of them receive
+/// the whole message in the new ring. The frame has the same effect on Corosync, because it neither continues the
+/// incomplete message nor is addressed to a known group.
 struct RestartableQueue: Sendable, Equatable {
-    /// The only message of a frame that makes receivers forget what is unfinished from its sender.
+    /// The message that makes receivers discard the sender's incomplete messages. It is sent in a frame of its own.
     static let forgetMessage = GroupAddress.prefix(for: Array("lockstep.forget".utf8))
 
     private var queue = FrameQueue()
-    /// The sent frames that hold the beginning of the message that the next frame continues.
+    /// The frames already sent that contain the beginning of the message that the next frame continues.
     private var sentParts: [[UInt8]] = []
 
     var count: Int { queue.count }
@@ -17,18 +18,18 @@ struct RestartableQueue: Sendable, Equatable {
 
     mutating func append(_ frame: consuming [UInt8]) { queue.append(frame) }
 
-    /// The oldest frame, after `number` has filled in what is known only now.
+    /// Removes the oldest frame, and returns it after `number` has completed its header.
     mutating func popFirst(_ number: (inout [UInt8]) -> Void = { _ in }) -> [UInt8]? {
         guard var frame = queue.popFirst() else { return nil }
-        number(&frame)  // Before it is kept, which would make it a copy.
+        number(&frame)  // Modifying the frame after storing it would copy it.
         let cut = PackedFrame.cut(of: frame)
-        // Only a frame that is nothing but a middle part leaves the earlier parts needed.
+        // The earlier parts are still needed only if this frame consists of a single middle fragment.
         if !cut.isMiddle { sentParts.removeAll(keepingCapacity: true) }
         if cut.isCutAtEnd { sentParts.append(frame) }
         return frame
     }
 
-    /// Puts what was sent of an unfinished message back in front, after a frame that makes receivers forget it.
+    /// Puts the sent part of an incomplete message back at the front of the queue, preceded by `forgetMessage`.
     mutating func restartCutMessage(prefix: [UInt8]) {
         guard let first = sentParts.first, let beginning = PackedFrame.lastPart(of: first) else {
             return
@@ -44,7 +45,7 @@ struct RestartableQueue: Sendable, Equatable {
 }
 
 extension PackedFrame {
-    /// How our own frame, the ring's header included, relates to the messages before and after it.
+    /// Returns how a frame of this node, including its Totem header, is fragmented.
     static func cut(of packet: [UInt8]) -> (isCutAtEnd: Bool, isMiddle: Bool) {
         let start = RingMessage.headerSize
         guard packet.count >= start + fixedSize else { return (false, false) }
@@ -53,7 +54,7 @@ extension PackedFrame {
         return (isCutAtEnd, isCutAtEnd && isSingle && packet[start + 5] != 0)
     }
 
-    /// A frame with the last part of `packet` only, which then is the beginning of a message.
+    /// Returns a frame that contains only the last part of `packet`, as the beginning of a message.
     static func lastPart(of packet: [UInt8]) -> [UInt8]? {
         let payload = packet[min(RingMessage.headerSize, packet.count)...]
         guard let frame = try? PackedFrame(payload, order: .ours), let length = frame.lengths.last else { return nil }
@@ -64,7 +65,7 @@ extension PackedFrame {
         return result
     }
 
-    /// A frame with one whole message.
+    /// Returns a frame that contains one complete message.
     static func whole(_ message: [UInt8], prefix: [UInt8]) -> [UInt8] {
         var result = prefix
         append(fragment: 0, continuation: 0, lengths: [UInt16(clamping: message.count)], to: &result)

@@ -1,20 +1,20 @@
 internal import ClusterTypes
 
-/// The exchange of old messages in a ring that is not installed yet.
+/// The state of the recovery phase, in which a new ring exchanges the messages of old rings before it is installed.
 ///
-/// - Source: Amir et al. 1995, section 6; counters as in Corosync 3, whose nodes must agree with ours on the moment of
-///   installation.
+/// - Source: Amir et al. 1995, section 6. The counters are those of Corosync 3, because its nodes must install the ring
+///   at the same point as Lockstep's.
 struct Recovery: Sendable, Equatable {
-    /// The messages of the new ring; they carry those of the old one.
+    /// The messages of the new ring, which encapsulate those of the old rings.
     var log: MessageLog
-    /// The members that come from this node's old ring.
+    /// The members that were in this node's old ring.
     let transitional: NodeSet
-    /// Up to here some member delivered its messages in the old ring, so safe messages are safe.
+    /// The highest message that any member delivered in the old ring. Safe messages up to this one can be delivered.
     let deliveredSomewhere: SequenceNumber
-    /// Old messages that this node sends again.
+    /// The old messages that this node has to retransmit.
     var queue = FrameQueue()
-    /// The representative has sent the first token.
-    var hasOriginated = false
+    /// Whether this node, as the representative, has sent the first token.
+    private var hasOriginated = false
 
     private var raisedFlag = false
     private var quietVisitCount = 0
@@ -28,14 +28,16 @@ struct Recovery: Sendable, Equatable {
         installSequence = log.highestReceived
     }
 
-    /// The first token says whether the representative has old messages.
-    mutating func originate() -> Bool {
+    /// Returns the retransmission flag for the ring's first token; `nil` if that token has already been sent.
+    mutating func originate() -> Bool? {
+        if hasOriginated { return nil }
         hasOriginated = true
         raisedFlag = !queue.isEmpty
         return raisedFlag
     }
 
-    /// Takes part in the agreement that nobody has old messages left; true when the ring is to be installed.
+    /// Handles a token visit. Returns true once all members agree that no old messages are left, so that the ring can
+    /// be installed.
     mutating func visit(_ token: inout Token) -> Bool {
         if !queue.isEmpty {
             if !token.isRetransmitting {

@@ -1,22 +1,22 @@
 package import ClusterTypes
 
-/// A configuration change of extended virtual synchrony.
+/// A configuration change, as defined by extended virtual synchrony.
 ///
-/// A transitional configuration holds the members that come from the same old ring together; the messages between it and the
-/// next regular configuration are the last ones of the old ring.
+/// A transitional configuration contains the members that move together from the same old ring. The messages between it
+/// and the next regular configuration are the last messages of the old ring.
 ///
 /// - Source: Amir et al. 1995, section 3; Moser et al., "Extended Virtual Synchrony", 1994.
 package struct RingConfiguration: Sendable, Equatable {
     package enum Kind: Sendable, Equatable { case transitional, regular }
 
     package var kind: Kind
-    /// The ring that is being installed, in both kinds.
+    /// The ring that is being installed, for both kinds of configuration.
     package var ring: RingID
-    /// In ascending order; so are the others.
+    /// In ascending order, as are `left` and `joined`.
     package var members: [NodeID]
-    /// Filled in transitional configurations only.
+    /// Empty in a regular configuration.
     package var left: [NodeID]
-    /// Filled in regular configurations only.
+    /// Empty in a transitional configuration.
     package var joined: [NodeID]
 
     package init(kind: Kind, ring: RingID, members: [NodeID], left: [NodeID], joined: [NodeID]) {
@@ -28,12 +28,12 @@ package struct RingConfiguration: Sendable, Equatable {
     }
 }
 
-/// When a message may be delivered.
+/// The condition under which a message may be delivered.
 ///
 /// - Source: Amir et al. 1995, section 3.
 package enum Guarantee: Sendable, Equatable {
-    /// As soon as all messages before it are delivered.
+    /// All earlier messages have been delivered.
     case agreed
-    /// When in addition every member of the ring is known to have received it.
+    /// All earlier messages have been delivered, and every member is known to have received this one.
     case safe
 }

@@ -1,10 +1,10 @@
 internal import ClusterTypes
 
-// The commit token: from the agreement on the members to the exchange of old messages.
+// The commit phase, between consensus on the membership and recovery.
 extension RingProtocol {
-    /// Starts the commit token of a new ring, as its representative.
+    /// Creates the commit token of a new ring, with this node as the representative.
     mutating func createRing(_ members: NodeSet, into effects: inout [Effect]) {
-        let ring = RingID(representative: settings.node, sequence: numbers.next(above: highestSequence))
+        let ring = RingID(representative: settings.node, sequence: numbers.next(above: numbers.highest))
         enterCommit(CommitToken(ring: ring, members: members.nodes), into: &effects)
     }
 
@@ -22,21 +22,22 @@ extension RingProtocol {
             else { return }
             enterRecovery(commit, into: &effects)
         case .recovering:
-            guard commit.ring == currentRing, isRepresentative, !recovery.hasOriginated else { return }
-            originateToken(into: &effects)
+            guard commit.ring == currentRing, isRepresentative,
+                let hasOldMessages = phase.withRecovery({ $0.originate() })
+            else { return }
+            originateToken(isRetransmitting: hasOldMessages, into: &effects)
         case .operational, .idle, .left:
-            return  // An old one.
+            return  // The commit token is out of date.
         }
     }
 
     private mutating func enterCommit(_ commit: CommitToken, into effects: inout [Effect]) {
         var commit = commit
         writeEntry(into: &commit)
-        state = .committing
-        settleDeadline = nil
+        enter(.committing(interruptedAt: phase.interruptedAt))
         ringMembers = NodeSet(commit.members)
         currentRing = commit.ring
-        highestSequence = max(highestSequence, commit.ring.sequence)
+        numbers.note(commit.ring.sequence)
         budget.reset()
         token.lastSeenAt = now
         timers.clear(.join)
@@ -47,7 +48,8 @@ extension RingProtocol {
         forward(commit, into: &effects)
     }
 
-    /// Says what this node has of its old ring, and marks those who miss something that another one has.
+    /// Writes this node's old-ring state into the commit token, and marks the members that lack a message that another
+    /// member has.
     private func writeEntry(into commit: inout CommitToken) {
         let index = commit.writtenCount
         guard index < commit.entries.count else { return }
@@ -62,7 +64,7 @@ extension RingProtocol {
         commit.writtenCount = index + 1
     }
 
-    /// Passes the commit token on, as this node's.
+    /// Sends the commit token to the next member.
     mutating func forward(_ commit: CommitToken, into effects: inout [Effect]) {
         var commit = commit
         commit.node = settings.node

@@ -1,22 +1,20 @@
 internal import ClusterTypes
 
-// From the suspicion that the ring changed to the agreement on its members.
+// The gather phase, from a suspected membership change to consensus on the new membership.
 extension RingProtocol {
-    /// Leaves whatever ring there was and asks who takes part in the next one.
+    /// Leaves the current ring, if any, and starts or restarts the search for the members of the next one.
     ///
-    /// - Parameter answering: a join message whose sender counts as agreeing if it says what this node now believes.
+    /// - Parameter join: A join message whose sender counts as agreeing if its lists match this node's new lists.
     mutating func enterGather(
         _ reason: GatherReason, answering join: JoinMessage? = nil, into effects: inout [Effect]
     ) {
-        // Who is lost died between the last token and the next that was due: nobody can tell better than to say in the middle.
-        if state == .operational { lastWorkedAt = min(now, token.lastSeenAt + holdTime / 2) }
-        if state != .gathering { gatheringSince = now }
-        state = .gathering
+        let since = gatheringSince ?? now
+        enter(.gathering(since: since, linkDeadline: linkDeadline, interruptedAt: interruptedAt))
         token.isHeld = false
         token.forwarded = []
         gathering.add(settings.node)
-        // Nobody believes what a node says of those it was not with.
-        gathering.fail(lostFromSight.intersection(installed.members), .unreachable)
+        // Other nodes accept this node's failure reports only for members of its own ring.
+        gathering.fail(links.lost.intersection(installed.members), .unreachable)
         gathering.restartAgreement(of: settings.node)
         if let join { gathering.noteAgreement(of: join) }
         effects.append(.report(.gathering(reason)))
@@ -24,8 +22,9 @@ extension RingProtocol {
         timers.set(.consensus, at: now + settings.timeouts.consensus, now: now, into: &effects)
         watchSilence(into: &effects)
         let earliest = lastJoinAt + joinPace
-        if gathering.candidates.nodes == [settings.node], lastJoinAt > gatheringSince {
-            // Who goes on alone says so by its ring. A last word that leaves all others out would reach them when they ask it to join them.
+        if gathering.candidates.nodes == [settings.node], lastJoinAt > since {
+            // A node that continues alone sends no final join message. That message would list all other nodes as
+            // failed, and could reach them just as they invite this node to join.
             timers.clear(.join)
         } else if settings.timeouts.sendJoin > .zero {
             delayJoin(into: &effects)
@@ -37,21 +36,38 @@ extension RingProtocol {
         formRingIfAgreed(into: &effects)
     }
 
-    /// Spreads the joins of many nodes over `send_join`, each at a place of its own that changes from ring to ring.
+    /// When this node began to gather; `nil` in other phases.
+    var gatheringSince: Instant? { if case .gathering(let since, _, _) = phase { since } else { nil } }
+
+    /// Until when a node that is starting waits for its links; `nil` once it has committed to a ring.
+    private var linkDeadline: Instant? {
+        if case .gathering(_, let deadline, _) = phase { return deadline }
+        let waits = state == .idle && settings.reportsReachability && !settings.peers.isEmpty
+        return waits ? now + settings.timeouts.consensus / 2 : nil
+    }
+
+    /// When the ring that is being replaced stopped working. A lost node failed between the last token and the next one
+    /// that was due, so the best estimate is halfway between them.
+    private var interruptedAt: Instant? {
+        state == .operational ? min(now, token.lastSeenAt + holdTime / 2) : phase.interruptedAt
+    }
+
+    /// Delays the join message by up to `send_join`. The delay differs for each node and ring, which spreads out the
+    /// messages of a large cluster.
     private mutating func delayJoin(into effects: inout [Effect]) {
         var generator = SeededGenerator(seed: UInt64(settings.node.rawValue) << 32 ^ currentRing.sequence)
         let delay = generator.duration(in: .zero...settings.timeouts.sendJoin)
         timers.set(.join, at: now + delay, now: now, into: &effects)
     }
 
-    /// How long a node that learns something waits after its last join message, to say what it learns meanwhile as well: everybody tells
-    /// everybody, and of many nodes each would else say something for each that it hears.
+    /// The minimum time between two join messages, which batches changes. Without it, each node of a large cluster
+    /// would broadcast one join message for every join message that it receives.
     private var joinPace: Duration {
         settings.peers.count <= Self.smallRing ? .zero : .microseconds(500) * settings.peers.count
     }
 
-    /// How often a node repeats what it believes while a ring is being formed. Many nodes do it more seldom, or they would have time for
-    /// nothing else.
+    /// The interval at which a gathering node repeats its join message. It is longer in large clusters, which would
+    /// otherwise spend all their time on join messages.
     var joinInterval: Duration {
         settings.peers.count <= Self.smallRing
             ? settings.timeouts.join : max(settings.timeouts.join, .milliseconds(2) * settings.peers.count)
@@ -59,11 +75,12 @@ extension RingProtocol {
 
     private static let smallRing = 16
 
-    /// Whether a node that is no member has to say again that it wants to take part. Many nodes that start one after the other would else cost
-    /// all a new ring each.
+    /// Returns whether to ignore a non-member's request to join a large ring that has only just been installed.
+    /// Otherwise, each of many nodes that start in quick succession would cause a new ring.
     func letsWait(_ node: NodeID) -> Bool {
-        ringMembers.count > Self.smallRing && !ringMembers.contains(node)
-            && now < operationalSince + .milliseconds(5) * ringMembers.count
+        guard case .operational(let since) = phase else { return false }
+        return ringMembers.count > Self.smallRing && !ringMembers.contains(node)
+            && now < since + .milliseconds(5) * ringMembers.count
     }
 
     private mutating func sendJoin(into effects: inout [Effect]) {
@@ -72,7 +89,7 @@ extension RingProtocol {
             sender: settings.node, processors: gathering.processors, failed: gathering.failed,
             ringSequence: currentRing.sequence)
         effects.append(.broadcast(join.packet()))
-        // As long as somebody's life depends on one answer, that is asked for more often.
+        // Repeat the message more often while a single answer decides whether a node is considered dead.
         let isDeciding = timers.isSet(.silence) && settings.peers.count <= Self.quickJoinPeerLimit
         let interval = isDeciding ? settings.timeouts.join / 3 : joinInterval
         timers.set(.join, at: now + interval, now: now, into: &effects)
@@ -84,8 +101,8 @@ extension RingProtocol {
         formRingIfAgreed(into: &effects)
     }
 
-    /// The nodes that did not agree in time count as failed, except when only the commit token is missing: then agreement is asked
-    /// for once more.
+    /// Marks the nodes that did not agree in time as failed. If all agreed and only the commit token is missing, starts
+    /// another round of consensus instead.
     mutating func consensusTimerExpired(into effects: inout [Effect]) {
         guard state == .gathering else { return }
         if gathering.isAgreed {
@@ -97,7 +114,7 @@ extension RingProtocol {
         }
     }
 
-    /// The representative-to-be sends the commit token as soon as every candidate agrees.
+    /// Creates the ring once all candidates agree, if this node is to be the representative.
     mutating func formRingIfAgreed(into effects: inout [Effect]) {
         guard state == .gathering, gathering.isAgreed, isSettled else { return }
         if gathering.isOnlyForItself {
@@ -108,19 +125,23 @@ extension RingProtocol {
         }
     }
 
-    /// A node that has just started gives its links time to come up, unless everyone within reach has spoken.
+    /// False while a starting node is waiting for its links to come up, unless every reachable node has already
+    /// responded.
     private var isSettled: Bool {
-        guard let settleDeadline, now < settleDeadline else { return true }
-        return !reachable.isEmpty && reachable.isSubset(of: gathering.processors)
+        guard let linkDeadline, now < linkDeadline else { return true }
+        return !links.reachable.isEmpty && links.reachable.isSubset(of: gathering.processors)
     }
 
-    // MARK: Who is dead
+    // MARK: Failure detection
 
     private static let quickJoinPeerLimit = 32
 
-    /// A member that is alive answers a join message at once. Who has not been heard for the token timeout and does not answer for a
-    /// moment, or whose machine says that no daemon listens, is dead: there is no consensus to wait for. Whose links are up is not: they
-    /// go down as soon as it answers nothing, and a join message may have taken one that does not work any more.
+    /// Arms the timer that declares silent members dead without waiting for the consensus timeout.
+    ///
+    /// A live member answers a join message immediately. A member is dead if it does not answer shortly, and has either
+    /// been silent for the token timeout or refused a packet. Silence does not count while the member's links are up:
+    /// the join message may have used a link that has just failed, and all links go down once the member stops
+    /// responding.
     mutating func watchSilence(into effects: inout [Effect]) {
         guard state == .gathering else { return }
         if let deadline = gathering.candidates.nodes.compactMap({ deathMoment(of: $0) }).min() {
@@ -143,38 +164,31 @@ extension RingProtocol {
         enterGather(.nodesSilent(dead.nodes), into: &effects)
     }
 
-    /// When a member is dead unless it is heard before; `nil` for this node, and where nothing is known of the network yet.
+    /// Returns when a member will be considered dead unless a packet from it arrives. Returns `nil` for this node, for
+    /// a member whose links are up, and before the token rotation time has been measured.
     private func deathMoment(of node: NodeID) -> Instant? {
-        guard node != settings.node, let heard = hearing.lastHeard(node), let rotation = token.shortestRotation else {
-            return nil
-        }
+        guard node != settings.node, let heard = hearing.lastHeard(node), let rotation = token.shortestRotation,
+            let gatheringSince
+        else { return nil }
         let answered = gatheringSince + Hearing.answerTime + rotation * 2
         if isRefused(node) { return answered }
-        if settings.reportsReachability, reachable.contains(node) { return nil }
+        if settings.reportsReachability, links.reachable.contains(node) { return nil }
         return max(answered, heard + settings.timeouts.token)
     }
 
     private func isRefused(_ node: NodeID) -> Bool {
-        guard let heard = hearing.lastHeard(node), heard < gatheringSince else { return false }
+        guard let gatheringSince, let heard = hearing.lastHeard(node), heard < gatheringSince else { return false }
         return hearing.isRefused(node, since: gatheringSince + .seconds(-1))
     }
 
-    /// Within this time after a change of the configuration all nodes know each other's addresses, or silence tells.
-    static let movingTime: Duration = .seconds(10)
-
-    /// Asks a member at once whether it is alive when its machine says that it is not. Corosync and libknet leave an old address before
-    /// others know the new one, so it is not believed while addresses may be changing.
+    /// Checks immediately whether a member that refused a packet is still alive.
     mutating func daemonMissing(_ node: NodeID, into effects: inout [Effect]) {
-        guard node != settings.node, ringMembers.contains(node) else { return }
-        guard addressesSettleAt <= now else { return }
+        guard node != settings.node, ringMembers.contains(node), links.trustsRefusals(at: now) else { return }
         hearing.refused(node, at: now)
         gathering.missDaemon(of: node)
         switch state {
         case .operational, .committing, .recovering:
-            // Anybody can forge that answer; a new ring of the same members once a second is all the harm it does.
-            guard nextRefusalGather <= now else { return }
-            nextRefusalGather = now + .seconds(1)
-            enterGather(.daemonGone(node), into: &effects)
+            if links.admitRefusalGather(at: now) { enterGather(.daemonGone(node), into: &effects) }
         case .gathering:
             watchSilence(into: &effects)
         case .idle, .left:
@@ -184,12 +198,11 @@ extension RingProtocol {
 
     // MARK: Links
 
-    /// What the transport says of a node does not end a ring; who is not within reach when its token is gone is not asked any more.
+    /// Handles a link change. A link failure alone does not end a ring, but once the token is lost, unreachable nodes
+    /// are excluded without waiting for them.
     mutating func changeReachability(of node: NodeID, to isReachable: Bool, into effects: inout [Effect]) {
         guard settings.reportsReachability, node != settings.node else { return }
-        guard reachable.contains(node) != isReachable else { return }
-        if isReachable { reachable.insert(node) } else { reachable.remove(node) }
-        if isReachable { lostFromSight.remove(node) } else { lostFromSight.insert(node) }
+        guard links.change(node, isReachable: isReachable) else { return }
         shunning.linksChanged(to: node)
         switch state {
         case .gathering:
@@ -207,7 +220,7 @@ extension RingProtocol {
                 watchForOtherRings(into: &effects)
             }
         case .committing, .recovering:
-            // What was sent before the link was up got lost.
+            // Any packet that was sent before the link came up was lost.
             if isReachable, node == token.forwardedTo { resendToken(into: &effects) }
         case .idle, .left:
             return
@@ -216,7 +229,7 @@ extension RingProtocol {
 
     // MARK: Other rings
 
-    /// The representative announces the ring while there is somebody outside it who could hear.
+    /// Arms the timer for merge detection if this node is the representative and a non-member is reachable.
     mutating func watchForOtherRings(into effects: inout [Effect]) {
         guard state == .operational, isRepresentative, !timers.isSet(.mergeDetect), hasOutsiders else { return }
         timers.set(.mergeDetect, at: now + settings.timeouts.merge, now: now, into: &effects)
@@ -228,5 +241,5 @@ extension RingProtocol {
         watchForOtherRings(into: &effects)
     }
 
-    var hasOutsiders: Bool { !reachable.isSubset(of: ringMembers) }
+    var hasOutsiders: Bool { !links.reachable.isSubset(of: ringMembers) }
 }

@@ -1,6 +1,6 @@
 internal import ClusterTypes
 
-// What arrives: decoding, and the rules by state for everything but token and commit token.
+// Decodes incoming packets, and handles all types except the token and the commit token.
 extension RingProtocol {
     mutating func process(
         _ packet: [UInt8], from source: NodeID?, isLoopback: Bool, into effects: inout [Effect]
@@ -8,7 +8,7 @@ extension RingProtocol {
         do {
             var reader = PacketReader(packet)
             let header = try PacketHeader(from: &reader)
-            if header.node == settings.node, !isLoopback, header.kind != .message { return }  // Our own, come back.
+            if header.node == settings.node, !isLoopback, header.kind != .message { return }  // An echo of our packet.
             if !isLoopback, header.node != NodeID(0) {
                 hearing.heard(header.node, at: now)
                 if state == .gathering { gathering.heard(header.node, at: now) }
@@ -32,26 +32,18 @@ extension RingProtocol {
                 receive(try TokenHoldCancel(header: header, from: &reader), into: &effects)
             }
         } catch {
-            reject(packet, from: source, error, into: &effects)
+            reject(from: source, error, into: &effects)
         }
     }
 
-    /// Rings are numbered one after the other. Whoever could make this node believe in a number near the end of 64 bits would keep
-    /// it from ever taking part in a ring again; nobody gets so far ahead by forming rings. By whole blocks, so that nodes that know
-    /// slightly different numbers refuse the same ones.
+    /// Rejects a ring sequence number that is implausibly far ahead. Accepting a number near the 64-bit limit would
+    /// prevent this node from ever joining a ring again. The check compares whole blocks, so that nodes with slightly
+    /// different numbers reject the same packets.
     private func check(_ ringSequence: UInt64) throws(WireFailure) {
         let block = WireLimits.ringSequenceBlock
-        guard ringSequence / block <= highestSequence / block + 1 else {
+        guard ringSequence / block <= numbers.highest / block + 1 else {
             throw WireFailure(.limitExceeded, field: "the ring sequence", offset: PacketHeader.size)
         }
-    }
-
-    private mutating func reject(
-        _ packet: [UInt8], from source: NodeID?, _ failure: WireFailure, into effects: inout [Effect]
-    ) {
-        guard nextRejectionReport <= now else { return }
-        nextRejectionReport = now + .seconds(1)
-        effects.append(.report(.packetRejected(from: source, failure)))
     }
 
     // MARK: Messages
@@ -68,7 +60,7 @@ extension RingProtocol {
                 enterGather(.foreignMessage(from: message.sender), into: &effects)
             }
         case .recovering:
-            if message.ring == currentRing { recovery.log.insert(packet, at: message.sequence) }
+            if message.ring == currentRing { _ = phase.withRecovery { $0.log.insert(packet, at: message.sequence) } }
         case .gathering:
             if message.ring == installed.ring {
                 installed.insert(packet, at: message.sequence)
@@ -77,18 +69,19 @@ extension RingProtocol {
                 enterGather(.foreignMessage(from: message.sender), into: &effects)
             }
         case .committing, .idle, .left:
-            return  // The commit token already says what this node has.
+            return  // The commit token already records which messages this node has.
         }
     }
 
-    /// False for what a member of this ring sent in an older ring, and for nodes that could not hear an answer.
+    /// Returns whether a packet from another ring calls for a merge. It does not if a member sent it in an older ring,
+    /// or if the sender is unreachable or in its merge backoff.
     private func isForeign(_ sender: NodeID, ring: RingID) -> Bool {
         guard sender != settings.node, sender != NodeID(0), canHear(sender) else { return false }
         if shunning.isShunned(sender, now: now) { return false }
         return !(ringMembers.contains(sender) && ring.sequence <= currentRing.sequence)
     }
 
-    private func canHear(_ node: NodeID) -> Bool { !settings.reportsReachability || reachable.contains(node) }
+    private func canHear(_ node: NodeID) -> Bool { !settings.reportsReachability || links.reachable.contains(node) }
 
     // MARK: Membership messages
 
@@ -104,28 +97,26 @@ extension RingProtocol {
             gathering.add(merge.sender)
             enterGather(.mergeDetected(from: merge.sender), into: &effects)
         case .committing, .recovering, .idle, .left:
-            return  // First the ring that is being formed.
+            return  // The ring that is forming must be completed first.
         }
     }
 
     private mutating func receive(_ join: JoinMessage, into effects: inout [Effect]) {
         guard join.sender != settings.node, join.sender != NodeID(0) else { return }
-        guard join.isLeave || canHear(join.sender) else { return }  // It could not hear our answer.
+        guard join.isLeave || canHear(join.sender) else { return }  // Our answer could not reach the sender.
         if join.isLeave { leftGracefully.insert(join.sender) }
-        highestSequence = max(highestSequence, join.ringSequence)
+        numbers.note(join.ringSequence)
         switch state {
         case .operational:
             if isAgainstRing(join) { return }
             if !join.isLeave, shunning.isShunned(join.sender, now: now) || letsWait(join.sender) { return }
             if installed.members.contains(join.sender), join.ringSequence < currentRing.sequence { return }
-            merge(
-                join, reason: join.isLeave ? .nodeLeft(join.sender) : .joinReceived(from: join.sender), into: &effects)
+            merge(join, into: &effects)
         case .gathering:
-            merge(
-                join, reason: join.isLeave ? .nodeLeft(join.sender) : .joinReceived(from: join.sender), into: &effects)
+            merge(join, into: &effects)
         case .committing:
             guard ringMembers.contains(join.sender) else { return }
-            // A member that knows more than this ring's members agreed on will not accept the commit token.
+            // A member that knows more than the agreed lists will not accept the commit token.
             guard join.ringSequence >= currentRing.sequence || !gathering.knows(join) else {
                 answerWhileCommitting(join, into: &effects)
                 return
@@ -141,22 +132,25 @@ extension RingProtocol {
         }
     }
 
-    /// The sender has given up this node or, coming from elsewhere, any member: it has to form its own ring first, and may ask anew then.
-    /// A node that was left alone gives up those who don't answer. Were it heard at that moment, it would be left alone again, and for longer.
+    /// Returns whether a join message lists this node as failed or, if the sender is an outsider, any member. Such a
+    /// sender must form its own ring before it can merge.
+    ///
+    /// A node in merge backoff marks the nodes that ignore it as failed. Accepting its join message at that point would
+    /// exclude it again, with a longer backoff.
     private func isAgainstRing(_ join: JoinMessage) -> Bool {
         installed.members.contains(join.sender)
             ? join.failed.contains(settings.node) : !join.failed.intersection(installed.members).isEmpty
     }
 
-    /// A member that the commit token has not reached yet would else take this node's silence for its death, or never learn what was
-    /// agreed on.
+    /// Answers a member that the commit token has not reached yet. Without an answer, it would consider this node dead
+    /// or never learn the agreed lists.
     private func answerWhileCommitting(_ join: JoinMessage, into effects: inout [Effect]) {
         guard !join.isLeave else { return }
         if join.processors == gathering.processors, join.failed == gathering.failed {
             let signOfLife = MergeDetect(sender: settings.node, ring: currentRing)
             effects.append(.send(signOfLife.packet(to: join.sender), to: join.sender))
         } else {
-            // With the old ring's number: that of the new one would say that this node has given it up.
+            // Use the old ring's number, because the new number would mean that this node has abandoned the new ring.
             let agreed = JoinMessage(
                 sender: settings.node, processors: gathering.processors, failed: gathering.failed,
                 ringSequence: installed.ring.sequence)
@@ -165,27 +159,21 @@ extension RingProtocol {
     }
 
     private mutating func apply(_ join: JoinMessage) -> Gathering.JoinOutcome {
-        // Who accuses waits for the others to agree, and gives them up after the consensus timeout: most of that must be left.
+        // A node that reports a failure waits only until the consensus timeout, so most of that time must remain.
         let listening = min(joinInterval * 3, settings.timeouts.consensus / 4)
-        let hasListened = state == .gathering && now > gatheringSince + listening
+        let hasListened = gatheringSince.map { now > $0 + listening } ?? false
         return gathering.apply(
             join, node: settings.node, members: installed.members, silentSince: hasListened ? silentSince : nil)
     }
 
-    /// Who has not been heard since then says nothing: nodes that form a ring send a join message at least once in a join interval.
+    /// A node with no packet since this time is silent, because gathering nodes send a join message in every join
+    /// interval.
     var silentSince: Instant { now + (.zero - joinInterval * 3) }
 
-    private mutating func merge(_ join: JoinMessage, reason: GatherReason, into effects: inout [Effect]) {
-        switch apply(join) {
-        case .changed:
-            enterGather(reason, answering: join, into: &effects)
-        case .agrees, .nothingNew:
-            if state == .operational {
-                enterGather(reason, answering: join, into: &effects)
-            } else {
-                formRingIfAgreed(into: &effects)
-            }
-        }
+    private mutating func merge(_ join: JoinMessage, into effects: inout [Effect]) {
+        guard apply(join) == .changed || state == .operational else { return formRingIfAgreed(into: &effects) }
+        let reason: GatherReason = join.isLeave ? .nodeLeft(join.sender) : .joinReceived(from: join.sender)
+        enterGather(reason, answering: join, into: &effects)
     }
 
     private mutating func receive(_ cancel: TokenHoldCancel, into effects: inout [Effect]) {

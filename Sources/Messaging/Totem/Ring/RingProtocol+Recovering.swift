@@ -1,17 +1,17 @@
 internal import ClusterTypes
 
-// Old messages are exchanged in the new ring; then the ring is installed.
+// The recovery phase: old messages are exchanged in the new ring, which is then installed.
 extension RingProtocol {
     mutating func enterRecovery(_ commit: CommitToken, into effects: inout [Effect]) {
         let first = SequenceNumber(settings.firstSequence)
         let origins = transitionalEntries(of: commit)
         let members = NodeSet(origins.map(\.node))
         let delivered = origins.map(\.entry.highestDelivered).filter { installed.window.covers($0) }.max()
-        recovery = Recovery(
+        var recovery = Recovery(
             log: MessageLog(ring: commit.ring, members: ringMembers, first: first), transitional: members,
             deliveredSomewhere: delivered ?? installed.highestDelivered)
-        queueOldMessages(for: origins)
-        state = .recovering
+        queueOldMessages(for: origins, in: &recovery.queue)
+        enter(.recovering(recovery, interruptedAt: phase.interruptedAt))
         token.restart(before: first, now: now)
         forward(commit, into: &effects)
         expectToken(into: &effects)
@@ -23,9 +23,10 @@ extension RingProtocol {
         }.map { (node: $0, entry: $1) }
     }
 
-    /// Chooses the messages that this node sends again: those that a member misses. What a member with the longest gapless
-    /// run has, the first such member sends; what lies behind a gap, everybody sends who has it.
-    private mutating func queueOldMessages(for origins: [(node: NodeID, entry: CommitToken.Entry)]) {
+    /// Queues the old messages that this node must retransmit because a member lacks them. The first member with the
+    /// highest all-received-up-to number sends the messages up to that number. Every member sends the later messages
+    /// that it has.
+    private func queueOldMessages(for origins: [(node: NodeID, entry: CommitToken.Entry)], in queue: inout FrameQueue) {
         guard origins.contains(where: { !$0.entry.hasReceivedAll }) else { return }
         let base = installed.window.base
         let plausible = origins.filter { base <= $0.entry.allReceivedUpTo }
@@ -41,7 +42,7 @@ extension RingProtocol {
             var carrier = RingMessage.packet(
                 from: settings.node, encapsulation: .encapsulated, guarantee: .agreed, payloadCapacity: packet.count)
             carrier.append(contentsOf: packet)
-            recovery.queue.append(carrier)
+            queue.append(carrier)
         }
     }
 
@@ -49,12 +50,12 @@ extension RingProtocol {
         packet.count > 4 && packet[4] == PacketHeader.Encapsulation.encapsulated.rawValue
     }
 
-    /// The representative makes the first token of the ring.
-    mutating func originateToken(into effects: inout [Effect]) {
+    /// Sends the first token of the ring. Only the representative does this.
+    mutating func originateToken(isRetransmitting: Bool, into effects: inout [Effect]) {
         let first = SequenceNumber(settings.firstSequence)
         let initial = Token(
             node: settings.node, sequence: first, visit: first, allReceivedUpTo: first.previous,
-            allReceivedNode: settings.node, ring: currentRing, isRetransmitting: recovery.originate())
+            allReceivedNode: settings.node, ring: currentRing, isRetransmitting: isRetransmitting)
         forward(initial, into: &effects)
         token.lastSeenAt = now
         timers.set(.tokenLoss, at: now + settings.timeouts.token, now: now, into: &effects)
@@ -62,9 +63,10 @@ extension RingProtocol {
 
     // MARK: Installation
 
-    /// Delivers the rest of the old ring and makes the new one the installed one.
+    /// Delivers the remaining messages of the old ring and installs the new ring.
     mutating func install(into effects: inout [Effect]) {
-        takeRecoveredMessages()
+        guard case .recovering(let recovery, let interruptedAt) = phase else { return }
+        takeRecoveredMessages(from: recovery.log)
         let safe = max(safeUpTo, recovery.deliveredSomewhere)
         while let (message, packet) = installed.nextDeliverable(safeUpTo: safe) {
             deliver(message, packet, into: &effects)
@@ -84,21 +86,14 @@ extension RingProtocol {
             kind: .regular, ring: currentRing, members: ringMembers.nodes, left: [],
             joined: ringMembers.subtracting(transitional).nodes)
         effects.append(.configurationChanged(regular))
-        if !regular.joined.isEmpty {
-            let prefix = framePrefix(.agreed, payloadCapacity: 64)
-            synchronisation.restartCutMessage(prefix: prefix)
-            application.restartCutMessage(prefix: prefix)
-        }
+        if !regular.joined.isEmpty { queues.restartCutMessages(prefix: framePrefix(.agreed, payloadCapacity: 64)) }
         let departures = causes(of: left)
-        becomeOperational()
+        becomeOperational(with: recovery.log)
         leftGracefully = NodeSet()
         var summary = regular
         summary.left = left.nodes
-        effects.append(
-            .report(
-                .ringInstalled(
-                    summary, departures: departures, interruption: lastWorkedAt.map { now - $0 } ?? .zero)))
-        lastWorkedAt = nil
+        let interruption = now - (interruptedAt ?? now)
+        effects.append(.report(.ringInstalled(summary, departures: departures, interruption: interruption)))
         watchForOtherRings(into: &effects)
         announceToOutsiders(into: &effects)
     }
@@ -111,31 +106,29 @@ extension RingProtocol {
         }
     }
 
-    private mutating func becomeOperational() {
-        let empty = MessageLog(
-            ring: currentRing, members: ringMembers, first: SequenceNumber(settings.firstSequence))
-        installed = recovery.log
-        recovery = Recovery(log: empty, transitional: NodeSet(), deliveredSomewhere: empty.highestDelivered)
+    private mutating func becomeOperational(with log: MessageLog) {
+        installed = log
         safeUpTo = SequenceNumber(settings.firstSequence)
         token.lastAllReceivedUpTo = safeUpTo
-        // Who said nothing is perhaps leaving this node alone in turn: were it left alone for that, the two might take turns.
-        let excluded = gathering.failed.intersection(reachable).intersection(gathering.heard).subtracting(ringMembers)
+        // A silent node may itself be backing off from this one. Backing off in return could make the two alternate
+        // forever.
+        let excluded = gathering.failed.intersection(links.reachable).intersection(gathering.heard).subtracting(
+            ringMembers)
         shunning.ringInstalled(
             without: excluded, members: ringMembers, base: settings.timeouts.merge, now: now)
         gathering = Gathering(processors: ringMembers)
         hearing = Hearing(members: ringMembers, at: now)
         timers.clear(.silence)
-        isSynchronising = true
-        operationalSince = now
-        state = .operational
+        queues.isSynchronising = true
+        enter(.operational(since: now))
     }
 
-    /// Unpacks the old ring's messages that came in messages of the new ring.
-    private mutating func takeRecoveredMessages() {
+    /// Extracts the old ring's messages that were encapsulated in messages of the new ring.
+    private mutating func takeRecoveredMessages(from log: MessageLog) {
         var sequence = SequenceNumber(settings.firstSequence)
-        while sequence < recovery.log.allReceivedUpTo {
+        while sequence < log.allReceivedUpTo {
             sequence = sequence.next
-            guard let packet = recovery.log.window.packet(sequence), Self.isEncapsulated(packet),
+            guard let packet = log.window.packet(sequence), Self.isEncapsulated(packet),
                 let inner = try? RingMessage(packet: packet, at: RingMessage.headerSize),
                 inner.ring == installed.ring, !installed.window.contains(inner.sequence)
             else { continue }
@@ -143,10 +136,10 @@ extension RingProtocol {
         }
     }
 
-    /// Nodes that came within reach while this ring was being formed hear of it at once.
+    /// Announces the new ring immediately to the nodes that became reachable while it was forming.
     private mutating func announceToOutsiders(into effects: inout [Effect]) {
         guard settings.reportsReachability else { return }
-        for node in reachable.subtracting(ringMembers).nodes where !shunning.isShunned(node, now: now) {
+        for node in links.reachable.subtracting(ringMembers).nodes where !shunning.isShunned(node, now: now) {
             effects.append(.send(MergeDetect(sender: settings.node, ring: currentRing).packet(to: node), to: node))
         }
     }

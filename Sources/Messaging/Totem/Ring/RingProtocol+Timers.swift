@@ -1,13 +1,13 @@
 internal import ClusterTypes
 
-// Timers may fire late or after they were cleared; only a deadline that has passed counts.
+// A timer may fire late or after it was cleared, so it is handled only if its deadline has passed.
 extension RingProtocol {
     mutating func fire(_ timer: RingTimer, into effects: inout [Effect]) {
         guard let lateness = timers.expire(timer, now: now, into: &effects) else { return }
         if lateness > settings.timeouts.token / 2 {
             effects.append(.report(.processPaused(lateness)))
             if timer.judgesOthers {
-                // What arrived meanwhile, perhaps the token, waits to be read: first that.
+                // Packets that arrived during the pause, possibly including the token, must be read first.
                 timers.set(timer, at: now + settings.timeouts.join, now: now, into: &effects)
                 return
             }
@@ -35,8 +35,8 @@ extension RingProtocol {
         }
     }
 
-    /// The first repetition waits for a sign of the token as long as Corosync does; when that is lost as well, further ones follow
-    /// quickly: on a bad network there is else time for three only before the token counts as lost.
+    /// Retransmits the token. The first retransmission happens after the same delay as in Corosync. Later ones follow
+    /// faster, because a lossy network would otherwise get only three attempts before the token timeout.
     private mutating func repeatToken(into effects: inout [Effect]) {
         resendToken(into: &effects)
         guard !token.forwarded.isEmpty else { return }
@@ -49,7 +49,7 @@ extension RingProtocol {
         effects.append(.report(.tokenLate(by: now - token.lastSeenAt, limit: settings.timeouts.token)))
     }
 
-    /// The token is here or was just passed on: it must be back in time. What the representative may keep it for is no silence.
+    /// Restarts the token timeout. The time for which the representative may hold the token is added to it.
     mutating func expectToken(into effects: inout [Effect]) {
         let loss = state == .operational ? settings.timeouts.operationalTokenLoss : settings.timeouts.token
         timers.set(.tokenLoss, at: now + holdTime + loss, now: now, into: &effects)

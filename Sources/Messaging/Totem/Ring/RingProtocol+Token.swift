@@ -1,6 +1,6 @@
 internal import ClusterTypes
 
-// A visit of the token: repeat, send, report what is missing, pass it on, deliver.
+// A token visit: retransmit, request missing messages, send, forward the token, and deliver.
 extension RingProtocol {
     mutating func receive(_ arrived: Token, into effects: inout [Effect]) {
         switch state {
@@ -8,7 +8,7 @@ extension RingProtocol {
             guard arrived.ring == currentRing, token.lastVisit < arrived.visit else { return }
             visit(arrived, into: &effects)
         case .committing, .gathering, .idle, .left:
-            return  // Not our ring any more, or not yet.
+            return  // The token belongs to a ring that this node has left or not yet entered.
         }
     }
 
@@ -22,7 +22,8 @@ extension RingProtocol {
         let previousAllReceived = token.lastAllReceivedUpTo
         token.lastAllReceivedUpTo = visiting.allReceivedUpTo
         if state == .operational {
-            // What everybody had at two visits is known by everybody to be everywhere.
+            // A message that the token acknowledged in two consecutive visits is safe: all members know that all have
+            // it.
             let everywhere = min(visiting.allReceivedUpTo, previousAllReceived)
             safeUpTo = max(safeUpTo, min(everywhere, installed.allReceivedUpTo))
             installed.release(upTo: everywhere)
@@ -45,26 +46,28 @@ extension RingProtocol {
         }
         token.lastVisit = arrived.visit
         visiting.visit = arrived.visit.next
-        if state == .recovering, recovery.visit(&visiting) { install(into: &effects) }
+        if phase.withRecovery({ $0.visit(&visiting) }) == true { install(into: &effects) }
         passOn(visiting, into: &effects)
         if state == .operational { deliverInOrder(into: &effects) }
     }
 
-    /// The latest moment at which no member of `ring` can have left it yet; `nil` unless that ring is operational here.
+    /// Returns the latest time at which all members were certainly still in `ring`; `nil` unless that ring is
+    /// operational on this node.
     ///
-    /// It is the start of the token's last whole rotation, not its end: a token that waited in a socket proves nothing about now.
+    /// This is the start of the last full token rotation, not its end, because the token may have waited in a socket
+    /// buffer.
     func lastConfirmed(_ ring: RingID, at now: Instant) -> Instant? {
         guard state == .operational, currentRing == ring else { return nil }
         return ringMembers.count == 1 ? now : token.previouslySeenAt
     }
 
-    /// The log that the token is about.
-    private var log: MessageLog { state == .recovering ? recovery.log : installed }
+    /// The message log of the token's ring.
+    private var log: MessageLog { if case .recovering(let recovery, _) = phase { recovery.log } else { installed } }
 
     private var backlog: Int {
-        switch state {
-        case .recovering: recovery.queue.count
-        case .operational: isSynchronising ? synchronisation.count : application.count
+        switch phase {
+        case .recovering(let recovery, _): recovery.queue.count
+        case .operational: queues.count
         case .idle, .gathering, .committing, .left: 0
         }
     }
@@ -72,7 +75,7 @@ extension RingProtocol {
     private mutating func noteLateness() {
         guard state == .operational, let forwardedAt = token.forwardedAt else { return }
         let hold = token.wasHeld ? settings.timeouts.idleHold : .zero
-        // In nanoseconds: to multiply and divide a Duration would be a seventh of what a visit costs.
+        // Uses nanoseconds, because multiplying and dividing a Duration would take a seventh of the time of a visit.
         let patience = settings.timeouts.tokenRetransmit.nanoseconds / 4 * 3
         if (now - forwardedAt - hold).nanoseconds > patience { token.lateAt = now }
     }
@@ -83,9 +86,10 @@ extension RingProtocol {
             && !(settings.cancelsHoldOnRetransmit && !visiting.requests.isEmpty)
         token.idleVisitCount = isIdle ? token.idleVisitCount + 1 : 0
         token.lastSequence = visiting.sequence
-        // While something is missing, visits are counted until it is asked for again.
+        // While a message is missing, the token must keep rotating, because retransmission requests depend on the visit
+        // count.
         let isSettled =
-            state == .operational && !isSynchronising && visiting.allReceivedUpTo == visiting.sequence
+            state == .operational && !queues.isSynchronising && visiting.allReceivedUpTo == visiting.sequence
             && visiting.requests.isEmpty
         let longest = settings.idleRotationsBeforeHold
         let limit = isSettled ? min(Self.visitsBeforeRest, longest) : longest
@@ -93,20 +97,22 @@ extension RingProtocol {
         if !token.isHeld { timers.clear(.tokenHold) }
     }
 
-    /// How long the representative keeps the token now, or this node believes that it does.
+    /// How long the representative is holding the token, or is assumed to be.
     ///
-    /// At first it rests: a token that goes round as fast as it can takes a good part of the processors from the services, whose
-    /// operations end some every millisecond. Who does not know of the rest, as Corosync, has its messages wait no longer than that.
+    /// The first holds are short pauses. A token that rotates at full speed takes a significant share of CPU time from
+    /// the resources, whose operations can complete every millisecond. A node that does not know about these pauses,
+    /// such as Corosync, has its messages delayed by at most one pause.
     var holdTime: Duration {
         guard state == .operational, token.isHeld else { return .zero }
         let isLong = token.idleVisitCount >= settings.idleRotationsBeforeHold
         return isLong ? settings.timeouts.idleHold : min(.milliseconds(2), settings.timeouts.idleHold)
     }
 
-    /// Visits without a new message, once everybody has all, after which the token rests. By then everybody knows that.
+    /// The number of idle visits, once all members have all messages, after which the token pauses. By then, every
+    /// member knows that the ring is idle.
     private static let visitsBeforeRest = 1
 
-    /// Sends the requested messages that this node has, and strikes them off the list.
+    /// Retransmits the requested messages that this node has, removes their requests, and returns their number.
     private mutating func repeatRequested(
         in visiting: inout Token, limit: Int, into effects: inout [Effect]
     ) -> Int {
@@ -126,7 +132,7 @@ extension RingProtocol {
         return count
     }
 
-    /// Asks for what has been missing for some visits.
+    /// Requests the messages that have been missing for `miss_count_const` visits.
     private mutating func requestMissing(in visiting: inout Token, into effects: inout [Effect]) {
         var sequence = log.allReceivedUpTo
         guard sequence < visiting.sequence else { return }
@@ -135,8 +141,8 @@ extension RingProtocol {
             sequence = sequence.next
             guard log.window.covers(sequence) else { break }
             if log.window.contains(sequence) { continue }
-            let missed = state == .recovering ? recovery.log.countMiss(sequence) : installed.countMiss(sequence)
-            if missed < settings.missCountLimit, settings.relapse != .retransmissionStorm { continue }
+            let missed = phase.withRecovery { $0.log.countMiss(sequence) } ?? installed.countMiss(sequence)
+            if missed < settings.missCountLimit { continue }
             if visiting.requests.contains(where: { $0.sequence == sequence && $0.ring == currentRing }) { continue }
             visiting.requests.append(Token.Request(ring: currentRing, sequence: sequence))
         }
@@ -151,9 +157,9 @@ extension RingProtocol {
         let hasHearers = !isAlone
         while count < limit, let packet = popQueued(numbered: visiting.sequence.next) {
             visiting.sequence = visiting.sequence.next
-            sentCount &+= 1
+            token.sentCount &+= 1
             if state == .recovering {
-                recovery.log.insert(packet, at: visiting.sequence)
+                _ = phase.withRecovery { $0.log.insert(packet, at: visiting.sequence) }
             } else {
                 installed.insert(packet, at: visiting.sequence)
             }
@@ -164,19 +170,18 @@ extension RingProtocol {
     }
 
     private mutating func popQueued(numbered sequence: SequenceNumber) -> [UInt8]? {
-        let (ring, count) = (currentRing, sentCount &+ 1)
+        let (ring, count) = (currentRing, token.sentCount &+ 1)
         func number(_ packet: inout [UInt8]) {
             RingMessage.number(&packet, sequence: sequence, count: count, ring: ring)
         }
-        if state == .operational {
-            return isSynchronising ? synchronisation.popFirst(number) : application.popFirst(number)
-        }
-        guard var packet = recovery.queue.popFirst() else { return nil }
+        if state == .operational { return queues.popFirst(number) }
+        guard var packet = phase.withRecovery({ $0.queue.popFirst() }) else { return nil }
         number(&packet)
         return packet
     }
 
-    /// The token carries the lowest all-received-up-to; only the node that lowered it may raise it again.
+    /// Updates the token's all-received-up-to (aru) number, which is the minimum over all members. Only the node that
+    /// lowered it may raise it.
     private func lowerAllReceived(in visiting: inout Token) {
         let mine = log.allReceivedUpTo
         guard
@@ -187,9 +192,9 @@ extension RingProtocol {
         visiting.allReceivedNode = mine == visiting.sequence ? NodeID(0) : settings.node
     }
 
-    // MARK: Passing on
+    // MARK: Forwarding
 
-    /// Sends the token to the next node, or keeps it while the ring is idle.
+    /// Sends the token to the next member, or holds it while the ring is idle.
     private mutating func passOn(_ visiting: Token, into effects: inout [Effect]) {
         if state == .operational, ringMembers.count == 1 {
             token.isHeld = backlog == 0 && visiting.sequence <= safeUpTo
@@ -209,10 +214,10 @@ extension RingProtocol {
         watchForOtherRings(into: &effects)
     }
 
-    /// After which the node before the representative sends it a token once more that it should have let go by then.
+    /// The time after which the representative's predecessor resends a token that should have been released.
     ///
-    /// An idle token is nearly always there. If that daemon dies, nobody has anything to send it until the next ping, and only a
-    /// packet makes its machine say that nobody listens. Who is alive ignores a token that it has had.
+    /// An idle token is almost always at the representative. If that daemon dies, no node sends it a packet until the
+    /// next ping, and only a packet triggers a refusal. A live representative ignores the duplicate token.
     private var overdueTime: Duration {
         settings.timeouts.idleHold + .milliseconds(10) + (token.shortestRotation ?? .zero) * 2
     }
@@ -229,8 +234,8 @@ extension RingProtocol {
         timers.set(.tokenRetransmit, at: now + repetitionWait, now: now, into: &effects)
     }
 
-    /// How long this node waits for a sign of the token that it passed on: on a network that loses tokens, not much longer than
-    /// the token takes, or several losses in one rotation would use up the token timeout.
+    /// How long to wait before retransmitting a forwarded token. On a network that has recently lost tokens, the wait
+    /// is close to the rotation time, so that several losses in one rotation do not use up the token timeout.
     private var repetitionWait: Duration {
         let usual = settings.timeouts.tokenRetransmit
         guard let lateAt = token.lateAt, now - lateAt < .seconds(600), let rotation = token.shortestRotation else {
@@ -260,24 +265,20 @@ extension RingProtocol {
 
     // MARK: Sending and delivering
 
-    /// Takes a frame made by `framePrefix`, complete; a `framesQueued` follows.
+    /// Queues a complete frame that begins with `framePrefix`. The caller must then send `framesQueued`.
     ///
-    /// No event has the frame: it gets its number in place, which would copy what somebody else holds too.
+    /// The frame is not part of an event, because it is numbered in place and a second reference would force a copy.
     mutating func enqueue(_ frame: consuming [UInt8], in lane: PackedRing.Lane) {
-        if state == .left { return }
-        switch lane {
-        case .application: application.append(frame)
-        case .synchronisation: synchronisation.append(frame)
-        }
+        if state != .left { queues.append(frame, to: lane) }
     }
 
     mutating func synchronisationCompleted(_ ring: RingID, into effects: inout [Effect]) {
-        guard ring == installed.ring, isSynchronising else { return }
-        isSynchronising = false
+        guard ring == installed.ring, queues.isSynchronising else { return }
+        queues.isSynchronising = false
         wakeToken(into: &effects)
     }
 
-    /// Ends the idle hold when there is something to send.
+    /// Ends the token hold if there are frames to send.
     mutating func wakeToken(into effects: inout [Effect]) {
         guard state == .operational, token.isHeld, backlog > 0 else { return }
         if isRepresentative {
@@ -294,7 +295,7 @@ extension RingProtocol {
         }
     }
 
-    /// Carriers of old messages are not for the layers above.
+    /// Passes a message to the upper layers, unless it only encapsulates a message of an old ring.
     func deliver(_ message: RingMessage, _ packet: [UInt8], into effects: inout [Effect]) {
         if message.encapsulation == .encapsulated { return }
         effects.append(.deliver(from: message.sender, packet[RingMessage.headerSize...], message.order))

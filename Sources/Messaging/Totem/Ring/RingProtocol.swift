@@ -1,26 +1,33 @@
 package import ClusterTypes
 
-/// One node of a Totem ring: membership, total order, recovery, flow control. Messages are single frames here.
+/// The Totem single-ring protocol for one node: membership, total ordering, recovery and flow control. At this layer,
+/// each message is a single frame.
 ///
-/// Pure logic: no clock, no network, no disk. A node is `operational` in an installed ring, `gathering` when it looks for the members
-/// of a new one, `committing` while the commit token goes round, and `recovering` while old messages are exchanged.
+/// This is a pure state machine without access to a clock, the network or the disk. `RingPhase` describes its phases.
 ///
-/// Deviations from Corosync: nodes without any link count as failed as soon as the token is gone, without a consensus
-/// timeout, and so do nodes that nobody hears for the token timeout and a moment; a join that says what this node has just learned counts as agreement at once; recovered messages are sent by one
-/// holder instead of by all; safe delivery is honoured; a lone node holds its token without rotating it.
+/// Deviations from Corosync:
+/// - Once the token is lost, a node is considered failed without a consensus timeout if all its links are down, or if
+///   it has been silent for slightly longer than the token timeout.
+/// - A join message that matches the lists that this node has just learned counts as agreement immediately.
+/// - Each recovered message is sent by one member instead of all.
+/// - Safe delivery is implemented.
+/// - A single node holds its token instead of rotating it.
 ///
-/// - Source: Amir, Moser, Melliar-Smith, Agarwal, Ciarfella: "The Totem Single-Ring Ordering and Membership Protocol", 1995.
+/// - Source: Amir, Moser, Melliar-Smith, Agarwal, Ciarfella: "The Totem Single-Ring Ordering and Membership Protocol",
+///   1995.
 package struct RingProtocol: Sendable {
     package enum Event: Sendable, Equatable {
         case started
         case packetReceived([UInt8], from: NodeID?)
         case timerFired(RingTimer)
-        /// Frames were given by `enqueue`.
+        /// Frames were added with `enqueue`.
         case framesQueued
         case reachabilityChanged(NodeID, isReachable: Bool)
-        /// The machine of a node answered that no daemon listens there. Not authenticated: a reason to ask, no more.
+        /// A node refused a packet because no daemon is listening. This is not authenticated, so it only triggers a
+        /// check.
         case daemonMissing(NodeID)
-        /// Nodes read their configuration again, perhaps with other addresses: for some time `daemonMissing` says nothing.
+        /// The nodes are reloading their configuration and may change addresses, so `daemonMissing` is ignored for a
+        /// while.
         case addressesMayChange
         case ringSequenceStored(UInt64)
         case synchronisationCompleted(RingID)
@@ -41,75 +48,55 @@ package struct RingProtocol: Sendable {
         case report(RingReport)
     }
 
+    /// `RingPhase` without its payloads, which is cheap to compare.
     enum State: Sendable, Equatable { case idle, gathering, committing, recovering, operational, left }
 
     private(set) var settings: RingSettings
-    var state = State.idle { didSet { statistics.entered(state) } }
+    var phase = RingPhase.idle
     package internal(set) var statistics = RingStatistics()
-    var now = Instant.origin
+    private(set) var now = Instant.origin
     var timers = DeadlineTimers()
 
     // Membership.
     var gathering: Gathering
-    var reachable: NodeSet
-    /// Nodes whose links have gone down; of others they may not have come up yet.
-    var lostFromSight = NodeSet()
-    /// Until then a started node waits for its links before it goes on alone.
-    var settleDeadline: Instant?
+    var links: PeerLinks
+    /// The nodes that have sent a leave message since the last ring was installed.
     var leftGracefully = NodeSet()
     var hearing = Hearing()
-    var lastJoinAt = Instant.origin
-    /// When the installed ring began to work.
-    var operationalSince = Instant.origin
-    /// When the last ring stopped working.
-    var gatheringSince = Instant.origin
-    /// When a token last went round in the ring that was left; `nil` for a node that had none.
-    var lastWorkedAt: Instant?
-    var nextRefusalGather = Instant.origin
-    /// Until then a machine where nobody listens may be one whose node has moved.
-    var addressesSettleAt = Instant.origin
     var shunning = Shunning()
-    /// The last ring that this node agreed to form, installed or not.
+    var lastJoinAt = Instant.origin
+    /// The last ring that this node agreed to form, whether or not it was installed.
     var currentRing: RingID
-    /// The highest ring sequence heard of.
-    var highestSequence: UInt64
     var numbers: RingNumbers
-    /// The members of the ring that is being formed or installed.
+    /// The members of `currentRing`.
     var ringMembers = NodeSet()
 
     // Ordering.
     var installed: MessageLog
-    var recovery: Recovery
+    /// All members of the installed ring are known to have received the messages up to this number.
     var safeUpTo: SequenceNumber
-    var application = RestartableQueue()
-    var synchronisation = RestartableQueue()
-    /// From the installation of a ring until the layers above have synchronised.
-    package internal(set) var isSynchronising = true
-    var sentCount: UInt32 = 0
+    var queues = SendQueues()
     var budget: TokenBudget
-
-    // Token.
     var token = TokenTracking()
-    /// Packets from this node to itself, in a ring of one.
-    var loopback: [[UInt8]] = []
-    var nextRejectionReport = Instant.origin
+
+    /// Packets from this node to itself, in a single-node ring.
+    private var loopback: [[UInt8]] = []
+    private var nextRejectionReport = Instant.origin
 
     package init(settings: RingSettings) {
         self.settings = settings
         let first = SequenceNumber(settings.firstSequence)
         let none = RingID(representative: NodeID(0), sequence: 0)
         numbers = RingNumbers(after: settings.storedRingSequence)
-        highestSequence = numbers.first
-        currentRing = RingID(representative: settings.node, sequence: highestSequence)
+        currentRing = RingID(representative: settings.node, sequence: numbers.first)
         gathering = Gathering(processors: NodeSet([settings.node]))
-        reachable = settings.reportsReachability ? NodeSet() : NodeSet(settings.peers)
+        links = PeerLinks(reachable: settings.reportsReachability ? NodeSet() : NodeSet(settings.peers))
         installed = MessageLog(ring: none, members: NodeSet(), first: first)
-        recovery = Recovery(log: installed, transitional: NodeSet(), deliveredSomewhere: first)
         safeUpTo = first
         budget = TokenBudget(windowSize: settings.windowSize, messagesPerToken: settings.messagesPerToken)
     }
 
-    /// Applies one event at the driver's time and appends what must be done, in order.
+    /// Handles one event and appends the resulting effects in order.
     package mutating func receive(_ event: Event, at now: Instant, into effects: inout [Effect]) {
         self.now = now
         switch (state, event) {
@@ -119,17 +106,17 @@ package struct RingProtocol: Sendable {
         case (.idle, .started):
             effects.append(.storeRingSequence(numbers.stored))
         case (.idle, .ringSequenceStored(let sequence)):
-            if sequence >= numbers.stored { start(into: &effects) }
+            if sequence >= numbers.stored { enterGather(.started, into: &effects) }
         case (_, .reachabilityChanged(let node, let isReachable)):
             changeReachability(of: node, to: isReachable, into: &effects)
         case (_, .daemonMissing(let node)):
             daemonMissing(node, into: &effects)
         case (_, .addressesMayChange):
-            addressesSettleAt = now + Self.movingTime
+            links.addressesMayChange(at: now)
         case (_, .framesQueued):
             wakeToken(into: &effects)
         case (_, .ringSequenceStored):
-            return  // No ring waits for it.
+            return  // Only the first ring waits for the disk.
         case (_, .settingsChanged(let changed)):
             change(to: changed, into: &effects)
         case (_, .leaveRequested):
@@ -137,10 +124,10 @@ package struct RingProtocol: Sendable {
         case (.operational, .newRingRequested):
             enterGather(.requested, into: &effects)
         case (.gathering, .newRingRequested), (.committing, .newRingRequested), (.recovering, .newRingRequested):
-            return  // One is being formed.
+            return  // A ring is already forming.
         case (.idle, .packetReceived), (.idle, .timerFired), (.idle, .synchronisationCompleted),
             (.idle, .newRingRequested):
-            return  // Not started: nothing can have been asked for.
+            return  // The node has not started yet.
         case (_, .packetReceived(let packet, let source)):
             process(packet, from: source, isLoopback: false, into: &effects)
         case (_, .timerFired(let timer)):
@@ -151,23 +138,21 @@ package struct RingProtocol: Sendable {
         drainLoopback(into: &effects)
     }
 
-    /// The ring is idle: a frame queued now makes the token move.
+    /// Whether the ring is idle, so that queuing a frame releases the token.
     package var isTokenHeld: Bool { state == .operational && token.isHeld }
 
-    /// Fewer frames wait than one token visit can send.
-    package var wantsFrames: Bool {
-        (isSynchronising ? synchronisation.count : application.count) < settings.messagesPerToken
-    }
+    /// Whether fewer frames are queued than one token visit can send.
+    package var wantsFrames: Bool { queues.count < settings.messagesPerToken }
 
-    /// Whether this packet is a token, before which partly filled frames should be queued.
+    /// Returns whether a packet is a token. Partly filled frames should be queued before a token is processed.
     package static func isToken(_ packet: [UInt8]) -> Bool {
         packet.count > 3 && packet[3] == PacketKind.token.rawValue
     }
 
-    /// Frames of the application that wait, in bytes.
-    package var waitingByteCount: Int { application.byteCount }
+    /// The total size of the queued application frames, in bytes.
+    package var waitingByteCount: Int { queues.applicationByteCount }
 
-    /// The start of a frame; the payload follows, at most `framePayloadLimit` bytes.
+    /// Returns the header of a frame. The caller appends a payload of at most `framePayloadLimit` bytes.
     package func framePrefix(_ guarantee: Guarantee, payloadCapacity: Int) -> [UInt8] {
         RingMessage.packet(
             from: settings.node, encapsulation: .notEncapsulated, guarantee: guarantee,
@@ -176,22 +161,36 @@ package struct RingProtocol: Sendable {
 
     package static let framePrefixSize = RingMessage.headerSize
 
-    /// Leaves room for the header of the message and for that of its encapsulation during recovery.
+    /// The maximum payload size, which leaves room for the message header and for its encapsulation during recovery.
     package var framePayloadLimit: Int {
         max(1000, min(settings.packetSizeLimit, WireLimits.packetSize)) - 2 * RingMessage.headerSize
     }
 
-    /// A ring of this node alone, of which nobody within reach could hear anything.
+    /// Whether this node is the only member of its ring and no other node is reachable.
     package var isAlone: Bool { ringMembers.count == 1 && !hasOutsiders }
+
+    var state: State { phase.state }
+
+    mutating func enter(_ next: RingPhase) {
+        phase = next
+        statistics.entered(state)
+    }
+
+    /// Reports a malformed packet, at most once per second.
+    mutating func reject(from source: NodeID?, _ failure: WireFailure, into effects: inout [Effect]) {
+        guard nextRejectionReport <= now else { return }
+        nextRejectionReport = now + .seconds(1)
+        effects.append(.report(.packetRejected(from: source, failure)))
+    }
 
     var isRepresentative: Bool { currentRing.representative == settings.node }
 
-    /// A packet to oneself never reaches the transport.
+    /// Sends a packet to the next member. A packet to this node itself bypasses the transport.
     mutating func sendToNext(_ packet: [UInt8], _ next: NodeID, into effects: inout [Effect]) {
         if next == settings.node { loopback.append(packet) } else { effects.append(.send(packet, to: next)) }
     }
 
-    /// Who gets the token after this node.
+    /// Returns the member that receives the token after this node.
     func successor(in members: NodeSet) -> NodeID {
         members.nodes.first { settings.node < $0 } ?? members.first ?? settings.node
     }
@@ -206,24 +205,16 @@ package struct RingProtocol: Sendable {
         loopback.removeAll(keepingCapacity: true)
     }
 
-    private mutating func start(into effects: inout [Effect]) {
-        if settings.reportsReachability, !settings.peers.isEmpty {
-            settleDeadline = now + settings.timeouts.consensus / 2
-        }
-        enterGather(.started, into: &effects)
-    }
-
-    /// Timers that run keep their deadlines; the next ones follow the new settings.
+    /// Applies new settings. Running timers keep their deadlines.
     private mutating func change(to changed: RingSettings, into effects: inout [Effect]) {
         settings.adopt(changed)
         budget.resize(windowSize: changed.windowSize, messagesPerToken: changed.messagesPerToken)
-        if !settings.reportsReachability { reachable = NodeSet(settings.peers) }
-        for node in reachable.nodes where !settings.peers.contains(node) {
+        if !settings.reportsReachability { links.assumeReachable(NodeSet(settings.peers)) }
+        for node in links.reachable.nodes where !settings.peers.contains(node) {
             changeReachability(of: node, to: false, into: &effects)
         }
     }
 
-    /// Starts counting anew.
     package mutating func resetStatistics() { statistics = RingStatistics() }
 
     private mutating func leave(into effects: inout [Effect]) {
@@ -234,7 +225,7 @@ package struct RingProtocol: Sendable {
                 failed: gathering.failed.union(leaving), ringSequence: currentRing.sequence)
             effects.append(.broadcast(message.packet()))
         }
-        state = .left
+        enter(.left)
         timers.cancelAll(into: &effects)
     }
 }

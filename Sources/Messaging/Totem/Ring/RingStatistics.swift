@@ -1,16 +1,16 @@
 package import ClusterTypes
 
-/// What a ring node has sent, received and gone through since it started or since the figures were reset.
+/// The Totem counters of one node since it started or since they were last reset.
 ///
-/// - Source: `totemsrp_stats_t` of corosync, which shows them as `stats.srp.…`.
+/// - Source: Corosync's `totemsrp_stats_t`, which it exposes as `stats.srp.…`.
 package struct RingStatistics: Sendable, Equatable {
-    /// Packets of one kind.
+    /// The counters for one packet type.
     package struct Packets: Sendable, Equatable {
         package var sent: UInt64 = 0
         package var received: UInt64 = 0
     }
 
-    /// By the raw value of the kind.
+    /// Indexed by the raw value of `PacketKind`.
     private var packets = Array(repeating: Packets(), count: 6)
 
     package var tokens: Packets { self[.token] }
@@ -22,35 +22,35 @@ package struct RingStatistics: Sendable, Equatable {
 
     private subscript(kind: PacketKind) -> Packets { packets[Int(kind.rawValue)] }
 
-    /// Messages that were sent again because somebody missed them; they count as sent as well.
+    /// The number of retransmitted messages. They also count as sent.
     package var repeatedMessages: UInt64 = 0
     package var rejectedPackets: UInt64 = 0
 
     package var gatherings: UInt64 = 0
     package var commits: UInt64 = 0
     package var recoveries: UInt64 = 0
-    /// How often a ring was installed.
+    /// The number of rings installed.
     package var installations: UInt64 = 0
     package var tokensLostInOperation: UInt64 = 0
     package var tokensLostInCommit: UInt64 = 0
     package var tokensLostInRecovery: UInt64 = 0
     package var consensusTimeouts: UInt64 = 0
-    /// Gatherings since the last installed ring.
+    /// The number of times that the gather phase was entered since the last ring was installed.
     package var continuousGatherings: UInt32 = 0
 
     /// `nil` before the first token.
     package var lastTokenAt: Instant?
-    /// Between two tokens, on average over the last hundred or so.
+    /// The moving average of the time between tokens, over roughly the last 100 tokens.
     package var meanTokenInterval: Duration { .nanoseconds(meanNanoseconds) }
-    /// In whole numbers: durations are divided with 128 bits, which every token would pay for.
+    /// Stored as an integer, because dividing a Duration needs 128-bit arithmetic on every token.
     private var meanNanoseconds: Int64 = 0
     private var intervalCount: Int64 = 0
 
     package init() {}
 
-    /// Whether this node cannot agree with anybody for so long that something must keep its packets away.
+    /// Whether this node has failed to reach consensus so often that its packets are probably being blocked.
     ///
-    /// - Source: `MAX_NO_CONT_GATHER` of corosync, 3.
+    /// - Source: Corosync's `MAX_NO_CONT_GATHER`, which is 3.
     package var isCutOff: Bool { continuousGatherings > 3 }
 
     mutating func entered(_ state: RingProtocol.State) {
@@ -98,7 +98,7 @@ package struct RingStatistics: Sendable, Equatable {
         lastTokenAt = now
     }
 
-    /// Kinds of packets are few small numbers.
+    /// Returns the index of a packet's counters; `nil` if its type is unknown.
     private static func index(of packet: [UInt8]) -> Int? {
         guard packet.count > 3 else { return nil }
         return PacketKind(rawValue: packet[3]).map { Int($0.rawValue) }

@@ -1,28 +1,28 @@
-/// The timers of the ring protocol. Arming a timer that is armed replaces it.
+/// The timers of the ring protocol. Arming a timer again replaces its deadline.
 package enum RingTimer: UInt8, Sendable, CaseIterable {
-    /// The token did not come back in time.
+    /// The token did not return in time.
     case tokenLoss
-    /// The forwarded token showed no sign of having arrived.
+    /// There is no sign that the forwarded token has arrived.
     case tokenRetransmit
-    /// The held token must move on: its holder lets it go, and who gave it to the holder repeats it.
+    /// The hold time is over: the representative releases the token, or its predecessor resends it.
     case tokenHold
-    /// Send the join message again.
+    /// The join message must be repeated.
     case join
-    /// The nodes did not reach agreement in time.
+    /// The nodes did not reach consensus in time.
     case consensus
-    /// Look for other rings.
+    /// The ring must be announced, so that other rings can merge with it.
     case mergeDetect
-    /// Whoever is still silent while a ring is being formed is dead.
+    /// The members that are still silent during the gather phase are considered dead.
     case silence
-    /// The token is late enough to tell somebody.
+    /// The token is late enough to log a warning.
     case tokenWarning
 
-    /// Those that mean nothing while a ring is being looked for.
+    /// The timers that are cleared when the gather phase begins.
     static let needingRing: [RingTimer] = [
         .tokenLoss, .tokenRetransmit, .tokenHold, .mergeDetect, .tokenWarning,
     ]
 
-    /// Whether others count as lost when it fires, so that what they have sent must be read before.
+    /// Whether the timer declares other nodes failed, so that pending packets must be read before it is handled.
     var judgesOthers: Bool {
         switch self {
         case .tokenLoss, .consensus, .silence: true

@@ -1,44 +1,44 @@
 internal import ClusterTypes
 
-/// What a node remembers of the token between its visits.
+/// The token state that a node keeps between visits.
 struct TokenTracking: Sendable, Equatable {
-    /// The last visit that was taken; lower ones are repetitions.
+    /// The number of the last accepted visit. A token with this number or a lower one is a duplicate.
     var lastVisit = SequenceNumber(0)
     var lastSequence = SequenceNumber(0)
     var lastAllReceivedUpTo = SequenceNumber(0)
     var lastSeenAt = Instant.origin
-    /// The visit before the last one: every member has passed the token on since then.
+    /// The time of the visit before the last one. Every member has forwarded the token since then.
     var previouslySeenAt = Instant.origin
-    /// When it was passed on; `nil` while it is held.
+    /// When the token was forwarded; `nil` while it is held.
     var forwardedAt: Instant?
-    /// The quickest return of the token in this ring: no answer of a member takes longer on this network, but for delays.
+    /// The shortest token rotation in this ring. Unless it is delayed, a member's answer takes no longer than this.
     var shortestRotation: Duration?
-    /// When the token last came so late that it must have been lost on the way and repeated.
+    /// When the token was last so late that it must have been lost and retransmitted.
     var lateAt: Instant?
-    /// It may have been held when it was passed on.
+    /// Whether the token was expected to be held when it was last forwarded.
     var wasHeld = false
-    /// Visits without a new message.
+    /// The number of consecutive visits without a new message.
     var idleVisitCount = 0
-    /// Visits in which this node kept the ring from making progress.
+    /// The number of consecutive visits in which this node prevented the ring from making progress.
     var stuckVisitCount = 0
-    /// The representative keeps it, or this node believes that the representative does.
+    /// Whether the representative is holding the token, or is assumed to be.
     var isHeld = false
-    /// The token as it was passed on, or the commit token, to be sent again if it seems lost.
+    /// The token or commit token as it was forwarded, kept for retransmission.
     var forwarded: [UInt8] = []
     var forwardedTo = NodeID(0)
+    /// The number of messages that this node has sent in all rings. Each message carries it.
+    var sentCount: UInt32 = 0
 
-    /// The token came back.
+    /// Updates the shortest rotation time when the token returns.
     mutating func measureRotation(until now: Instant) {
         guard let start = forwardedAt else { return }
         shortestRotation = min(shortestRotation ?? now - start, now - start)
         forwardedAt = nil
     }
 
-    /// A new ring begins: visits start after `first`.
+    /// Resets the state for a new ring whose first token has the visit number `first`.
     mutating func restart(before first: SequenceNumber, now: Instant) {
-        let (packet, target, lateAt) = (forwarded, forwardedTo, lateAt)
-        self = TokenTracking()
-        (forwarded, forwardedTo, self.lateAt) = (packet, target, lateAt)
+        self = TokenTracking(lateAt: lateAt, forwarded: forwarded, forwardedTo: forwardedTo, sentCount: sentCount)
         lastVisit = first.previous
         lastSequence = first
         lastAllReceivedUpTo = first

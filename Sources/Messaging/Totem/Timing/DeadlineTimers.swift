@@ -1,9 +1,9 @@
 internal import ClusterTypes
 
-/// Turns deadlines that move with every token into few requests to the driver.
+/// Maps deadlines that move with every token onto a small number of timer effects.
 ///
-/// A deadline that moves later does not touch the armed timer: when that fires early, it is armed for the rest. So a rotating
-/// token costs no timer traffic at all, and cancelling costs nothing either.
+/// Postponing a deadline does not change the armed timer. When the timer fires early, it is armed again for the
+/// remaining time. As a result, neither a rotating token nor clearing a deadline produces a timer effect.
 struct DeadlineTimers: Sendable, Equatable {
     private var deadlines: [Instant?]
     private var armed: [Instant?]
@@ -26,7 +26,8 @@ struct DeadlineTimers: Sendable, Equatable {
 
     mutating func clear(_ timer: RingTimer) { deadlines[Int(timer.rawValue)] = nil }
 
-    /// How late it is, when the deadline has really passed; it is cleared then.
+    /// Handles a fired timer. If its deadline has passed, clears it and returns how late it is; otherwise returns
+    /// `nil`.
     mutating func expire(_ timer: RingTimer, now: Instant, into effects: inout [RingProtocol.Effect]) -> Duration? {
         let index = Int(timer.rawValue)
         armed[index] = nil
@@ -39,7 +40,7 @@ struct DeadlineTimers: Sendable, Equatable {
         return now - deadline
     }
 
-    /// Clears all and tells the driver.
+    /// Clears all deadlines and cancels the armed timers.
     mutating func cancelAll(into effects: inout [RingProtocol.Effect]) {
         for timer in RingTimer.allCases {
             if armed[Int(timer.rawValue)] != nil { effects.append(.cancel(timer)) }

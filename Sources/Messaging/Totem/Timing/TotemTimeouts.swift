@@ -1,39 +1,41 @@
 internal import ClusterTypes
 
-/// The effective intervals of the ring protocol; every node of a ring should use the same.
+/// The effective timeouts of the ring protocol. All nodes of a ring should use the same values.
 ///
-/// - Source: corosync.conf(5), section totem. Derived values as Corosync 3 computes them.
+/// - Source: corosync.conf(5), totem section. Derived values are calculated as in Corosync 3.
 package struct TotemTimeouts: Sendable, Equatable {
-    /// How long a node waits for the token before it declares it lost. Default 1 s; Corosync's default is 3 s.
-    /// Lower finds failures sooner and is less patient with a node that is slow to be scheduled.
+    /// How long a node waits for the token before declaring it lost. The default is 1 s; Corosync's is 3 s. A lower
+    /// value detects failures sooner, but tolerates less scheduling delay.
     package var token: Duration
-    /// How long after forwarding the token a node sends it again, unless it saw a sign that it arrived.
+    /// How long a node waits for a sign that a forwarded token has arrived before retransmitting it.
     package var tokenRetransmit: Duration
-    /// How long the representative may keep the token when nobody has anything to send: `hold`. It keeps it no longer than
-    /// ``idleHold``.
+    /// How long the representative may hold the token while the ring is idle (`hold`). ``idleHold`` caps this value.
     package var tokenHold: Duration
-    /// How late the token may be before that is reported; `nil` for never. `token_warning`, default 75 % of the token timeout.
+    /// How late the token may be before a warning is logged; `nil` disables the warning. `token_warning`, default 75%
+    /// of the token timeout.
     package var tokenWarning: Duration?
-    /// How long an operational ring waits for the token when that is shorter than `token`: `heartbeat_failures_allowed`
-    /// retransmissions and `max_network_delay`. Default: none.
+    /// A shorter token timeout for an operational ring, derived from `heartbeat_failures_allowed` and
+    /// `max_network_delay`. Disabled by default.
     package var heartbeat: Duration?
-    /// Upper bound of the delay before a join message when a ring has to be formed. `send_join`, default 0.
+    /// The maximum delay before a join message is sent. `send_join`, default 0.
     package var sendJoin: Duration = .zero
     /// Interval between join messages while gathering. Default 50 ms.
     package var join: Duration
-    /// How long gathering waits for a node it heard of before it calls the node failed. Default 1.2 × token.
+    /// How long to wait for a known node to agree before marking it as failed. Default 1.2 × token.
     package var consensus: Duration
-    /// Interval between the messages by which an idle ring looks for others. Default 200 ms.
+    /// The interval between merge detection messages. Default 200 ms.
     package var merge: Duration
-    /// Interval between checks whether a network interface is back. Default 1 s. Kept for the configuration map: kronosnet reports links.
+    /// The interval between checks whether a network interface is back up. Default 1 s. It is only reported in the
+    /// configuration map, because Kronosnet monitors the links.
     package var downcheck: Duration
 
-    /// How long the representative of an idle ring keeps the token. A pause of a node begins so long after its last sign of life in
-    /// the worst case, so this is added to the token timeout of an idle ring, and must stay below what a detection may cost beyond it.
+    /// How long the representative of an idle ring holds the token. A node can stall up to this long after its last
+    /// packet, so the time is added to the token timeout of an idle ring. It must therefore stay below the acceptable
+    /// extra delay in failure detection.
     package var idleHold: Duration { min(tokenHold, Self.longestIdleHold) }
     private static let longestIdleHold: Duration = .milliseconds(60)
 
-    /// After this the token of an operational ring counts as lost.
+    /// The time after which the token of an operational ring is considered lost.
     var operationalTokenLoss: Duration { min(token, heartbeat ?? token) }
 
     package init(
@@ -50,10 +52,11 @@ package struct TotemTimeouts: Sendable, Equatable {
         self.downcheck = downcheck
     }
 
-    /// The effective intervals for what a configuration says; `nil` means "not configured".
+    /// Returns the effective timeouts for a configuration. A `nil` argument means that the option is not set.
     ///
-    /// - Parameter token: the effective token timeout, with `token_coefficient` already added for larger clusters; at least 1 ms.
-    /// - Parameter retransmitsBeforeLoss: `token_retransmits_before_loss_const`, 1 or more; default 4.
+    /// - Parameter token: The effective token timeout, including `token_coefficient` for larger clusters; at least 1
+    ///   ms.
+    /// - Parameter retransmitsBeforeLoss: `token_retransmits_before_loss_const`; at least 1, default 4.
     package static func derived(
         token: Duration = .milliseconds(1000), retransmitsBeforeLoss: Int = 4, tokenRetransmit: Duration? = nil,
         tokenHold: Duration? = nil, join: Duration? = nil, consensus: Duration? = nil, merge: Duration? = nil,

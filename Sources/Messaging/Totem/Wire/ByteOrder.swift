@@ -1,7 +1,7 @@
-/// The byte order of a packet. Corosync sends in the order of the sending machine; the receiver tells it by the magic number.
+/// The byte order of a packet. Corosync sends in host byte order, and the receiver detects it from the magic number.
 package enum ByteOrder: Sendable, Equatable {
     case little, big
 
-    /// The order that Lockstep sends in, whatever the machine.
+    /// The byte order that Lockstep sends in on all architectures.
     static let ours = ByteOrder.little
 }

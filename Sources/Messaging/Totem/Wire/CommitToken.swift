@@ -1,15 +1,16 @@
 internal import ClusterTypes
 
-/// Goes round the nodes of a new ring twice: first every node writes what it has of its old ring, then all read it.
+/// The token that circulates twice around a new ring. In the first rotation, each member writes its old-ring state; in
+/// the second, each reads the state of all members.
 ///
-/// - Source: Amir et al. 1995, section 5; `struct memb_commit_token` of Corosync 3.
+/// - Source: Amir et al. 1995, section 5; `struct memb_commit_token` in Corosync 3.
 struct CommitToken: Sendable, Equatable {
-    /// What a member brings from its old ring.
+    /// A member's state in its old ring.
     struct Entry: Sendable, Equatable {
         var oldRing = RingID(representative: NodeID(0), sequence: 0)
         var allReceivedUpTo = SequenceNumber(0)
         var highestDelivered = SequenceNumber(0)
-        /// The member has every message that anybody is known to have.
+        /// Whether the member has every message that any member of its old ring is known to have.
         var hasReceivedAll = false
     }
 
@@ -19,11 +20,11 @@ struct CommitToken: Sendable, Equatable {
     var node: NodeID
     var visit: UInt32
     var ring: RingID
-    /// How many members have written their entry.
+    /// The number of members that have written their entry.
     var writtenCount: Int
-    /// In ascending order, without repetition, 1 to 384; the first is the representative.
+    /// Between 1 and 384 distinct nodes in ascending order. The first is the representative.
     var members: [NodeID]
-    /// One a member.
+    /// One entry for each member.
     var entries: [Entry]
 
     init(ring: RingID, members: [NodeID]) {

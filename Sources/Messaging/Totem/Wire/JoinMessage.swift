@@ -1,9 +1,10 @@
 internal import ClusterTypes
 
-/// What a gathering node believes: who takes part, and who of them has failed. Its special form says that the sender leaves.
+/// The message in which a gathering node lists the nodes that it knows and those that it considers failed. A variant
+/// announces that the sender is leaving.
 ///
-/// - Source: Amir et al. 1995, section 5; `struct memb_join` of Corosync 3. A leave message has node 0 in its header, and
-///   its sender in the failed list but not in the first.
+/// - Source: Amir et al. 1995, section 5; `struct memb_join` in Corosync 3. A leave message has node ID 0 in its
+///   header, and lists its sender in `failed` but not in `processors`.
 struct JoinMessage: Sendable, Equatable {
     static let fixedSize = PacketHeader.size + 20
 
@@ -11,7 +12,7 @@ struct JoinMessage: Sendable, Equatable {
     var sender: NodeID
     var processors: NodeSet
     var failed: NodeSet
-    /// The highest ring sequence that the sender took part in.
+    /// The sequence number of the latest ring that the sender took part in.
     var ringSequence: UInt64
 
     init(isLeave: Bool = false, sender: NodeID, processors: NodeSet, failed: NodeSet, ringSequence: UInt64) {

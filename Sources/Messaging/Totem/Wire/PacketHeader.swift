@@ -1,6 +1,6 @@
 package import ClusterTypes
 
-/// The kind of a packet, with its number on the wire.
+/// The type of a packet. The raw value is its number on the wire.
 package enum PacketKind: UInt8, Sendable, CaseIterable {
     case token = 0
     case message = 1
@@ -19,7 +19,7 @@ package struct PacketHeader: Sendable, Equatable {
     static let version: UInt8 = 3
     static let targetOffset = 9
 
-    /// How the messages of an old ring are told from those of the new one during recovery.
+    /// Distinguishes the messages of an old ring from those of the new ring during recovery.
     package enum Encapsulation: UInt8, Sendable {
         case none = 0
         case encapsulated = 1
@@ -27,11 +27,11 @@ package struct PacketHeader: Sendable, Equatable {
     }
 
     package var kind: PacketKind
-    /// A number that is not known reads as `none`: only `encapsulated` has a meaning.
+    /// An unknown value is read as `none`. Only `encapsulated` affects processing.
     package var encapsulation: Encapsulation
-    /// The node that made the packet; 0 in a leave message.
+    /// The node that created the packet; 0 in a leave message.
     package var node: NodeID
-    /// The only receiver; 0 means all nodes. The transport reads it.
+    /// The destination node, which the transport reads; 0 means all nodes.
     package var target: NodeID
 
     package init(kind: PacketKind, encapsulation: Encapsulation = .none, node: NodeID, target: NodeID = NodeID(0)) {
@@ -41,7 +41,7 @@ package struct PacketHeader: Sendable, Equatable {
         self.target = target
     }
 
-    /// Reads a header and leaves `reader` behind it, in the byte order of the packet.
+    /// Parses a header. Afterwards, `reader` is positioned after the header and uses the packet's byte order.
     init(from reader: inout PacketReader) throws(WireFailure) {
         let start = reader.offset
         reader.order = .little
@@ -72,14 +72,15 @@ package struct PacketHeader: Sendable, Equatable {
     }
 }
 
-/// The limits that every reader enforces.
+/// The limits that are enforced when a packet is parsed.
 ///
-/// - Source: `PROCESSOR_COUNT_MAX`, `RETRANSMIT_ENTRIES_MAX`, `QUEUE_RTR_ITEMS_SIZE_MAX` and `FRAME_SIZE_MAX` of Corosync 3.
+/// - Source: `PROCESSOR_COUNT_MAX`, `RETRANSMIT_ENTRIES_MAX`, `QUEUE_RTR_ITEMS_SIZE_MAX` and `FRAME_SIZE_MAX` in
+///   Corosync 3.
 enum WireLimits {
     static let nodes = 384
     static let retransmitRequests = 30
     static let windowSize = 16384
     static let packetSize = 65536
-    /// Another node's rings may be ahead by a block: a ring every second for eight thousand years.
+    /// How far another node's ring sequence number may be ahead: enough for one ring per second for 8,000 years.
     static let ringSequenceBlock: UInt64 = 1 << 40
 }

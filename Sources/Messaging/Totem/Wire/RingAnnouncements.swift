@@ -1,8 +1,8 @@
 internal import ClusterTypes
 
-/// Says to everybody in reach that a ring exists, so that separated rings find each other.
+/// Announces a ring to all reachable nodes, so that partitions find each other and merge.
 ///
-/// - Source: `struct memb_merge_detect` of Corosync 3.
+/// - Source: `struct memb_merge_detect` in Corosync 3.
 struct MergeDetect: Sendable, Equatable {
     var sender: NodeID
     var ring: RingID
@@ -26,9 +26,9 @@ struct MergeDetect: Sendable, Equatable {
     }
 }
 
-/// Asks the representative to let go of the token that it holds while the ring is idle.
+/// Asks the representative to release the token that it holds while the ring is idle.
 ///
-/// - Source: `struct token_hold_cancel` of Corosync 3.
+/// - Source: `struct token_hold_cancel` in Corosync 3.
 struct TokenHoldCancel: Sendable, Equatable {
     var sender: NodeID
     var ring: RingID

@@ -1,18 +1,18 @@
 internal import ClusterTypes
 
-/// The header of a multicast message, in front of its payload.
+/// The header that precedes the payload of a multicast message.
 ///
-/// - Source: `struct mcast` of Corosync 3, 45 bytes.
+/// - Source: `struct mcast` in Corosync 3, 45 bytes.
 struct RingMessage: Sendable, Equatable {
     static let headerSize = 45
 
     var encapsulation: PacketHeader.Encapsulation
-    /// The node that sent it first.
+    /// The original sender, even in a retransmission.
     var sender: NodeID
     var sequence: SequenceNumber
     var ring: RingID
     var guarantee: Guarantee
-    /// The order in which the layers above wrote their fields.
+    /// The byte order of the payload.
     var order: ByteOrder
 
     init(header: PacketHeader, from reader: inout PacketReader) throws(WireFailure) {
@@ -26,7 +26,7 @@ struct RingMessage: Sendable, Equatable {
         order = reader.order
     }
 
-    /// Reads the header of a message that begins at `offset` of `packet`; the payload follows at `offset + headerSize`.
+    /// Parses the header of a message that begins at `offset` in `packet`. The payload begins at `offset + headerSize`.
     init(packet: [UInt8], at offset: Int = 0) throws(WireFailure) {
         var reader = PacketReader(packet, from: offset)
         let header = try PacketHeader(from: &reader)
@@ -36,7 +36,7 @@ struct RingMessage: Sendable, Equatable {
         try self.init(header: header, from: &reader)
     }
 
-    /// A packet with an empty payload; sequence, count and ring are filled in when the token permits to send it.
+    /// Returns a packet without a payload. Its sequence number, count and ring ID are filled in when it is sent.
     static func packet(
         from node: NodeID, encapsulation: PacketHeader.Encapsulation, guarantee: Guarantee, payloadCapacity: Int
     ) -> [UInt8] {
@@ -51,15 +51,11 @@ struct RingMessage: Sendable, Equatable {
         return writer.bytes
     }
 
-    /// Fills in what is known only when the message is sent.
+    /// Fills in the header fields that are not known until the message is sent.
     static func number(_ packet: inout [UInt8], sequence: SequenceNumber, count: UInt32, ring: RingID) {
         packet.overwrite(sequence.rawValue, at: 17)
         packet.overwrite(count, at: 21)
         packet.overwrite(ring.representative.rawValue, at: 25)
         packet.overwrite(ring.sequence, at: 29)
-    }
-
-    static func setGuarantee(_ packet: inout [UInt8], _ guarantee: Guarantee) {
-        packet.overwrite(UInt32(guarantee == .safe ? 1 : 0), at: 41)
     }
 }

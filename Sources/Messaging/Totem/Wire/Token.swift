@@ -1,10 +1,10 @@
 internal import ClusterTypes
 
-/// The token of a ring: who holds it may send. It carries ordering, reliability and flow control.
+/// The token of a ring. Only its holder may send. It carries the state for ordering, retransmission and flow control.
 ///
-/// - Source: Amir et al. 1995, section 4; `struct orf_token` of Corosync 3 (65 bytes and 16 for each request).
+/// - Source: Amir et al. 1995, section 4; `struct orf_token` in Corosync 3 (65 bytes, plus 16 for each request).
 struct Token: Sendable, Equatable {
-    /// A message that somebody misses.
+    /// A request to retransmit a message.
     struct Request: Sendable, Equatable {
         var ring: RingID
         var sequence: SequenceNumber
@@ -13,19 +13,19 @@ struct Token: Sendable, Equatable {
     static let fixedSize = PacketHeader.size + 52
 
     var node: NodeID
-    /// The highest message number given out.
+    /// The highest sequence number assigned to a message.
     var sequence: SequenceNumber
-    /// Grows with every visit, so that a token sent twice is recognised.
+    /// Increases with every visit, so that duplicate tokens can be detected.
     var visit: SequenceNumber
     var allReceivedUpTo: SequenceNumber
     /// The node that lowered `allReceivedUpTo`; 0 for none.
     var allReceivedNode: NodeID
     var ring: RingID
-    /// Messages waiting on all nodes.
+    /// The number of messages queued on all nodes.
     var backlog: UInt32
-    /// Messages sent in the last rotation.
+    /// The number of messages sent in the last rotation.
     var flowControlCount: UInt32
-    /// Somebody still has messages of an old ring to send.
+    /// Whether a member still has messages of an old ring to send.
     var isRetransmitting: Bool
     var requests: [Request]
 

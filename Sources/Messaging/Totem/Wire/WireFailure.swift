@@ -1,13 +1,13 @@
-/// Why a packet cannot be understood.
+/// The reason why a packet cannot be parsed.
 package struct WireFailure: Error, Sendable, Equatable, CustomStringConvertible {
     package enum Code: Sendable, Equatable {
         case truncated, wrongMagic, unsupportedVersion, unknownType, limitExceeded, inconsistent
     }
 
     package let code: Code
-    /// The part of the packet that is wrong.
+    /// The name of the invalid field.
     package let field: StaticString
-    /// Bytes from the start of the packet.
+    /// The field's offset from the start of the packet, in bytes.
     package let offset: Int
 
     package init(_ code: Code, field: StaticString, offset: Int) {
@@ -23,9 +23,9 @@ package struct WireFailure: Error, Sendable, Equatable, CustomStringConvertible 
     package var description: String {
         switch code {
         case .truncated: "the packet ends before \(field) (offset \(offset))"
-        case .wrongMagic: "\(field) at offset \(offset) is not Totem's"
-        case .unsupportedVersion: "\(field) at offset \(offset) is not 3"
-        case .unknownType: "\(field) at offset \(offset) is not known"
+        case .wrongMagic: "\(field) at offset \(offset) does not identify a Totem packet"
+        case .unsupportedVersion: "\(field) at offset \(offset) is not supported (expected 3)"
+        case .unknownType: "\(field) at offset \(offset) is unknown"
         case .limitExceeded: "\(field) at offset \(offset) exceeds its limit"
         case .inconsistent: "\(field) at offset \(offset) contradicts the rest of the packet"
         }

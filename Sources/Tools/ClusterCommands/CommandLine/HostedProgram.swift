@@ -53,6 +53,7 @@ extension HostedProgram {
             throw ProgramEnd(status: run(words))
         }
         words.removeAll { $0 == "-L" || $0 == "--live-check" }
+        if tool == .crmSimulate { words.append("--lockstep-plan") }
         let document = try session.currentDraft().edited
         let path = (session.environment["TMPDIR"] ?? "/tmp") + "/lockstep-cib.\(getpid()).xml"
         try writeFile(path, Array(document.formatted().utf8), mode: 0o600)

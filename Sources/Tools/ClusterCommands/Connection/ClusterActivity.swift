@@ -1,4 +1,5 @@
 package import ClusterClient
+package import ClusterTypes
 
 /// What a cluster does right now, as `GET /v1/status` tells it.
 package struct ClusterActivity: Sendable, Equatable {
@@ -7,10 +8,7 @@ package struct ClusterActivity: Sendable, Equatable {
         case joining
         /// The node that answered moves its services away, or has done so.
         case leaving
-        /// Nothing to do, and the last schedule is for the present document.
-        case idle
-        case computing
-        case transition(id: Int, completed: Int, actions: Int)
+        case member(ControllerActivity)
     }
 
     /// The name of the node that answered.
@@ -42,7 +40,7 @@ package struct ClusterActivity: Sendable, Equatable {
 
     package init(
         node: String, members: [String] = [], isQuorate: Bool = true, isWaitingForAll: Bool = false,
-        unreadableNodes: [String] = [], controller: String? = nil, work: Work = .idle,
+        unreadableNodes: [String] = [], controller: String? = nil, work: Work = .member(.idle),
         pendingActions: [StatusReport.PendingAction] = [], fencing: [String] = [], version: String = ""
     ) {
         self.node = node

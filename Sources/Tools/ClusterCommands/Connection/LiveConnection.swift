@@ -64,13 +64,11 @@ package final class LiveConnection: ClusterConnection {
     package func activity() throws(CommandFailure) -> ClusterActivity? {
         let report = try asking { () throws(RequestFailure) in try client.status() }
         let work: ClusterActivity.Work =
-            switch report.activity {
-            case _ where report.phase == "joining": .joining
-            case _ where report.phase == "leaving": .leaving
-            case .idle: report.phase == "member" ? .idle : .computing
-            case .computing: .computing
-            case .transition(let id, let completed, let actions):
-                .transition(id: id, completed: completed, actions: actions)
+            switch report.phase {
+            case "joining": .joining
+            case "leaving": .leaving
+            case "member": .member(report.activity)
+            default: .member(report.activity == .idle ? .computing : report.activity)
             }
         var activity = ClusterActivity(
             node: report.node.name, members: report.members.map(\.name), isQuorate: report.isQuorate,

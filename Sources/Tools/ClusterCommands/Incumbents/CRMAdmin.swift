@@ -66,9 +66,9 @@ private func controllerState(of node: String, _ session: Session) throws(Command
     return switch activity.work {
     case .joining: "S_PENDING"
     case .leaving: "S_STOPPING"
-    case .idle: "S_IDLE"
-    case .computing: "S_POLICY_ENGINE"
-    case .transition: "S_TRANSITION_ENGINE"
+    case .member(.idle): "S_IDLE"
+    case .member(.computing): "S_POLICY_ENGINE"
+    case .member(.transition): "S_TRANSITION_ENGINE"
     }
 }
 

@@ -1,8 +1,9 @@
 internal import Agents
 internal import ClusterClient
+internal import ClusterTypes
 
 extension ClusterActivity {
-    package var isSettled: Bool { work == .idle && pendingActions.isEmpty && fencing.isEmpty }
+    package var isSettled: Bool { work == .member(.idle) && pendingActions.isEmpty && fencing.isEmpty }
 
     /// One line for people: what everything else waits for, if there is something.
     package var progressText: String {
@@ -14,9 +15,9 @@ extension ClusterActivity {
         switch work {
         case .joining: return "\(node) is joining the cluster"
         case .leaving: return "\(node) is leaving the cluster" + (doing.isEmpty ? "" : ", " + doing)
-        case .idle: return pendingActions.isEmpty ? "settled" : doing
-        case .computing: return "deciding what to do" + (doing.isEmpty ? "" : ", " + doing)
-        case .transition(_, let completed, let actions):
+        case .member(.idle): return pendingActions.isEmpty ? "settled" : doing
+        case .member(.computing): return "deciding what to do" + (doing.isEmpty ? "" : ", " + doing)
+        case .member(.transition(_, let completed, let actions)):
             return "\(completed) of \(actions) actions done" + (doing.isEmpty ? "" : ", " + doing)
         }
     }

@@ -100,6 +100,10 @@ extension SimulateOption {
         SimulateOption(
             .operations, "N", "repeat", "With --profile, repeat each test N times and print timings",
             effect: .number("N") { $0.repetitions = $1 }),
+        SimulateOption(
+            .operations, nil, "lockstep-plan",
+            "Show the transition that Lockstep runs, even where Pacemaker's differs (default with --live-check)",
+            effect: .flag { $0.showsLockstepPlan = true }),
         // Operations in flight are always shown; scripts still ask for it.
         SimulateOption(.operations, "j", "pending", effect: .flag { _ in }),
     ]

@@ -18,6 +18,8 @@ package struct SimulateOptions: Sendable, Equatable {
     package var storesInPlace = false
     package var isQuiet = false
     package var verbosity = 0
+    /// Whether a CIB file is scheduled as the daemon schedules it, rather than exactly as Pacemaker does.
+    package var showsLockstepPlan = false
     package var showsScores = false
     package var showsUtilization = false
     package var showsAttributes = false

@@ -1,0 +1,195 @@
+import Agents
+import ClusterTypes
+import Executor
+import Fencing
+import TransitionGraph
+import XMLTree
+
+/// Turns the actions of a transition graph into requests to executors, the fencer and the CIB.
+struct ActionDispatcher: Sendable {
+    typealias Effect = Controller.Effect
+    typealias Surroundings = Controller.Surroundings
+
+    /// The last field of every transition key. It distinguishes this controller's actions from those of other DCs.
+    var transitionUUID = ""
+    /// The actions of the latest transition that an earlier transition has already started.
+    var takenOver = TakenOverActions()
+    /// Whether an action was withheld because its node is being fenced.
+    private(set) var awaitsEndOfFencing = false
+    /// The pending fencing actions of the latest transition.
+    private var fencings: [(request: FencingRequest.ID, action: TransitionGraph.ActionID)] = []
+
+    /// Prepares for a new transition.
+    mutating func reset(takingOver takenOver: TakenOverActions) {
+        self.takenOver = takenOver
+        fencings = []
+        awaitsEndOfFencing = false
+    }
+
+    /// Removes and returns the fencing action that an outcome belongs to, if the latest transition requested it.
+    mutating func takeAction(for outcome: FencingOutcome) -> TransitionGraph.ActionID? {
+        fencings.firstIndex { outcome.requests.contains($0.request) }.map { fencings.remove(at: $0).action }
+    }
+
+    /// Starts the post-notifications that are due, and returns whether there were any. The other instances of a clone
+    /// must learn that an operation has completed or failed, even if its transition was aborted.
+    mutating func startNotifications(
+        of run: inout TransitionRun, in surroundings: Surroundings, into effects: inout [Effect]
+    ) -> Bool {
+        var hasStarted = false
+        while case let actions = run.takeOwed(), !actions.isEmpty {
+            for action in actions { start(action, of: &run, in: surroundings, into: &effects) }
+            hasStarted = true
+        }
+        return hasStarted
+    }
+
+    mutating func start(
+        _ action: TransitionGraph.Action, of run: inout TransitionRun, in surroundings: Surroundings,
+        into effects: inout [Effect]
+    ) {
+        if withholds(action, in: surroundings, into: &effects) { return run.fail(action.id) }
+        switch action.kind {
+        case .pseudo:
+            if action.operation == "stonith" { effects.append(.guestsEnded(action.downedNodes)) }
+            run.confirm(action.id)
+        // Deleting a resource's history changes only the CIB; no agent is involved.
+        case .resource where action.operation == "delete", .cluster:
+            startClusterAction(action, of: &run, in: surroundings, into: &effects)
+        case .resource:
+            switch takenOver.standing(of: action.id) {
+            case nil: execute(action, of: &run, in: surroundings, into: &effects)
+            case .isDone: run.confirm(action.id)
+            case .isUnderWay: break  // The result of the running operation will complete this action.
+            }
+        }
+    }
+
+    /// Returns whether an action must not run now. A new transition follows when the reason is gone.
+    private mutating func withholds(
+        _ action: TransitionGraph.Action, in surroundings: Surroundings, into effects: inout [Effect]
+    ) -> Bool {
+        if action.kind == .pseudo { return false }
+        if surroundings.isBesidePacemaker, ["start", "promote", "migrate_to", "stonith"].contains(action.operation) {
+            effects.append(.report(.warning, "not running \(action.operationKey) while a node is running Pacemaker"))
+            return true
+        }
+        // A node can rejoin while its fence agent is still running, and would lose power in the middle of the action.
+        guard action.kind == .resource, takenOver.standing(of: action.id) == nil,
+            let target = surroundings.fencingTargets.first(where: { $0 == action.node || $0 == action.routerNode })
+        else { return false }
+        if !awaitsEndOfFencing {
+            effects.append(.report(.info, "delaying actions on \(target) until its fencing has completed"))
+        }
+        awaitsEndOfFencing = true
+        return true
+    }
+
+    private func execute(
+        _ action: TransitionGraph.Action, of run: inout TransitionRun, in surroundings: Surroundings,
+        into effects: inout [Effect]
+    ) {
+        guard let order = order(for: action, of: run, in: surroundings) else {
+            return reject(action, of: &run, because: "its node or agent class is unknown", into: &effects)
+        }
+        effects.append(.execute(order))
+        let deadline = order.request.timeout + order.request.startDelay + surroundings.options.clusterDelay
+        effects.append(.arm(.action(key: order.request.transitionKey), after: deadline))
+    }
+
+    private func reject(
+        _ action: TransitionGraph.Action, of run: inout TransitionRun, because reason: String,
+        into effects: inout [Effect]
+    ) {
+        effects.append(.report(.error, "cannot run \(action.operationKey) of transition \(run.id): \(reason)"))
+        run.fail(action.id)
+    }
+
+    private func order(
+        for action: TransitionGraph.Action, of run: TransitionRun, in surroundings: Surroundings
+    ) -> ExecutionOrder? {
+        guard let resource = action.resource, let standard = AgentStandard(rawValue: resource.standard),
+            // An action for a remote node goes to the cluster node that hosts the connection.
+            let node = (action.routerNode ?? action.node).flatMap({ surroundings.settings.node(named: $0) })
+        else { return nil }
+        let remote = action.routerNode == nil ? nil : action.node
+        let expected = action["CRM_meta_op_target_rc"].flatMap { Int32($0) } ?? 0
+        let place = OperationPlace(member: node, remote: remote)
+        let name = resource.recordedName { surroundings.document.history(of: $0, on: place) != nil }
+        var agent = AgentReference(standard, provider: resource.provider, resource.type)
+        if ["demote", "stop"].contains(action.operation),
+            let entry = surroundings.document.history(of: name, on: place)
+        {
+            // The configured agent may have changed. The agent that started the resource must also stop it.
+            agent = AgentReference(recordedIn: entry) ?? agent
+        }
+        var request = OperationRequest(
+            resource: name, agent: agent,
+            operation: action.operation, attributes: action.parameters,
+            transitionKey: "\(action.id):\(run.id):\(expected):\(transitionUUID)")
+        request.shutdownLock = action.shutdownLock
+        var cancelled: OperationKey?
+        if action.operation == "cancel" {
+            cancelled = OperationKey(
+                resource: name, operation: action["CRM_meta_operation"] ?? "monitor",
+                interval: request.interval)
+        }
+        return ExecutionOrder(
+            node: node, remote: remote, transition: Int64(run.id), action: Int64(action.id.rawValue), request: request,
+            cancels: cancelled)
+    }
+
+    /// Starts an action that the DC performs itself, without a resource agent.
+    private mutating func startClusterAction(
+        _ action: TransitionGraph.Action, of run: inout TransitionRun, in surroundings: Surroundings,
+        into effects: inout [Effect]
+    ) {
+        let node = action.node ?? ""
+        let owner = surroundings.settings.node(named: node).map { NodeStateID($0) } ?? NodeStateID(node)
+        let name = action.resource?.recordedName { surroundings.document.history(of: $0, on: owner) != nil }
+        switch (action.operation, name) {
+        case ("stonith", _): return startFencing(action, of: &run, in: surroundings, into: &effects)
+        case ("do_shutdown", _): effects.append(.letGo(node: node))
+        case ("clear_failcount", _?):
+            if let resource = action.resource { effects.append(.clearFailCount(resource: resource, node: node)) }
+        case ("delete", let resource?), ("lrm_delete", let resource?):
+            effects.append(.deleteHistory(resource: resource, node: node))
+        default: return reject(action, of: &run, because: "unknown cluster action \(action.operation)", into: &effects)
+        }
+        run.confirm(action.id)
+    }
+
+    private mutating func startFencing(
+        _ action: TransitionGraph.Action, of run: inout TransitionRun, in surroundings: Surroundings,
+        into effects: inout [Effect]
+    ) {
+        let target = action.node ?? ""
+        guard let kind = FencingAction(rawValue: action["CRM_meta_stonith_action"] ?? "reboot") else {
+            return reject(action, of: &run, because: "stonith-action has an unknown value", into: &effects)
+        }
+        guard surroundings.mayFenceNow(target, kind) else {
+            run.fail(action.id)
+            return surroundings.armFencingRetry(into: &effects)
+        }
+        let delay = action["CRM_meta_priority_fencing_delay"].flatMap { Duration(timeText: $0) }
+        let request = FencingRequest(
+            id: FencingRequest.ID("\(action.id):\(run.id):\(transitionUUID)"), target: target, action: kind,
+            timeout: surroundings.options.fencingTimeout, delay: delay ?? .zero,
+            origin: surroundings.settings.nodeName, client: FencingRequest.controller)
+        fencings.append((request.id, action.id))
+        effects.append(.fence(request))
+    }
+}
+
+extension Controller.Surroundings {
+    /// Returns whether the backoff after the last failed attempt is over. New transitions do not shorten it.
+    fileprivate func mayFenceNow(_ target: String, _ action: FencingAction) -> Bool {
+        pace.wait(for: target, action, limit: options.fencingMaxAttempts, at: now) == .zero
+    }
+
+    /// Arms a timer that runs the scheduler as soon as a failed fencing action may be retried.
+    func armFencingRetry(into effects: inout [Controller.Effect]) {
+        guard let wait = pace.shortestWait(limit: options.fencingMaxAttempts, at: now) else { return }
+        effects.append(.arm(.retry, after: wait))
+    }
+}

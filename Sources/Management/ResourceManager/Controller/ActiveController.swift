@@ -1,0 +1,255 @@
+import Agents
+import CIB
+import ClusterTypes
+import Executor
+import Fencing
+import TransitionGraph
+
+/// The controller during one term of this node as DC. It connects scheduler runs, transitions and their results.
+struct ActiveController: Sendable {
+    typealias Effect = Controller.Effect
+    typealias Surroundings = Controller.Surroundings
+
+    private(set) var scheduler: SchedulerTrigger
+    private(set) var announced: ControllerActivity?
+    /// `nil` while the cluster is idle.
+    private var transition: ActiveTransition?
+    /// Outlives the transition, because a recurring monitor that was taken over can report further results.
+    private var dispatcher = ActionDispatcher()
+
+    init(lastSchedule: UInt64) { scheduler = SchedulerTrigger(lastNumber: lastSchedule) }
+
+    mutating func receive(_ event: Controller.Event, in surroundings: Surroundings, into effects: inout [Effect]) {
+        switch event {
+        case .activated(let uuid):
+            dispatcher.transitionUUID = uuid
+            // From now on, this node enforces the timeouts of the actions that the previous DC started.
+            for entry in surroundings.inFlight.entries {
+                let deadline = entry.timeout + surroundings.options.clusterDelay
+                effects.append(.arm(.action(key: entry.transitionKey), after: deadline))
+            }
+            reschedule(.urgent, reason: "this node is the DC", into: &effects)
+        case .deactivated: return scheduler.resetBackoff(into: &effects)
+        case .reconsider(let reason, let isUrgent):
+            if isUrgent { scheduler.resetBackoff(into: &effects) }
+            reschedule(isUrgent ? .urgent : .soft, reason: reason, into: &effects)
+        case .computed(let id, let outcome):
+            guard let finished = scheduler.finish(id) else { return }
+            take(outcome, of: finished, in: surroundings, into: &effects)
+        case .reported(let report, let entry): take(report, entry: entry, in: surroundings, into: &effects)
+        case .fencingFinished(let outcome): take(outcome, in: surroundings, into: &effects)
+        case .historyDeleted(let resource, let node):
+            reschedule(
+                .urgent, reason: "the agent of \(resource) changed, so it must be probed on \(node)", into: &effects)
+        case .timerFired(.recheck): reschedule(.soft, reason: "the cluster recheck timer expired", into: &effects)
+        case .timerFired(.retry):
+            reschedule(.urgent, reason: "retrying a failed fencing or scheduler run", into: &effects)
+        case .timerFired(.pause): scheduler.backoffExpired()
+        case .timerFired(.transitionDelay): scheduler.delayExpired()
+        case .timerFired, .changesSettled: break
+        }
+        if surroundings.isSettled { transition?.startActions(with: &dispatcher, in: surroundings, into: &effects) }
+        scheduler.startIfDue(in: surroundings, into: &effects)
+        announceActivity(into: &effects)
+    }
+
+    /// Requests a scheduler run. An urgent request also aborts the current transition.
+    private mutating func reschedule(_ urgency: SchedulerTrigger.Urgency, reason: String, into effects: inout [Effect])
+    {
+        scheduler.request(urgency)
+        if urgency == .urgent { transition?.abort(reason: reason, into: &effects) }
+    }
+
+    private mutating func announceActivity(into effects: inout [Effect]) {
+        var activity = ControllerActivity.computing
+        if let transition, case let run = transition.run, !run.isFinished || transition.isAborted {
+            activity = .transition(id: run.id, completed: run.doneCount, actions: run.graph.actions.count)
+        } else if scheduler.isIdle, transition?.replacedRuns.isEmpty ?? true, !dispatcher.awaitsEndOfFencing {
+            activity = .idle
+            if let run = transition.take()?.run, !run.graph.actions.isEmpty {
+                effects.append(.publish(.transitionFinished(id: run.id)))
+                effects.append(.report(.info, "transition \(run.id) is complete"))
+            }
+        }
+        let previous = announced
+        announced = activity
+        // Other nodes learn when a transition begins and ends. Only clients of the DC see its progress.
+        if case .transition(let id, _, _) = activity, case .transition(id, _, _) = previous { return }
+        if activity != previous { effects.append(.announce(activity)) }
+    }
+
+    // MARK: New transitions
+
+    private mutating func take(
+        _ outcome: ScheduleOutcome, of finished: SchedulerTrigger.PendingRun, in surroundings: Surroundings,
+        into effects: inout [Effect]
+    ) {
+        switch outcome {
+        case .failed(let reason):
+            effects.append(.publish(.schedulingFailed(reason: reason)))
+            effects.append(.report(.error, "the scheduler failed and will be retried in 10s: \(reason)"))
+            effects.append(.arm(.retry, after: .seconds(10)))
+        case .computed(let schedule):
+            if scheduler.urgency == .urgent { return }  // The scheduler's input is out of date.
+            let id = Int(clamping: finished.id.rawValue)
+            begin(schedule.graph, id: id, after: finished, in: surroundings)
+            for warning in schedule.warnings { effects.append(.report(.warning, warning)) }
+            for line in schedule.summary { effects.append(.report(.info, line)) }
+            if case let count = schedule.graph.actions.count, count > 0 {
+                effects.append(.publish(.transitionComputed(id: id, actions: count, summary: schedule.summary)))
+            }
+            scheduler.backOff(after: schedule.graph, at: surroundings.now, into: &effects)
+            // Even with cluster-recheck-interval=0, rules and failure timeouts need a recheck at certain times.
+            var waits = [surroundings.options.recheckInterval].filter { $0 > .zero }
+            if let time = schedule.recheckAt {
+                let (seconds, overflow) = time.seconds.subtractingReportingOverflow(surroundings.wallTime.seconds)
+                if !overflow { waits.append(.seconds(max(seconds + 1, 1))) }
+            }
+            if let wait = waits.min() { effects.append(.arm(.recheck, after: wait)) }
+        }
+    }
+
+    /// Replaces the current transition.
+    ///
+    /// Operations of earlier transitions may be in flight or may just have completed. If the new graph plans them too,
+    /// they are not started again, and the actions that were to follow them still do. That is the only change that the
+    /// controller makes to the scheduler's graph.
+    private mutating func begin(
+        _ graph: TransitionGraph, id: Int, after finished: SchedulerTrigger.PendingRun, in surroundings: Surroundings
+    ) {
+        func earlier(_ entry: InFlightActions.Entry, _ standing: TakenOverActions.Standing) -> TakenOverActions.Earlier?
+        {
+            let member = surroundings.settings.nodes.first { $0.id == entry.node }
+            return (entry.remote ?? member?.name).map { .init(node: $0, request: entry.request, standing: standing) }
+        }
+        let inFlight = surroundings.inFlight.entries(exceptOf: id, from: surroundings.settings.node)
+        let takenOver = TakenOverActions(
+            inFlight.compactMap { earlier($0, .isUnderWay) } + finished.completed.compactMap { earlier($0, .isDone) },
+            in: graph)
+        var graph = graph
+        graph.keepOrder(
+            after: inFlight.compactMap { entry in
+                takenOver.action(entry.transitionKey).map {
+                    .init(action: $0, later: operationsThatWait(for: entry, surroundings.dependencies))
+                }
+            })
+        // A result that the new graph does not account for needs another scheduler run.
+        var stale = finished.changedComponents
+        for entry in finished.completed where takenOver.action(entry.transitionKey) == nil {
+            stale.insert(surroundings.dependencies.component(of: entry.resource))
+        }
+        if !stale.isEmpty { scheduler.request(.soft, restartsDelay: false) }
+        let run = TransitionRun(id: id, graph: graph, conductor: surroundings.settings.nodeName)
+        transition = ActiveTransition(run, staleComponents: stale, replacing: transition)
+        dispatcher.reset(takingOver: takenOver)
+    }
+
+    /// Returns the operations of the current transition that wait for a state-changing operation in the same component.
+    private func operationsThatWait(
+        for entry: InFlightActions.Entry, _ dependencies: ResourceDependencies
+    ) -> [TransitionGraph.Action] {
+        guard entry.request.changesState, let run = transition?.run,
+            let action = runningAction(entry.transitionKey, entry: entry)
+        else { return [] }
+        let component = dependencies.component(of: entry.resource)
+        return run.operations(after: action).filter { later in
+            later.resource.map { dependencies.component(of: $0.id) == component } ?? false
+        }
+    }
+
+    // MARK: Results
+
+    /// Handles the result of an action or of a recurring monitor on any node.
+    private mutating func take(
+        _ report: ActionReport, entry: InFlightActions.Entry?, in surroundings: Surroundings,
+        into effects: inout [Effect]
+    ) {
+        let component = surroundings.dependencies.component(of: report.key.resource)
+        scheduler.note(report, entry: entry, component: component, into: &effects)
+        if let entry, let action = ownAction(report.transitionKey, entry: entry) {
+            transition?.end(action, ofReplaced: entry.transition, isAsExpected: report.isAsExpected)
+        }
+        if let action = runningAction(report.transitionKey, entry: entry) {
+            transition?.end(action, isAsExpected: report.isAsExpected)
+            guard report.isAsExpected else {
+                dispatcher.takenOver.forget(report.transitionKey)
+                transition?.markStale(component)
+                return reschedule(.soft, reason: "\(report.key) failed", into: &effects)
+            }
+            dispatcher.takenOver.end(report.transitionKey)
+            // The shutdown lock forced the resource onto this node, although another node may be preferred.
+            if entry?.request.shutdownLock != nil, report.key.operation == "start" {
+                reschedule(.soft, reason: "the shutdown lock of \(report.key.resource) was released", into: &effects)
+            }
+            return
+        }
+        // A monitor that was cancelled or restarted before its first result was cancelled on purpose.
+        if report.status == .cancelled, entry?.recurs ?? true { return }
+        // This is a late result of an earlier transition, or a new result of a recurring operation.
+        transition?.markStale(component)
+        // If another such action of the component is still in flight, its result will trigger the scheduler.
+        let hasOthersInFlight = surroundings.inFlight.entries.contains {
+            !$0.recurs && surroundings.dependencies.component(of: $0.resource) == component
+                && runningAction($0.transitionKey, entry: $0) == nil
+        }
+        if !hasOthersInFlight {
+            reschedule(.soft, reason: "\(report.key) ended with \(report.outcome)", into: &effects)
+        }
+    }
+
+    /// Returns the action of the current transition that a transition key refers to.
+    private func runningAction(_ transitionKey: String, entry: InFlightActions.Entry?) -> TransitionGraph.ActionID? {
+        if let action = dispatcher.takenOver.action(transitionKey) { return action }
+        guard let id = transition?.run.id, let entry, entry.transition == Int64(id) else { return nil }
+        return ownAction(transitionKey, entry: entry)
+    }
+
+    /// Returns an action's ID within its transition, if this controller started the action.
+    private func ownAction(_ transitionKey: String, entry: InFlightActions.Entry) -> TransitionGraph.ActionID? {
+        guard transitionKey.hasSuffix(":" + dispatcher.transitionUUID) else { return nil }
+        return Int(exactly: entry.action).map { TransitionGraph.ActionID($0) }
+    }
+
+    private mutating func take(_ outcome: FencingOutcome, in surroundings: Surroundings, into effects: inout [Effect]) {
+        scheduler.resetBackoff(into: &effects)  // Failed fencing has its own backoff and limit.
+        let action = dispatcher.takeAction(for: outcome)
+        if dispatcher.awaitsEndOfFencing {
+            reschedule(.urgent, reason: "fencing of \(outcome.target) has completed", into: &effects)
+        }
+        switch outcome.result {
+        case .succeeded:
+            if let action, let planned = transition?.run.action(action) {
+                if outcome.action == .on { effects.append(unfenced(outcome.target, by: planned, in: surroundings)) }
+                let guests = planned.downedNodes.filter {
+                    $0 != outcome.target && surroundings.document.knowsRemoteNode($0)
+                }
+                if !guests.isEmpty { effects.append(.guestsEnded(guests)) }
+                transition?.end(action, isAsExpected: true)
+            }
+            // The transition did not expect fencing that an administrator or another DC requested. A scheduler run in
+            // progress still assumes that the node must be fenced.
+            if action == nil || scheduler.pending != nil {
+                reschedule(.urgent, reason: "\(outcome.target) was fenced", into: &effects)
+            }
+        case .spared:
+            guard let action else { return }
+            transition?.end(action, isAsExpected: false)
+            reschedule(.soft, reason: "\(outcome.target) is reachable again", into: &effects)
+        case .noDevice, .timedOut, .failed:
+            if let action { transition?.end(action, isAsExpected: false) }
+            surroundings.armFencingRetry(into: &effects)
+        }
+    }
+
+    /// Returns the effect that records when a node was unfenced, and with which device parameters, so that the next
+    /// transition does not unfence it again.
+    ///
+    /// - Source: Pacemaker Explained, "Unfencing". The attribute names are those that Pacemaker's scheduler reads.
+    private func unfenced(_ node: String, by action: TransitionGraph.Action, in surroundings: Surroundings) -> Effect {
+        var attributes = [(name: "#node-unfenced", value: String(surroundings.wallTime.seconds))]
+        for kind in ["all", "secure"] {
+            if let digests = action["CRM_meta_digests_\(kind)"] { attributes.append(("#digests-\(kind)", digests)) }
+        }
+        return .setAttributes(attributes, node: node)
+    }
+}

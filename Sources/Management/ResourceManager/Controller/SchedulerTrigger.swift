@@ -1,0 +1,117 @@
+import Agents
+import ClusterTypes
+import Executor
+import TransitionGraph
+
+/// Decides when the scheduler runs, and records what happens while it is running.
+struct SchedulerTrigger: Sendable {
+    enum Urgency: Sendable, Comparable { case none, soft, urgent }
+
+    /// A scheduler run in progress, with the results that have arrived since its input was captured.
+    struct PendingRun: Sendable {
+        let id: ScheduleID
+        /// The components (see `ResourceDependencies`) that had an unexpected result.
+        fileprivate(set) var changedComponents: Set<Int> = []
+        /// The actions that completed as expected.
+        fileprivate(set) var completed: [InFlightActions.Entry] = []
+    }
+
+    /// The state of the `transition-delay` timer, which lets further events arrive before the scheduler runs.
+    private enum Delay: Sendable { case needed, armed, over }
+
+    /// The number of the last scheduler run. Its transition has the same number.
+    private(set) var lastNumber: UInt64
+    private(set) var pending: PendingRun?
+    /// How urgently a run is needed, in addition to the pending one.
+    private(set) var urgency = Urgency.none
+    private var delay = Delay.over
+    private var repetition = ScheduleRepetition()
+    /// Whether the next run is postponed because the last ones produced the same transition.
+    private var isBackingOff = false
+    /// The resources that a probe has found running since the last run began. They may be running elsewhere too.
+    private var foundResources: Set<String> = []
+
+    init(lastNumber: UInt64) { self.lastNumber = lastNumber }
+
+    var isIdle: Bool { pending == nil && urgency == .none }
+
+    mutating func request(_ urgency: Urgency, restartsDelay: Bool = true) {
+        self.urgency = max(self.urgency, urgency)
+        if restartsDelay { delay = .needed }
+    }
+
+    /// Starts a scheduler run if one is needed and nothing holds it back.
+    mutating func startIfDue(in surroundings: Controller.Surroundings, into effects: inout [Controller.Effect]) {
+        guard urgency != .none, pending == nil, surroundings.isSettled, !surroundings.awaitsChanges, !isBackingOff,
+            urgency == .urgent || !awaitsProbes(in: surroundings)
+        else { return }
+        if surroundings.options.transitionDelay > .zero, delay != .over {
+            if delay == .needed { effects.append(.arm(.transitionDelay, after: surroundings.options.transitionDelay)) }
+            delay = .armed
+            return
+        }
+        lastNumber &+= 1
+        pending = PendingRun(id: ScheduleID(lastNumber))
+        urgency = .none
+        foundResources = []
+        effects.append(.compute(ScheduleID(lastNumber)))
+    }
+
+    /// Ends the pending run and returns it. Returns `nil` if `id` belongs to an older run.
+    mutating func finish(_ id: ScheduleID) -> PendingRun? { pending?.id == id ? pending.take() : nil }
+
+    /// Returns whether a resource that was found running is still being probed on other nodes. Its recovery depends
+    /// on those results.
+    private func awaitsProbes(in surroundings: Controller.Surroundings) -> Bool {
+        !foundResources.isEmpty
+            && surroundings.inFlight.entries.contains { $0.isProbe && foundResources.contains($0.resource) }
+    }
+
+    /// Records the result of an operation. A new failure ends the backoff, so only repeated failures are slowed down.
+    mutating func note(
+        _ report: ActionReport, entry: InFlightActions.Entry?, component: Int, into effects: inout [Controller.Effect]
+    ) {
+        if report.judgement.isUnexpected,
+            repetition.note(ScheduleRepetition.Failure(operation: report.key, node: report.node, code: report.code))
+        {
+            cancelBackoff(into: &effects)
+        }
+        if let entry, entry.isProbe, !report.isAsExpected { foundResources.insert(entry.resource) }
+        if report.isAsExpected, let entry {
+            pending?.completed.append(entry)
+        } else {
+            pending?.changedComponents.insert(component)
+        }
+    }
+
+    /// Records a new transition, and postpones the next run if the scheduler keeps planning the same actions.
+    mutating func backOff(after graph: TransitionGraph, at now: Instant, into effects: inout [Controller.Effect]) {
+        let pause = repetition.note(graph, at: now)
+        guard pause > .zero else { return }
+        isBackingOff = true
+        let warning =
+            "the last \(repetition.count + 1) transitions planned the same actions; delaying the next one by \(pause). "
+            + "To check for failing resources, run: crm status"
+        effects += [.arm(.pause, after: pause), .report(.warning, warning)]
+    }
+
+    /// Ends the backoff after an event that can justify the same transition again.
+    mutating func resetBackoff(into effects: inout [Controller.Effect]) {
+        repetition.forget()
+        cancelBackoff(into: &effects)
+    }
+
+    private mutating func cancelBackoff(into effects: inout [Controller.Effect]) {
+        if isBackingOff { effects.append(.cancel(.pause)) }
+        isBackingOff = false
+    }
+
+    mutating func backoffExpired() { isBackingOff = false }
+
+    mutating func delayExpired() { delay = .over }
+}
+
+extension ActionReport {
+    /// Whether the operation had the result that its transition expects.
+    var isAsExpected: Bool { !judgement.isUnexpected && status != .cancelled }
+}

@@ -1,0 +1,77 @@
+package import TransitionGraph
+
+/// The last phase: makes restarts and promotions wait for the probes that could show them to be wrong.
+///
+/// Pacemaker has neither ordering, so `SchedulerOptions.repeatsIncumbent` skips this phase.
+func orderAfterProbes(_ graph: TransitionGraph, _ options: SchedulerOptions) -> TransitionGraph {
+    if options.repeatsIncumbent { return graph }
+    var graph = graph
+    graph.holdRestartsForProbes()
+    graph.holdPromotionsForProbes()
+    return graph
+}
+
+extension TransitionGraph {
+    private struct Place: Hashable {
+        var resource: String
+        var node: String?
+    }
+
+    /// Makes the stop and demote of a restart wait for the same probes as its start, if the probed resource is not
+    /// known to be running anywhere.
+    ///
+    /// After `crm_resource --refresh` of a database, its state is unknown. The scheduler assumes that it is stopped, so
+    /// it plans to start the database and to restart its dependents. A moment later, a probe finds the database
+    /// running. With this ordering, the dependents keep running until the probe has completed.
+    ///
+    /// - Deviation: Pacemaker 2.1.5 and 3.0.2 stop clone instances on other nodes in the meantime, unless load
+    ///   throttling delays the stop.
+    package mutating func holdRestartsForProbes() {
+        if !actions.contains(where: \.isProbe) { return }
+        let running = Set(actions.lazy.filter { $0.operation == "stop" }.compactMap { $0.resource?.id })
+        let probes = Set(
+            actions.lazy.filter { $0.isProbe && !running.contains($0.resource?.id ?? "") }.map(\.id))
+        if probes.isEmpty || running.isEmpty { return }
+        var starts: [Place: ActionID] = [:]
+        for action in actions where action.operation == "start" {
+            if let resource = action.resource { starts[Place(resource: resource.id, node: action.node)] = action.id }
+        }
+        let ancestry = GraphAncestry(self)
+        var awaited: [ActionID: [ActionID]] = [:]
+        for action in actions where action.operation == "stop" || action.operation == "demote" {
+            guard let resource = action.resource, let start = starts[Place(resource: resource.id, node: action.node)]
+            else { continue }
+            awaited[action.id] = ancestry.everything(before: [start])
+                .filter { probes.contains($0) && ancestry.isFree($0) }.sorted()
+        }
+        addInputs(awaited)
+    }
+
+    /// Makes a promotion wait for all probes of the same resource.
+    ///
+    /// A node whose daemon restarts in maintenance mode still has its promoted instance, but no operation history that
+    /// shows it. The scheduler assumes that no instance is promoted and chooses another one, and a moment later the
+    /// probe finds the first. Starts need no such ordering, because the planning phase makes them wait for probes.
+    ///
+    /// - Deviation: Pacemaker 2.1.5 promotes in the meantime, so two instances are promoted until the probe completes.
+    package mutating func holdPromotionsForProbes() {
+        let promotions = actions.filter { $0.kind == .resource && $0.operation == "promote" }
+        if promotions.isEmpty { return }
+        let resources = Set(promotions.map(\.primitive))
+        let ancestry = GraphAncestry(self)
+        // Waiting for a probe that itself follows a promotion would create a cycle.
+        let probes = actions.filter { action in
+            action.isProbe && resources.contains(action.primitive)
+                && ancestry.everything(before: [action.id]).isDisjoint(with: promotions.lazy.map(\.id))
+        }
+        let probesOfResource = Dictionary(grouping: probes, by: \.primitive)
+        var awaited: [ActionID: [ActionID]] = [:]
+        for promotion in promotions { awaited[promotion.id] = probesOfResource[promotion.primitive]?.map(\.id) }
+        addInputs(awaited)
+    }
+}
+
+extension TransitionGraph.Action {
+    /// The ID of the action's resource, without a clone instance number.
+    fileprivate var primitive: String? { resource.map { baseName($0.id) } }
+}
