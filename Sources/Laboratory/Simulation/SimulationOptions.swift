@@ -1,4 +1,4 @@
-package import ClusterTypes
+internal import ClusterTypes
 
 /// What to simulate. All else follows from the seed.
 package struct SimulationOptions: Sendable {

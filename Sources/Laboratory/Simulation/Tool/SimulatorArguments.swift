@@ -1,4 +1,4 @@
-package import ClusterTypes
+internal import ClusterTypes
 
 /// The arguments of `lockstep-simulator`.
 package struct SimulatorArguments: Sendable, Equatable {

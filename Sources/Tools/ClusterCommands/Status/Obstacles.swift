@@ -166,6 +166,6 @@ extension ClusterActivity {
     /// node counts as there.
     func isJoining(_ nodes: [NodeCondition]) -> Bool {
         let isWrittenDown = nodes.contains { $0.name == node && $0.isOnline }
-        return work == .joining || nodes.isEmpty || work == .computing && !isWrittenDown
+        return work == .joining || nodes.isEmpty || work == .member(.computing) && !isWrittenDown
     }
 }
