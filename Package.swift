@@ -210,7 +210,7 @@ let package = Package(
                         "XMLTree",
                     ]),
                 library("ClusterClient", ["Accounts", "APIMessages", "HTTPMessages", "JSONText"]),
-                tests("ClusterClient", ["JSONText"]),
+                tests("ClusterClient", ["ClusterTypes", "JSONText"]),
             ]),
         // One daemon out of both.
         wing(

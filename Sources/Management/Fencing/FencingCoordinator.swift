@@ -23,11 +23,8 @@ struct FencingCoordinator: Sendable {
     /// The state exchanged by members that have just merged.
     private var knowledge = FencingKnowledge()
 
-    private let relapse: Relapse?
-
-    init(nodeName: String, relapse: Relapse? = nil) {
+    init(nodeName: String) {
         self.nodeName = nodeName
-        self.relapse = relapse
     }
 
     /// Returns a node's current or last known incarnation.
@@ -68,7 +65,6 @@ struct FencingCoordinator: Sendable {
     }
 
     mutating func membersChanged(controller: String, _ world: World) -> [Effect] {
-        if relapse == .successorFencesAgain, controller != self.controller { operations = [] }
         self.controller = controller
         for member in world.members {
             lives[member.name] = member.life

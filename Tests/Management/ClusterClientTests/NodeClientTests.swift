@@ -1,5 +1,6 @@
 import APIMessages
 import CIB
+import ClusterTypes
 import JSONText
 import Testing
 import XMLTree

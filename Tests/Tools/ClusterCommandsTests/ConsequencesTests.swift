@@ -1,5 +1,6 @@
 import APIMessages
 import CIB
+import ClusterTypes
 import Foundation
 import Testing
 import ToolReports
@@ -198,7 +199,7 @@ import XMLTree
 
     @Test func anInterruptedRestartStartsAgain() throws {
         let cluster = try TestCluster(["primitive a ocf:heartbeat:Dummy"])
-        cluster.activities = [NodeStatus(node: "n1", work: .computing)]
+        cluster.activities = [NodeStatus(node: "n1", work: .member(.computing))]
         var held = 0
         let interruptions = Interruptions(
             hold: { held += 1 }, isWaiting: { held == 1 && cluster.changes.count == 1 }, release: { held -= 1 })

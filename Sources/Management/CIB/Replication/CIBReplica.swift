@@ -86,8 +86,6 @@ package struct CIBReplica: Sendable {
     /// The members that already had the copy that this membership started with, in ascending order.
     package private(set) var holders: [GroupMember] = []
     private var stability: Stability
-    /// A mended fault put back, for tests; `nil` otherwise.
-    package var relapse: Relapse?
 
     /// - Parameters:
     ///   - member: This node's identity in the process group.
@@ -250,21 +248,17 @@ extension CIBReplica {
     /// The current membership's primary status, or `nil` if it cannot be determined yet.
     private var standing: PrimaryMembership? {
         guard isSynchronised, let quorum else { return nil }
-        if relapse == .departureCostsQuorum, transfer.view?.ring != quorum.ring { return nil }
         let nodes = members.map(\.node)
         return PrimaryMembership(
             nodes: nodes, remembering: remembering, isNew: isNew, view: quorum, othersAreOff: othersAreOff)
     }
 
     /// Whether the current membership is primary, so that the state its members share cannot be lost.
-    private var isPrimary: Bool {
-        if relapse == .countersDecide { return isSynchronised && quorum?.isQuorate == true }
-        return standing?.isPrimary ?? false
-    }
+    private var isPrimary: Bool { standing?.isPrimary ?? false }
 
     /// Whether changes acknowledged now are durable. In a primary membership, this is checked only once the lineage and
     /// disks allow an acknowledgment.
-    private var promises: Bool { relapse == .countersDecide ? isPrimary : standing?.isLasting ?? false }
+    private var promises: Bool { standing?.isLasting ?? false }
 
     /// Whether no copy that lacks the changes now on every disk can ever win against this one.
     private var isLasting: Bool { nextLineage == nil && isPrimary && stability.isLineageEverywhere }

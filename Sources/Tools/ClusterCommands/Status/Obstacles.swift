@@ -172,6 +172,6 @@ extension NodeStatus {
     /// node counts as there.
     func isJoining(_ nodes: [NodeCondition]) -> Bool {
         let isWrittenDown = nodes.contains { $0.name == node && $0.isOnline }
-        return phase == .joining || nodes.isEmpty || phase == .member && activity == .computing && !isWrittenDown
+        return phase == .joining || nodes.isEmpty || phase == .member && activity == .member(.computing) && !isWrittenDown
     }
 }
