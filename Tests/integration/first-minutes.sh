@@ -95,7 +95,7 @@ if crm alpha status | grep -q delta; then fail "the cluster still knows delta"; 
 refuses "configured for a cluster already" delta cluster init
 power_off gamma
 wait_for 20 "gamma to be gone" online alpha "alpha beta"
-refuses "gamma cannot learn of it now" alpha cluster remove beta
+refuses "gamma is offline and would miss the change" alpha cluster remove beta
 online alpha "alpha beta" || fail "beta was stopped for nothing"
 crm alpha cluster remove gamma 2>"$scratch/said" || fail "remove: $(cat "$scratch/said")"
 same_lists alpha beta

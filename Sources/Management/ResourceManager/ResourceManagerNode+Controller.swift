@@ -5,15 +5,16 @@ import Fencing
 import TransitionGraph
 import XMLTree
 
-// The controller: what it must know, and what it wants done.
+// Routes events to the controller, and its effects to the other components.
 extension ResourceManagerNode {
     mutating func control(_ event: Controller.Event) {
         let surroundings = Controller.Surroundings(
-            settings: settings, document: document, options: options, dependencies: dependencies, inFlight: inFlight,
-            pace: fencer.pace, now: now, wallTime: wallTime, isSettled: isSettledController,
-            awaitsChanges: requests.awaitsControllerChanges, loads: loads,
-            memberCount: roster.members.count, isBesidePacemaker: !pacemaker.nodes.isEmpty,
-            fencingTargets: fencer.targets)
+            settings: settings, document: document, options: configuration.options,
+            dependencies: configuration.dependencies, inFlight: transitions.inFlight,
+            pace: fencing.fencer.pace, now: now, wallTime: wallTime, isSettled: isSettledController,
+            awaitsChanges: pendingChanges.blocksController, loads: health.loads,
+            memberCount: membership.members.count, isBesidePacemaker: !pacemaker.nodes.isEmpty,
+            fencingTargets: fencing.fencer.targets)
         var effects: [Controller.Effect] = []
         controller.receive(event, in: surroundings, into: &effects)
         for effect in effects { perform(effect) }
@@ -22,55 +23,41 @@ extension ResourceManagerNode {
     private mutating func perform(_ effect: Controller.Effect) {
         switch effect {
         case .compute(let id):
-            judgeRulesAgain()
-            var snapshot = configuration.snapshot(of: document)
-            // A change of ours that a cut held up may write an older truth into the document.
-            snapshot["have-quorum"] = quorum?.isQuorate == true ? "1" : "0"
-            // Only who has lost quorum is fenced for that, not who has just come and never had it.
-            if hasHadQuorum, quorum?.isQuorate == false { snapshot["no-quorum-panic"] = "1" }
+            if configuration.hasRules { evaluateRules() }
+            var snapshot = configuration.running.snapshot(of: document)
+            quorum.annotate(&snapshot)
             pacemaker.restrain(&snapshot)
             emit(.computeSchedule(id, snapshot: snapshot, now: wallTime))
-        case .execute(let order):
-            inFlight.add(order, from: settings.node, isDelivered: false)
-            send(.execute(order))
-        case .fence(let request): wantFencing(request)
-        case .letGo(let name): letGo(name)
+        case .execute(let order): perform(transitions.sendAction(order, from: settings.node))
+        case .fence(let request): send(fencing.message(requesting: request, in: cluster))
+        case .letGo(let name):
+            guard let node = cluster.node(named: name) else { return }
+            change(NodeStates.expectedDown(.init(id: node, name: name)), for: .controller)
+            send(.shutDown(node))
         case .clearFailCount(let resource, let name):
-            guard let node = stateOwner(named: name) else { return }
-            let recorded = document.histories(of: node)?.children.compactMap(\.id) ?? []
-            let names = Set([resource.id] + recorded.filter { resource.isRecorded(as: $0[...]) }).sorted()
-            let edits = names.flatMap { ForgettingHistory.clearFailCounts(of: $0, node: node, in: document) }
+            guard let node = cluster.stateOwner(named: name) else { return }
+            let edits = ForgettingHistory.clearFailCounts(ofInstancesOf: resource, node: node, in: document)
             guard !edits.isEmpty else { return }
             change(edits, for: .controller)
-            // What was kept off the node for its failures may come back.
-            control(.reconsider(reason: "failures of \(resource.id) were forgotten", isUrgent: false))
+            // A resource that was banned from the node because of its failures may return.
+            control(.reconsider(reason: "the fail count of \(resource.id) was cleared", isUrgent: false))
         case .deleteHistory(let resource, let name):
-            guard let node = stateOwner(named: name) else { return }
+            guard let node = cluster.stateOwner(named: name) else { return }
             change(HistoryChanges.forget(resource: resource, node: node), for: .controller)
             send(.forget(resource: resource, node: node))
-            if dependencies.knows(resource) { control(.historyDeleted(resource: resource, node: name)) }
+            if configuration.dependencies.knows(resource) { control(.historyDeleted(resource: resource, node: name)) }
         case .guestsEnded(let names):
             change(names.flatMap { NodeStates.remoteFenced($0) }, for: .controller)
         case .setAttributes(let attributes, let name):
-            guard let node = stateOwner(named: name) else { return }
+            guard let node = cluster.stateOwner(named: name) else { return }
             change(attributes.map { NodeStates.setAttribute($0.name, to: $0.value, of: node) }, for: .controller)
         case .arm(let timer, let delay): emit(.arm(timer, after: delay))
         case .cancel(let timer): emit(.cancel(timer))
         case .announce(let activity):
-            // Once the members know each other, the controller reconsiders and says so.
-            guard isSettledController else { return }
-            send(
-                .activity(
-                    ActivityAnnouncement(
-                        activity: activity, version: document.version, considered: reconsiderCount)))
+            // Once the membership has settled, the controller computes a new transition and announces that.
+            if isSettledController { send(transitions.message(announcing: activity, version: document.version)) }
         case .publish(let kind): publish(kind)
         case .report(let level, let text): report(level, text)
         }
-    }
-
-    private mutating func letGo(_ name: String) {
-        guard let node = node(named: name) else { return }
-        change(NodeStates.expectedDown(.init(id: node, name: name)), for: .controller)
-        send(.shutDown(node))
     }
 }

@@ -1,286 +1,121 @@
 import CIB
 import ClusterTypes
-import Executor
 import Fencing
-import XMLTree
+import Replication
 
-// Who is in the cluster, and what the designated controller writes about it.
+// Routes changes of membership and quorum, and the results of fencing. The order of the steps matters.
 extension ResourceManagerNode {
-    mutating func perform(_ effect: Roster.Effect) {
-        switch effect {
-        case .say(var hello):
-            hello.name = settings.nodeName
-            hello.processors = UInt16(clamping: settings.processors)
-            hello.startsInStandby = settings.startsInStandby
-            hello.attributes = heldAttributes.entries(of: settings.node)
-            hello.notes = attributeNotes.all
-            hello.registered = registeredFencing.elements
-            let present = Set(groupMembers.map { name(of: $0.node) })
-            hello.fencing = unsettledFencing.tell(fencer.operations, absent: fencer.absent(except: present))
-            let meetsOthers = groupMembers.contains { other in !roster.members.contains { $0.node == other.node } }
-            // Who tells what it knows makes up for a leader that knows nothing.
-            if meetsOthers || !unwritten.joined.isEmpty, settings.relapse != .emptyNodeLeads {
-                hello.history = ownHistory.tell(from: document, node: settings.node)
-            }
+    mutating func viewChanged(_ view: GroupView?) {
+        transitions.groupChanged()
+        attributes.groupChanged()
+        health.groupChanged()
+        if var hello = membership.viewChanged(view, settings: settings) {
+            attributes.addState(of: settings.node, to: &hello)
+            fencing.addState(to: &hello, in: cluster)
+            if membership.needsHistories(in: cluster) { operations.addHistory(to: &hello, in: cluster) }
             send(.hello(hello))
-        case .established(let establishment):
-            heldAttributes.established()
-            unsettledFencing.learn(roster.fencingAccounts)
-            unsettled.add(establishment)
-            unwritten.add(establishment)
-            for node in establishment.lost {
-                let isInterrupted = inFlight.entries.contains { $0.node == node }
-                if isInterrupted, !establishment.joined.contains(node) { unwritten.interrupted.append(node) }
-                inFlight.removeAll(on: node)
-            }
-            forgetReturned(establishment)
-            if let arrival = newcomer?.node, establishment.joined.contains(arrival) { newcomer = nil }
-            announcement = nil
-            // Who was away may have missed a change, or have the latest.
-            if !establishment.joined.isEmpty { emit(.readSecrets) }
-            for node in establishment.lost { advanceFileChange { $0.lost(node) } }
-            settleMembership()
         }
+        tellReplica(.viewChanged(view, othersAreOff: membership.othersAreOff(in: cluster)))
+        updateQuorum()
     }
 
-    /// A member that left the group and came back before the others knew each other was never lost, but orders may have gone
-    /// past it: nothing is in flight there any more, and it is probed anew.
-    private mutating func forgetReturned(_ establishment: Roster.Establishment) {
-        let changed = establishment.lost + establishment.joined + [settings.node]
-        for member in roster.members where parted.contains(member.node) && !changed.contains(member.node) {
-            inFlight.removeAll(on: member.node)
-            if !unwritten.joined.contains(member.node) { unwritten.joined.append(member.node) }
-        }
-        parted = []
+    mutating func helloDelivered(_ hello: Hello, from sender: GroupMember) {
+        perform(configuration.learnName(hello.name, of: sender.node))
+        health.setProcessors(Int(hello.processors), of: cluster.name(of: sender.node))
+        attributes.learn(hello, from: sender.node)
+        if fencing.register(hello.registered) { evaluateRules() }
+        guard let change = membership.helloDelivered(hello, from: sender) else { return }
+        attributes.membershipEstablished()
+        fencing.membershipEstablished(membership.fencingAccounts)
+        let busy = Set(transitions.inFlight.entries.map(\.node))
+        transitions.membershipEstablished(abandoning: membership.record(change, busy: busy, own: settings.node))
+        // A node that was away may have missed a change of a secret, or may have the latest one.
+        if !change.joined.isEmpty { emit(.readSecrets) }
+        perform(clusterFiles.membershipEstablished(change))
+        settleMembership()
     }
 
-    /// Whether nobody beside the members can act for the cluster.
-    var othersAreOff: Bool { nodesKnownOff.areAll(of: settings.nodes, except: groupMembers) }
-
-    /// Whether the members know each other and hold the same document.
-    var isSettled: Bool { roster.isEstablished && replica.isSynchronised }
-
-    /// Whether this node is designated controller of such members.
-    var isSettledController: Bool { isSettled && roster.controller == settings.node }
-
-    /// Acts on a new membership once the members know each other and their documents are equal.
+    /// Acts on a new membership once all members have exchanged their state and have the same CIB.
     mutating func settleMembership() {
         guard isSettled else { return }
-        noteServing()
-        roster.chooseController(among: replica.holders)
-        guard let controller = roster.controller else { return }
-        let changes = unsettled
-        unsettled = UnsettledMembership()
-        let names = roster.members.map { name(of: $0.node) }
-        unsettled.formerController = controller
-        unsettled.formerMembers = names
-        defer { attributeNotes.settle(members: roster.members.map { .init(id: $0.node, name: name(of: $0.node)) }) }
-        publishMembership(changes, names: names, controller: controller)
-        settleFencing(controller: controller)
-        if phase == .leaving { markShutdown() }
-        settleAttributes()
-        guard controller == settings.node else {
-            // The controller may go before it has written down who joined, and a node that is back would keep the history of
-            // its last life.
-            unwritten = UnsettledMembership(
-                joined: unwritten.joined, interrupted: unwritten.interrupted, formerController: controller)
-            control(.deactivated)
-            if startWait == .armed {
-                emit(.cancel(.startWait))
-                startWait = .pending
-            }
-            return
-        }
-        act()
+        beginServingIfQuorate()
+        let dc = membership.chooseController(among: replica.holders)
+        perform(membership.publishChanges(controller: dc, in: cluster))
+        let (effects, messages) = fencing.membershipSettled(controller: dc, in: cluster)
+        perform(effects)
+        for message in messages { perform(fencing.receive(message, in: cluster)) }
+        perform(lifecycle.setShutdownAttribute(in: cluster))
+        for (order, sender) in attributes.removeDeferredUpdates() { updateAttribute(order, from: sender) }
+        if dc == settings.node { actAsController() } else { perform(membership.follow(controller: dc)) }
+        attributes.membershipSettled(in: cluster)
     }
 
-    /// Begins to act as designated controller, unless nodes that may be starting are still waited for.
+    /// Starts or resumes this node's work as DC, unless it is still waiting for nodes that may be starting.
     ///
-    /// While it waits it writes nothing either: a node that restarted alone would make its copy of the document newer
-    /// than that of the cluster it is about to join.
-    mutating func act() {
-        guard isSettledController, phase != .departing else { return }
-        let isComplete = settings.nodes.allSatisfy { node in roster.members.contains { $0.node == node.id } }
-        switch startWait {
-        case .over: break
-        case .pending where isComplete, .armed where isComplete:
-            startWait = .over
-            emit(.cancel(.startWait))
-        case .pending:
-            startWait = .armed
-            emit(.arm(.startWait, after: options.startWait ?? settings.startWait))
-            return
-        case .armed: return
-        }
-        let changes = unwritten
-        // The verdict on those who were interrupted may have to be written again.
-        unwritten = UnsettledMembership(interrupted: changes.interrupted, formerController: settings.node)
-        // A schedule waits for what is written of the members, and so sees the names that come before it.
+    /// The DC writes nothing while it waits. Otherwise a node that restarted alone would make its CIB newer than that
+    /// of the cluster that it is about to join.
+    mutating func actAsController() {
+        guard isSettledController, lifecycle.phase != .departing else { return }
+        perform(membership.awaitConfiguredNodes(in: cluster))
+        guard membership.isStartWaitOver else { return }
+        // The scheduler waits for the node states, so it also sees the node entries that are submitted before them.
         change(document.corrections(of: settings.nodes))
-        writeMembers(changes)
-        writeAbsent()
-        recordAttributes(renewed: changes.documentWasReplaced ? roster.members.map(\.node) : changes.joined)
-        correctStandingFacts()
+        let (effects, renewed) = membership.recordNodeStates(fenced: fencing.fencer.endedNodes, in: cluster)
+        perform(effects)
+        perform(attributes.write(renewed: renewed, in: cluster))
+        perform(ControllerOwnedFields.corrections(in: cluster))
         if controller.isActive {
             control(.reconsider(reason: "the membership changed", isUrgent: true))
         } else {
-            control(.activated(transitionUUID: transitionUUID))
+            control(.activated(transitionUUID: TransitionTracker.uuid(in: cluster)))
         }
     }
 
-    private mutating func publishMembership(_ changes: UnsettledMembership, names: [String], controller: NodeID) {
-        for node in changes.lost {
-            let isClean = document.nodeState(of: node)?["expected"] == "down"
-            publish(isClean ? .nodeLeft(node: name(of: node)) : .nodeLost(node: name(of: node)))
-            report(isClean ? .info : .warning, "node \(name(of: node)) \(isClean ? "left the cluster" : "was lost")")
-            alert(of: .membership(configured(node), isMember: false))
-        }
-        for node in changes.joined {
-            publish(.nodeJoined(node: name(of: node)))
-            // Who has just come has nothing to tell of those that were there before.
-            if !changes.formerMembers.isEmpty { alert(of: .membership(configured(node), isMember: true)) }
-        }
-        if names != changes.formerMembers { publish(.membershipChanged(members: names)) }
-        if changes.formerController != controller {
-            publish(.controllerChanged(node: name(of: controller)))
-            report(.info, "\(name(of: controller)) is the designated controller")
-        }
+    // MARK: - Quorum
+
+    mutating func updateQuorum() {
+        let previous = quorum.view
+        perform(quorum.update(in: cluster))
+        guard let view = quorum.view, view != previous else { return }
+        tellReplica(.quorumChanged(view))
+        beginServingIfQuorate()
+        tellFencer(.partitionChanged(FencingPartition(view, names: view.members.map { cluster.name(of: $0) })))
+        if view.isQuorate != (previous?.isQuorate ?? false) { perform(QuorumTracker.announce(view, in: cluster)) }
     }
 
-    private mutating func writeMembers(_ changes: UnsettledMembership) {
-        let isNew = changes.formerController != settings.node
-        var operations: [CIBOperation] = []
-        for member in roster.members {
-            // A controller that died may not have written who joined before.
-            let isUnknown = isNew && document.nodeState(of: member.node)?["crmd"] != "online"
-            guard changes.joined.contains(member.node) || changes.documentWasReplaced || isUnknown else { continue }
-            let reserved = options.locksAtShutdown ? document.reservedResources(of: member.node) : []
-            let told = roster.history(of: member.node)
-            operations += NodeStates.member(
-                configured(member.node), told: told, reserved: reserved, origin: "member_joined")
-            if let isStandby = startStates.removeValue(forKey: member.node) {
-                let change = NodeAttributeChange(
-                    node: name(of: member.node), name: "standby", value: isStandby ? "on" : "off", lifetime: .forever)
-                operations.append(
-                    NodeAttributeEdits(document: document).permanent(change, id: member.node.description))
-            }
-            if settings.relapse == .leftoverAttributes,
-                let time = document.transientAttribute("shutdown", of: member.node)
-            {
-                operations.append(NodeStates.setAttribute("shutdown", to: time, of: member.node))
+    /// Once this node has been part of a working cluster, an incompatible new node can no longer displace it.
+    private mutating func beginServingIfQuorate() {
+        if isSettled, quorum.isQuorate, quorum.view?.ring == channel.view?.ring { channel.beginServing(at: now) }
+    }
+
+    // MARK: - Fencing
+
+    mutating func tellFencer(_ event: Fencer.Event) {
+        perform(fencing.tellFencer(event, at: now, wallTime: wallTime))
+        if lifecycle.awaitsFenceAgent, !fencing.fencer.isFencingHere { perform(lifecycle.depart(isFencing: false)) }
+    }
+
+    mutating func fencingConcluded(_ outcome: FencingOutcome) {
+        perform(fencing.announce(outcome, in: cluster))
+        guard lifecycle.phase != .ended else { return }
+        let fenced = fencing.fencer.endedNodes.contains(outcome.target) ? cluster.node(named: outcome.target) : nil
+        if let fenced {
+            membership.nodeWasFenced(fenced)
+            let othersAreOff = membership.othersAreOff(in: cluster)
+            tellReplica(.othersAreOff(othersAreOff))
+            if othersAreOff {
+                quorum.endInitialWait()
+                updateQuorum()
             }
         }
-        change(operations, for: .controller)
-    }
-
-    private mutating func writeAbsent() {
-        let ended = nodesEndedUnwritten
-        var operations = shutdownRetractions + ended.flatMap { NodeStates.fenced(configured($0)) }
-        for (id, state) in absentMembers where !ended.contains(id) {
-            let node = configured(id)
-            // What was let go, and yet had something to do, may have left it half done.
-            let isClean = state["expected"] == "down" && !unwritten.interrupted.contains(id)
-            let edits = isClean ? NodeStates.departed(node) : NodeStates.lost(node)
-            operations += edits.prefix(settings.relapse == .leftoverAttributes ? 1 : edits.count)
+        perform(requests.fencingConcluded(outcome))
+        // A node that is not the active DC yet records the result when it becomes active.
+        guard controller.isActive else { return }
+        if let fenced {
+            change(NodeStates.fenced(NamedNode(id: fenced, name: outcome.target)), for: .verdict)
+            transitions.abandonActions(on: fenced)
         }
-        change(operations, for: .verdict)
-    }
-
-    /// The word that a node has joined may be held up until it has gone again, and the absent were judged.
-    mutating func judgeLateMembers() {
-        guard controller.isActive, isSettledController, !requests.awaitsControllerChanges, !absentMembers.isEmpty else {
-            return
-        }
-        writeAbsent()
-        control(.reconsider(reason: "the membership changed", isUrgent: true))
-    }
-
-    /// The nodes that are members by the document only, with their `node_state`.
-    private var absentMembers: [(id: NodeID, state: XMLElement)] {
-        document.status.children("node_state").compactMap { state in
-            guard state["in_ccm"] == "true", state["remote_node"] != "true", let id = state.id.flatMap({ UInt32($0) }),
-                !roster.members.contains(where: { $0.node.rawValue == id })
-            else { return nil }
-            return (NodeID(id), state)
-        }
-    }
-
-    /// Takes back the wish to shut down of nodes that went before any controller wrote that they were there. With that mark the
-    /// scheduler would take them for stopped cleanly and not fence them, although nobody has looked at what runs there.
-    private var shutdownRetractions: [CIBOperation] {
-        settings.nodes.filter { node in
-            !roster.members.contains { $0.node == node.id }
-                && document.nodeState(of: node.id)?["in_ccm"] != "true"
-                && document.transientAttribute("shutdown", of: node.id) != nil
-        }.map { NodeStates.removeAttribute("shutdown", of: $0.id) }
-    }
-
-    /// Nodes that were fenced, which the document does not say yet: the controller was lost, or was the one.
-    private var nodesEndedUnwritten: [NodeID] {
-        fencer.endedNodes.compactMap { node(named: $0) }.sorted().filter { node in
-            let state = document.nodeState(of: node)
-            return state?["expected"] != "down" || state?["in_ccm"] == "true" || state?.child("lrm") != nil
-        }
-    }
-
-    /// Takes over a node list that was read again: new nodes are in the document at once, before they come.
-    mutating func take(_ nodes: [NamedNode]) {
-        let former = settings.nodes
-        settings.nodes = nodes
-        recallNames()
-        guard settings.nodes != former else { return }
-        let removed = former.filter { node in !nodes.contains { $0.id == node.id } }
-        perform(replica.receive(.othersAreOff(othersAreOff)))
-        report(.info, "the node list has changed: \(settings.nodes.map(\.name).joined(separator: ", "))")
-        for node in removed
-        where document.section(.nodes)?.children.contains(where: { $0.id == node.id.description }) == true {
-            report(
-                .info,
-                "node \(node.name) is no longer configured; crm node delete \(node.name) makes the cluster forget it")
-        }
-        // Who begins to act as designated controller later does this then.
-        if controller.isActive, isSettledController { change(document.corrections(of: settings.nodes)) }
-    }
-
-    mutating func correctStandingFacts() {
-        let facts = StandingFacts(settings: settings, isQuorate: quorum?.isQuorate ?? false)
-        change(facts.rootCorrections(of: document), for: .controller)
-        // A schedule need not wait for these; their arrival asks for one.
-        change(facts.propertyCorrections(of: document))
-    }
-
-    /// Names this controller's transitions: different at every start of a daemon, in the form of a UUID.
-    private var transitionUUID: String {
-        var generator = SeededGenerator(seed: incarnation ^ UInt64(settings.node.rawValue) << 32)
-        let digits = [generator.next(), generator.next()].map { number in
-            let text = String(number, radix: 16)
-            return String(repeating: "0", count: 16 - text.count) + text
-        }.joined()
-        var parts: [Substring] = []
-        var rest = Substring(digits)
-        for length in [8, 4, 4, 4, 12] {
-            parts.append(rest.prefix(length))
-            rest = rest.dropFirst(length)
-        }
-        return parts.joined(separator: "-")
-    }
-
-    func name(of node: NodeID) -> String {
-        if node == settings.node { return settings.nodeName }
-        return settings.name(of: node) ?? document.section(.nodes)?.children.first { $0.id == node.description }?[
-            "uname"]
-            ?? node.description
-    }
-
-    private func configured(_ node: NodeID) -> NamedNode {
-        NamedNode(id: node, name: name(of: node))
-    }
-
-    /// The node of a name, as corosync.conf or the document knows it.
-    func node(named name: String) -> NodeID? {
-        if NodeName(name).matches(settings.nodeName) { return settings.node }
-        if let node = settings.node(named: name) { return node }
-        let entry = document.section(.nodes)?.children.first { NodeName(name).matches($0["uname"]) }
-        return entry?.id.flatMap { UInt32($0) }.map { NodeID($0) }
+        perform(fencing.record(outcome, in: cluster))
+        control(.fencingFinished(outcome))
     }
 }

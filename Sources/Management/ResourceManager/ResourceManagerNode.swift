@@ -4,153 +4,97 @@ import Executor
 import Fencing
 import RemoteExecution
 import Replication
-import TransitionGraph
-import XMLTree
 
-/// The resource manager of one node: replicated document, controller, executor and fencing as one value.
+/// The resource manager of one node: the replicated CIB, the controller, the executor and fencing as one value.
 ///
-/// Pure logic: no clock, no I/O, no randomness but the seed in its settings. The daemon and the simulator drive the same
-/// value: they hand in events and perform the effects in the order given.
+/// It is pure logic, with no clock, no I/O and no randomness apart from the seed in its settings. The daemon and the
+/// simulator drive the same value: they pass in events and perform the resulting effects in order.
+///
+/// This type only routes. All state belongs to its components, which keep it private. A component is called with a
+/// read-only `ClusterView` and returns `ComponentEffect`s; components never call each other's mutating methods.
 package struct ResourceManagerNode: Sendable {
-    /// Where this node stands between start and end.
-    enum Phase: Sendable, Equatable {
-        case unstarted
-        /// In the group or on the way there.
-        case running
-        /// Asked to stop; the cluster moves its resources away.
-        case leaving
-        /// Let go: only the confirmation that it left the group is missing.
-        case departing
-        /// The daemon must end; nothing is done any more.
-        case ended
-    }
-
-    /// Whether a designated controller may act without configured nodes that are not there.
-    enum StartWait: Sendable { case pending, armed, over }
-
-    var settings: ManagerSettings
-    var phase = Phase.unstarted
-    /// While it is leaving: whether the document said so after the last change.
-    var isMarkedForShutdown = false
-    var replica: CIBReplica
-    var roster: Roster
-    var executor: OperationExecutor
-    /// By name, the remote nodes that this member is, was or tries to be connected to.
-    var remotes: [String: RemoteNode] = [:]
-    var fencer: Fencer
-    var controller: Controller
+    var configuration: ActiveConfiguration
+    var lifecycle = NodeLifecycle()
     var channel: GroupChannel<ClusterMessage>
-    var inFlight = InFlightActions()
+    var replica: CIBReplica
+    var pendingChanges = PendingCIBChanges()
+    var membership: ClusterMembership
+    var quorum = QuorumTracker()
+    var health = MemberHealth()
     var pacemaker = PacemakerPresence()
-    var nodesKnownOff = NodesKnownOff()
-    /// Who left the group since the members last knew each other, also when it is back by then.
-    var parted: [NodeID] = []
-    /// Which nodes must be put into standby, or out of it, when they are taken in.
-    var startStates: [NodeID: Bool] = [:]
-    var requests = OpenRequests()
+    var controller: Controller
+    var transitions = TransitionTracker()
+    var operations: OperationRunner
+    var remotes: RemoteNodes
+    var fencing: ClusterFencing
+    var attributes = NodeAttributes()
     var alerts = Alerts()
-    /// What programs were told of node attributes, or found when they began to want to know; `nil` while none does.
-    var toldAttributes: AttributeValues?
-    var heldAttributes = HeldAttributes()
-    var attributeNotes = AttributeNotes()
-    var registeredFencing = RegisteredFencing()
-    var ownHistory = OwnHistory()
-    /// Changes of those that came before the members knew each other, in the agreed order.
-    var heldOrders: [(order: AttributeOrder, sender: GroupMember)] = []
-    /// The configuration as it is read here.
-    var configuration = RunningConfiguration(CIBDocument())
-    var options = ClusterOptions()
-    /// Whether rules have a say in what this node's own parts read of the configuration.
-    var hasRules = false
-    var dependencies = ResourceDependencies()
-    var remarks = ConfigurationRemarks()
-    var loads = MachineLoads()
-    var clocks = MemberClocks()
-    /// What counts for this node, and what the ring says: see `Acquaintance`.
-    var quorum: QuorumView?
-    var ringQuorum: QuorumView?
-    var acquaintance = Acquaintance()
-    /// When nodes were last heard that have another key.
-    var unreadable: [NodeID: Instant] = [:]
-    /// Whether this node has been in a partition with quorum since it started.
-    var hasHadQuorum = false
-    var startWait = StartWait.pending
-    /// What changed in the membership since it was last published.
-    var unsettled = UnsettledMembership()
-    /// The same since this node, as designated controller, last wrote it into the document.
-    var unwritten = UnsettledMembership()
-    /// What the designated controller last said it does.
-    var announcement: ActivityAnnouncement?
-    /// How many `reconsider` came in the present group configuration: at one place of the agreed order all members, whatever
-    /// they lived through before, have counted the same.
-    var reconsiderCount: UInt64 = 0
-    var lastFencingRequest: UInt64 = 0
-    var clusterFileVote: ClusterFileVote?
-    /// Who was taken in last, and when.
-    var newcomer: (node: NodeID, since: Instant)?
-    var lastClusterFileVote: UInt64 = 0
-    var unsettledFencing = UnsettledFencing()
-    /// The cluster has let this node go, which still has a device at work.
-    var isLetGo = false
-    var incarnation: UInt64 = 0
-    /// The clocks of the event in hand.
-    var now = Instant.origin
-    var wallTime = WallTime(seconds: 0)
-    /// What the event in hand has led to so far.
+    var clusterFiles = ClusterFileChanges()
+    var requests = ClientRequests()
+    /// The time of the current event.
+    private(set) var now = Instant.origin
+    private(set) var wallTime = WallTime(seconds: 0)
+    /// The effects of the current event so far.
     private var pending: [Effect] = []
 
     package init(settings: ManagerSettings) {
-        self.settings = settings
-        replica = CIBReplica(member: settings.member, document: CIBDocument(), storedVersion: nil)
+        configuration = ActiveConfiguration(settings: settings)
         channel = GroupChannel(member: settings.member, settings: settings.replication)
-        roster = Roster(own: settings.member, incarnation: 0)
-        executor = OperationExecutor(settings: settings.executor)
+        replica = CIBReplica(member: settings.member, document: CIBDocument(), storedVersion: nil)
+        membership = ClusterMembership(own: settings.member)
         controller = Controller(lastSchedule: settings.lastSchedule)
-        fencer = Fencer(
-            settings: settings.fencer, generator: SeededGenerator(seed: settings.seed), relapse: settings.relapse)
+        operations = OperationRunner(settings: settings.executor)
+        remotes = RemoteNodes(defaultPort: settings.remotePort)
+        fencing = ClusterFencing(settings: settings)
     }
 
-    /// Applies one event and appends what the driver must do, in order.
+    /// Applies one event and appends the effects that the driver must perform, in order.
     ///
-    /// - Parameter now: the monotonic clock. Must not decrease from call to call.
-    /// - Parameter wallTime: the civil clock, for records that people read.
+    /// - Parameter now: The monotonic clock. It must not decrease from call to call.
+    /// - Parameter wallTime: The wall clock, for records that people read.
     package mutating func receive(
         _ event: Event, at now: Instant, wallTime: WallTime, into effects: inout [Effect]
     ) {
-        if phase == .ended { return }
+        if lifecycle.phase == .ended { return }
         self.now = now
         self.wallTime = wallTime
         handle(event)
-        if requests.hasWatches { answerWatches() }
+        if requests.hasWatches {
+            // Each request is checked again, because the ACLs may have changed while it waited.
+            for watch in requests.removeWatches(ifNot: document.version) {
+                serve(.awaitCIB(after: watch.version), id: watch.id, for: watch.client)
+            }
+        }
         effects.append(contentsOf: pending)
         pending.removeAll(keepingCapacity: true)
     }
 
-    /// Seconds east of UTC: the zone in which rules name hours and days, and alerts tell the time.
+    /// The time zone of rules and alert timestamps, in seconds east of UTC.
     package var utcOffset: Int64 {
         get { settings.utcOffset }
-        set { settings.utcOffset = newValue }
+        set { configuration.setUTCOffset(newValue) }
     }
 
-    /// The present document of this node.
+    /// This node's current CIB.
     package var document: CIBDocument { replica.document }
 
-    /// The members of the current view, whether or not they have exchanged their state yet.
-    var groupMembers: [GroupMember] { channel.view?.members ?? [] }
+    var settings: ManagerSettings { configuration.settings }
 
-    mutating func emit(_ effect: Effect) {
-        if phase != .ended { pending.append(effect) }
+    /// Whether all members have exchanged their state and have the same CIB.
+    var isSettled: Bool { membership.isEstablished && replica.isSynchronised }
+
+    var isSettledController: Bool { isSettled && membership.controller == settings.node }
+
+    var cluster: ClusterView {
+        ClusterView(
+            settings: settings, document: document, configuration: configuration.running,
+            options: configuration.options, phase: lifecycle.phase, incarnation: lifecycle.incarnation,
+            groupMembers: channel.view?.members ?? [], members: membership.members, isSettled: isSettled,
+            isSettledController: isSettledController, isControllerActive: controller.isActive,
+            isQuorate: quorum.isQuorate, now: now, wallTime: wallTime)
     }
 
-    mutating func report(_ level: ReportLevel, _ text: String) { emit(.report(level, text)) }
-
-    mutating func publish(_ kind: ClusterEvent.Kind) { emit(.publish(ClusterEvent(time: wallTime, kind: kind))) }
-
-    /// Ends this node: nothing follows.
-    mutating func exit(_ reason: ExitReason) {
-        emit(.exit(reason))
-        phase = .ended
-    }
+    // MARK: - Events
 
     private mutating func handle(_ event: Event) {
         switch event {
@@ -159,15 +103,13 @@ package struct ResourceManagerNode: Sendable {
         case .timerFired(let timer): handle(timer)
         case .documentStored(let id):
             emit(.cancel(.store))
-            perform(replica.receive(.stored(id)))
+            tellReplica(.stored(id))
         case .storeFailed(let id, let reason):
             emit(.arm(.store, after: CIBReplica.storeTimeout))
-            perform(replica.receive(.storeFailed(id, reason)))
-        case .agentFinished(.executor(let run), let outcome):
-            perform(executor.receive(.agentFinished(run, outcome), at: now, wallTime: wallTime))
-        case .agentFinished(.fencer(let run), let outcome):
-            tellFencer(.agentFinished(run, outcome))
-        case .agentFinished(.alert(let run), let outcome): alertEnded(run, outcome)
+            tellReplica(.storeFailed(id, reason))
+        case .agentFinished(.executor(let run), let outcome): tellExecutor(of: nil, .agentFinished(run, outcome))
+        case .agentFinished(.fencer(let run), let outcome): tellFencer(.agentFinished(run, outcome))
+        case .agentFinished(.alert(let run), let outcome): perform(alerts.agentFinished(run, outcome))
         case .scheduleComputed(let id, let outcome): control(.computed(id, outcome))
         case .remoteLineChanged(let change): tellConnection(to: change.line.node, .lineChanged(change))
         case .remoteProgramTold(let message, let name): tellConnection(to: name, .answered(message))
@@ -176,61 +118,125 @@ package struct ResourceManagerNode: Sendable {
         case .filesChanged(let order, let refusal):
             if channel.view != nil { send(.changedFiles(order, refusal: refusal)) }
         case .clientRequested(let id, let request, let client): serve(request, id: id, for: client)
-        case .nodesConfigured(let nodes): take(nodes)
-        case .watchdogConfigured(let limits): take(limits)
+        case .nodesConfigured(let nodes): nodeListReloaded(nodes)
+        case .watchdogConfigured(let limits):
+            guard configuration.setWatchdogLimits(limits) else { return }
+            evaluateRules()
+            perform(configuration.watchdog?.logEntry ?? [])
         case .loadMeasured(let average):
-            let level = options.loadThreshold.map {
-                LoadLevel(average: average, processors: settings.processors, threshold: $0)
-            }
-            guard channel.view != nil else { break }
-            if let news = loads.measured(level ?? .negligible) { send(.load(news)) }
-            // An idle node has no other occasion to notice that its clock was set.
-            if clocks.read(wallTime, at: now) { send(.clock(wallTime)) }
-        case .shutdownRequested: beginShutdown()
+            if channel.view != nil { perform(health.loadMeasured(average, in: cluster)) }
+        case .shutdownRequested: perform([.beginShutdown])
         }
     }
 
     private mutating func start(_ document: CIBDocument?, _ lineage: CIBLineage, incarnation: UInt64) {
-        guard phase == .unstarted else { return }
-        phase = .running
-        self.incarnation = incarnation
-        // A file that somebody put in place may tell of other times.
+        guard lifecycle.phase == .unstarted else { return }
+        lifecycle.start(incarnation: incarnation)
+        // A file that an administrator has put in place may have an outdated status section.
         replica = CIBReplica(
             member: settings.member, document: document?.withoutStatus ?? CIBDocument(),
-            storedVersion: document?.version,
-            lineage: lineage)
+            storedVersion: document?.version, lineage: lineage)
         replica.relapse = settings.relapse
-        // The messaging may have been quicker.
-        if let quorum { perform(replica.receive(.quorumChanged(quorum))) }
-        roster = Roster(own: settings.member, incarnation: incarnation)
-        roster.relapse = settings.relapse
-        refreshConfiguration()
+        // The messaging layer may have reported quorum already.
+        if let view = quorum.view { tellReplica(.quorumChanged(view)) }
+        membership.start(as: settings.member, incarnation: incarnation)
+        loadConfiguration()
         emit(.messaging(.join(.resourceManager)))
     }
 
     private mutating func handle(_ timer: Timer) {
         switch timer {
         case .startWait:
-            startWait = .over
-            report(.info, "not all configured nodes are there; acting without them")
-            act()
+            membership.endStartWait()
+            report(.info, "not all configured nodes have joined (dc-deadtime); continuing without them")
+            actAsController()
         case .recheck, .retry, .pause, .transitionDelay: control(.timerFired(timer))
-        case .action(let key): giveUp(actionWith: key)
-        case .attribute(let name):
-            heldAttributes.elapsed(name)
-            recordAttributes()
+        case .action(let key): perform(transitions.actionTimedOut(key, in: cluster))
+        case .attribute(let name): perform(attributes.dampeningElapsed(name, in: cluster))
         case .heartbeat: perform(channel.heartbeatDue())
-        case .pacemakerGrace: changePacemakerPresence { $0.graceEnded() }
-        case .store: perform(replica.receive(.storeTimedOut))
+        case .pacemakerGrace: perform(pacemaker.graceEnded(in: cluster))
+        case .store: tellReplica(.storeTimedOut)
         case .departure: exit(.shutDown)
         case .shutdownEscalation:
+            let limit = configuration.options.shutdownEscalation.timeText
             report(
-                .error, "the clean shutdown did not end in \(options.shutdownEscalation); leaving with resources active"
-            )
+                .error,
+                "the clean shutdown did not finish within \(limit) (shutdown-escalation): exiting with resources "
+                    + "still active")
             exit(.failed("clean shutdown took longer than shutdown-escalation"))
         case .executor(let timer, let remote): tellExecutor(of: remote, .timerFired(timer))
         case .remote(let name, let timer): tellConnection(to: name, .timerFired(timer))
         case .fencer(let timer): tellFencer(.timerFired(timer))
         }
+    }
+
+    // MARK: - Effects
+
+    mutating func perform(_ effects: [ComponentEffect]) {
+        for effect in effects {
+            switch effect {
+            case .emit(let effect): emit(effect)
+            case .publish(let kind): publish(kind)
+            case .exit(let reason): exit(reason)
+            case .send(let message): send(message)
+            case .change(let operations, let requester): change(operations, for: requester)
+            case .controller(let event): control(event)
+            case .fencer(let event): tellFencer(event)
+            case .fencingConcluded(let outcome): fencingConcluded(outcome)
+            case .executor(let event, let remote): tellExecutor(of: remote, event)
+            case .connection(let event, let remote): tellConnection(to: remote, event)
+            case .alert(let event): if !alerts.isEmpty { perform(alerts.notify(of: event, in: cluster)) }
+            case .reevaluateRules: if configuration.hasRules { evaluateRules() }
+            case .changeForClient(let change, let id, let request): submit(change, for: .client(id, request))
+            case .respondWithStatus(let id, let access): emit(.respond(id, .status(status(visibleWith: access))))
+            case .changeFiles(let change, let id): perform(clusterFiles.propose(change, for: id, in: cluster))
+            case .beginShutdown: perform(lifecycle.beginShutdown(isMember: membership.isEstablished, in: cluster))
+            }
+        }
+    }
+
+    mutating func emit(_ effect: Effect) {
+        if lifecycle.phase != .ended { pending.append(effect) }
+    }
+
+    mutating func report(_ level: ReportLevel, _ text: String) { emit(.report(level, text)) }
+
+    mutating func publish(_ kind: ClusterEvent.Kind) { emit(.publish(ClusterEvent(time: wallTime, kind: kind))) }
+
+    /// Emits the last effect of this node.
+    mutating func exit(_ reason: ExitReason) {
+        emit(.exit(reason))
+        lifecycle.end()
+    }
+
+    // MARK: - Operations and clients
+
+    // Performing an effect of an executor or a connection can cause another event for it at once. Each effect is
+    // therefore interpreted only after the previous one has been performed.
+
+    /// - Parameter remote: The name of a remote node, or `nil` for this node's executor.
+    mutating func tellExecutor(of remote: String?, _ event: OperationExecutor.Event) {
+        let effects =
+            remote.map { remotes.tellExecutor(of: $0, event, at: now, wallTime: wallTime) }
+            ?? operations.tellExecutor(event, at: now, wallTime: wallTime)
+        for effect in effects {
+            let isConnected = remote.map { remotes.isConnected(to: $0) } ?? true
+            perform(
+                operations.handle(effect, on: remote, isConnected: isConnected, hasAlerts: !alerts.isEmpty, in: cluster)
+            )
+        }
+    }
+
+    private mutating func tellConnection(to name: String, _ event: RemoteConnection.Event) {
+        for effect in remotes.tellConnection(to: name, event) {
+            perform(remotes.handle(effect, of: name, operations: operations, in: cluster))
+        }
+    }
+
+    private mutating func serve(_ request: ClientRequest, id: RequestID, for client: ClientIdentity) {
+        let access = ClientAccess(
+            client: client, cluster: cluster, isSynchronised: replica.isSynchronised,
+            hasPendingChanges: !pendingChanges.isEmpty)
+        perform(requests.serve(request, id: id, access: access, attributes: attributes, fencing: fencing))
     }
 }

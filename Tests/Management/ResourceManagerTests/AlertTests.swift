@@ -143,7 +143,7 @@ import Testing
         cluster.run(.seconds(3))
         #expect(cluster.alerts.count == 4)
         cluster.run(.seconds(30))
-        #expect(cluster.nodes[0].reports.contains("alert h: /hangs was ended after its timeout of 30s"))
+        #expect(cluster.nodes[0].reports.contains("alert h: /hangs was killed after its timeout of 30s"))
     }
 
     @Test func ofAProgramThatHangsNoMoreThanAHundredRun() throws {

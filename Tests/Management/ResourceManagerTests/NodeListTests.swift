@@ -70,7 +70,7 @@ import XMLTree
         cluster.run(.seconds(3))
         cluster.crash(3)
         cluster.run(.seconds(1))
-        #expect(refusal()?.contains("n3 cannot learn of it now") == true)
+        #expect(refusal()?.contains("n3 is offline and would miss the change") == true)
     }
 
     /// A node that was never seen is fenced where startup-fencing is on. Not one that just comes.
@@ -98,7 +98,7 @@ import XMLTree
             Issue.record("it was not refused")
             return
         }
-        #expect(failure.message.contains("n2 cannot learn of it now"))
+        #expect(failure.message.contains("n2 is offline and would miss the change"))
         let second = NamedNode(id: NodeID(2), name: "n2")
         #expect(ask(.changeFiles(ClusterFileChange(.remove(second), basis: 1)), cluster) == .done)
     }

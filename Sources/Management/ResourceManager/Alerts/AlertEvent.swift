@@ -1,23 +1,47 @@
 import Agents
+import CIB
 import ClusterTypes
 import Executor
 import Fencing
+import XMLTree
 
-/// Something that the programs of `alerts` can be told of.
+/// An event that alert agents can subscribe to.
 enum AlertEvent: Sendable {
-    /// A node has become a member of the cluster, or is none any more.
+    /// A node has joined or left the cluster.
     case membership(NamedNode, isMember: Bool)
     case fencing(FencingOutcome)
-    /// What came of an operation, on the node of that name; a recurring one that was cancelled has the code of its last run.
+    /// The result of an operation on the named node. A cancelled recurring operation has the result code of its last
+    /// run.
     case operation(ActionReport, took: Duration, node: String)
-    /// The value of a node attribute that lasts until the node leaves; empty when it was removed.
+    /// The value of a transient node attribute. It is empty if the attribute was deleted.
     case attribute(name: String, value: String, of: NamedNode)
 }
 
 extension AlertEvent {
-    /// What a program learns of the event, by the names of its variables without `CRM_alert_`.
+    /// Describes the cancellation of a recurring operation, with its last result from the operation history.
+    init?(cancelled key: OperationKey, at place: OperationPlace, in cluster: ClusterView) {
+        guard key.interval > .zero else { return nil }
+        let history = cluster.document.history(of: key.resource, on: place)
+        let entries =
+            history?.children.filter { $0["operation_key"] == key.description && $0["op-status"] != "-1" } ?? []
+        // A failure has its own entry in addition to that of the last success.
+        func age(_ entry: XMLElement) -> (Int64, Int64, Int) {
+            func number(_ name: String) -> Int64 { entry[name].flatMap { Int64($0) } ?? 0 }
+            return (number("call-id"), number("last-rc-change"), entry.id == key.description ? 0 : 1)
+        }
+        guard let last = entries.max(by: { age($0) < age($1) }) else { return nil }
+        let order = last["transition-key"] ?? ""
+        let code = last["rc-code"].flatMap { Int32($0) }.map { ResultCode(rawValue: $0) } ?? .ok
+        let report = ActionReport(
+            node: place.member, remote: place.remote, transitionKey: order, key: key, status: .cancelled, code: code,
+            expectedCode: ResultCode(wantedBy: order) ?? .ok, exitReason: "", ignoresFailure: false,
+            isCancellation: true)
+        self = .operation(report, took: .zero, node: cluster.name(of: place))
+    }
+
+    /// The environment variables that describe the event, without their `CRM_alert_` prefix.
     ///
-    /// - Source: Pacemaker Administration, "Alert Agents"; what Pacemaker 2.1.5 passes.
+    /// - Source: Pacemaker Administration, "Alert Agents"; the variables that Pacemaker 2.1.5 passes.
     var variables: KeyValuePairs<String, String> {
         switch self {
         case .membership(let node, let isMember):
@@ -48,7 +72,7 @@ extension AlertEvent {
 }
 
 extension FencingOutcome {
-    /// The incumbent's sentence: `Operation reboot of n2 by n1 for controller@n1: OK (ref=…)`.
+    /// The description in Pacemaker's format: `Operation reboot of n2 by n1 for controller@n1: OK (ref=…)`.
     fileprivate var sentence: String {
         let who = executor ?? (result == .succeeded ? "a human" : "the cluster")
         let reference = requests.first?.rawValue ?? ""
@@ -58,7 +82,7 @@ extension FencingOutcome {
 }
 
 extension FencingOutcome.Result {
-    /// As the incumbent numbers them: negative error numbers of the system.
+    /// The result as Pacemaker reports it: 0 or a negative `errno` value.
     fileprivate var number: Int {
         switch self {
         case .succeeded: 0

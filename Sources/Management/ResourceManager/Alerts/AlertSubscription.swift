@@ -1,24 +1,24 @@
 import ClusterTypes
 import XMLTree
 
-/// A program that wants to be told of events for one recipient: an `alert` of the configuration, once for each `recipient` in it.
+/// An alert agent with one recipient. An `alert` in the configuration yields one subscription for each `recipient`.
 struct AlertSubscription: Sendable, Equatable {
     /// The id of the `alert`.
     var alert: String
     var path: String
-    /// Empty where the alert names none.
+    /// Empty if the alert has no recipient.
     var recipient = ""
     var selection = AlertSelection()
     var timeout: Duration
-    /// As strftime(3) reads it; empty for no text of the time.
+    /// A strftime(3) format. If it is empty, the agent gets no formatted timestamp.
     var timestampFormat: String
-    /// Instance attributes: variables of the program's environment.
+    /// The instance attributes, which the agent receives as environment variables.
     var parameters: [String: String] = [:]
 
-    /// What the `alerts` of a configuration ask for, in the order in which the incumbent calls: the last one first.
+    /// Returns the subscriptions of a configuration in the order in which Pacemaker calls them: the last one first.
     ///
-    /// - Parameter isInEffect: whether a rule is satisfied now.
-    /// - Source: Pacemaker Explained, "Alerts"; behaviour of Pacemaker 2.1.5, for `enabled` of 2.1.6.
+    /// - Parameter isInEffect: Whether a rule is satisfied now.
+    /// - Source: Pacemaker Explained, "Alerts"; behaviour of Pacemaker 2.1.5, and of 2.1.6 for `enabled`.
     static func all(in configuration: XMLElement, isInEffect: (XMLElement) -> Bool) -> [AlertSubscription] {
         var subscriptions: [AlertSubscription] = []
         for alert in configuration.child("alerts")?.children("alert") ?? [] {
@@ -53,18 +53,18 @@ struct AlertSubscription: Sendable, Equatable {
     }
 }
 
-/// Which events a program is told of: the `select` of an `alert`.
+/// The events that an alert agent receives, from the `select` element of its `alert`.
 struct AlertSelection: Sendable, Equatable {
     var includesNodes = true
     var includesFencing = true
     var includesResources = true
-    /// The names of node attributes, none for all of them; `nil`: none is told of.
+    /// The selected node attributes. An empty set selects all of them, and `nil` selects none.
     var attributes: Set<String>?
 
-    /// What holds without a selection: all but node attributes.
+    /// Creates the default selection: everything except node attributes.
     init() {}
 
-    /// - Parameter select: one that selects nothing counts as none.
+    /// - Parameter select: An empty element is treated as a missing one.
     init(_ select: XMLElement?) {
         guard let select, !select.children.isEmpty else { return }
         includesNodes = select.child("select_nodes") != nil

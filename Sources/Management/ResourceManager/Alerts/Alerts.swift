@@ -1,52 +1,52 @@
 import Agents
+import CIB
 import ClusterTypes
 import Executor
+import XMLTree
 
-/// Turns events into calls of the programs that want to be told of them.
+/// Runs the alert agents that subscribe to an event.
 ///
-/// Each call is a process of its own and waits for no other, so that they may run at the same time and end in another order.
-/// Only when a hundred of one subscription run do its next ones wait.
+/// Each node sends alerts for its own operations, for membership changes and for fencing. Only the DC sends alerts for
+/// node attributes. Each alert is a separate process, so alerts can overlap and finish out of order. They are queued
+/// only when 100 are already running for the same subscription.
 struct Alerts: Sendable {
-    struct Call: Sendable, Equatable {
-        var run: AgentRunID
-        var invocation: AgentInvocation
-    }
-
     private static let openLimit = 100
 
-    var subscriptions: [AlertSubscription] = []
-    /// How many calls this node has made since it started: programs see the number and can tell their order.
+    private var subscriptions: [AlertSubscription] = []
+    /// The number of alerts since the daemon started. Agents receive it, so that they can order the alerts.
     private var count: UInt64 = 0
     private var open: [(run: AgentRunID, subscription: AlertSubscription)] = []
-    private var waiting: [(call: Call, subscription: AlertSubscription)] = []
+    private var waiting: [(run: AgentRunID, invocation: AgentInvocation, subscription: AlertSubscription)] = []
+    /// The transient attributes as last seen, by node ID and name. It is `nil` while no alert selects attributes.
+    private var attributes: [String: [String: String]]?
 
-    /// Whether anybody wants to know of node attributes.
-    var includesAttributes: Bool { subscriptions.contains { $0.selection.attributes != nil } }
+    var isEmpty: Bool { subscriptions.isEmpty }
 
-    /// The calls that tell of an event.
-    ///
-    /// - Parameters:
-    ///   - environment: what every agent of this node gets.
-    ///   - account: as whom the programs run.
-    mutating func calls(
-        for event: AlertEvent, environment: AgentEnvironment, account: AgentInvocation.Account?, at clock: CivilClock
-    ) -> [Call] {
-        var calls: [Call] = []
+    private var includesAttributes: Bool { subscriptions.contains { $0.selection.attributes != nil } }
+
+    mutating func subscribe(_ subscriptions: [AlertSubscription], document: CIBDocument) {
+        self.subscriptions = subscriptions
+        if includesAttributes, attributes == nil { attributes = Self.attributes(in: document) }
+    }
+
+    mutating func notify(of event: AlertEvent, in cluster: ClusterView) -> [ComponentEffect] {
+        let environment = AgentEnvironment(settings: cluster.settings.executor)
+        var effects: [ComponentEffect] = []
         for subscription in subscriptions where subscription.selection.includes(event) {
             count += 1
+            let run = AgentRunID(count)
             let invocation = AgentInvocation(
                 executables: [subscription.path],
-                environment: variables(of: event, for: subscription, environment, clock).all,
-                timeout: subscription.timeout, account: account)
-            let call = Call(run: AgentRunID(count), invocation: invocation)
+                environment: variables(of: event, for: subscription, environment, cluster.clock).all,
+                timeout: subscription.timeout, account: cluster.settings.alertAccount)
             if open.count(where: { $0.subscription == subscription }) < Self.openLimit {
-                open.append((call.run, subscription))
-                calls.append(call)
+                open.append((run, subscription))
+                effects.append(.emit(.runAgent(.alert(run), invocation)))
             } else {
-                waiting.append((call, subscription))
+                waiting.append((run, invocation, subscription))
             }
         }
-        return calls
+        return effects
     }
 
     private func variables(
@@ -56,7 +56,7 @@ struct Alerts: Sendable {
         for (name, value) in subscription.parameters.sorted(by: { $0.key < $1.key }) { environment.set(name, value) }
         func set(_ name: String, _ value: String) {
             environment.set("CRM_alert_" + name, value)
-            // Programs that were written for ClusterMon know them by this name.
+            // Scripts written for ClusterMon use this name.
             environment.set("CRM_notify_" + name, value)
         }
         for (name, value) in event.variables { set(name, value) }
@@ -71,38 +71,78 @@ struct Alerts: Sendable {
         return environment
     }
 
-    /// Notes the end of a call.
-    ///
-    /// - Returns: what went wrong, if anything did, and the call that had to wait for it.
-    mutating func ended(_ run: AgentRunID, _ outcome: AgentOutcome) -> (problem: String?, next: Call?) {
-        guard let index = open.firstIndex(where: { $0.run == run }) else { return (nil, nil) }
+    /// Logs a failed agent, and starts the next queued alert of the same subscription.
+    mutating func agentFinished(_ run: AgentRunID, _ outcome: AgentOutcome) -> [ComponentEffect] {
+        guard let index = open.firstIndex(where: { $0.run == run }) else { return [] }
         let subscription = open.remove(at: index).subscription
-        var next: Call?
-        if let index = waiting.firstIndex(where: { $0.subscription == subscription }) {
-            let held = waiting.remove(at: index)
-            open.append((held.call.run, subscription))
-            next = held.call
+        var effects: [ComponentEffect] = []
+        if let problem = outcome.problem(timeout: subscription.timeout) {
+            effects.append(.log(.warning, "alert \(subscription.alert): \(subscription.path) \(problem)"))
         }
-        let problem = outcome.problem(timeout: subscription.timeout).map {
-            "alert \(subscription.alert): \(subscription.path) \($0)"
+        guard let index = waiting.firstIndex(where: { $0.subscription == subscription }) else { return effects }
+        let next = waiting.remove(at: index)
+        open.append((next.run, subscription))
+        return effects + [.emit(.runAgent(.alert(next.run), next.invocation))]
+    }
+
+    // MARK: - Node attributes
+
+    mutating func cibWasReplaced() { attributes = nil }
+
+    /// Sends alerts for the attributes that a CIB change has set, changed or deleted. Like Pacemaker, it reports the
+    /// attribute's value on every node, starting with the changed one.
+    ///
+    /// - Parameter nodes: The IDs of the nodes whose state has changed.
+    mutating func nodeStatesChanged(_ nodes: [String], in cluster: ClusterView) -> [ComponentEffect] {
+        let previous = attributes
+        if !includesAttributes {
+            attributes = nil
+        } else if previous == nil || !nodes.isEmpty {
+            attributes = Self.attributes(in: cluster.document)
         }
-        return (problem, next)
+        guard let previous, let current = attributes, cluster.isSettledController else { return [] }
+        var effects: [ComponentEffect] = []
+        for node in nodes {
+            // The attributes of a node that has left do not count as deleted.
+            guard let after = current[node] else { continue }
+            let before = previous[node] ?? [:]
+            for name in Set(after.keys).union(before.keys).sorted() where after[name] != before[name] {
+                for owner in [node] + current.keys.sorted().filter({ $0 != node && current[$0]?[name] != nil }) {
+                    guard let id = UInt32(owner) else { continue }
+                    let value = current[owner]?[name] ?? ""
+                    effects.append(.alert(.attribute(name: name, value: value, of: cluster.named(NodeID(id)))))
+                }
+            }
+        }
+        return effects
+    }
+
+    private static func attributes(in document: CIBDocument) -> [String: [String: String]] {
+        var values: [String: [String: String]] = [:]
+        for state in document.status.children("node_state") {
+            guard let id = state.id, let sets = state.child("transient_attributes") else { continue }
+            let pairs = sets.children.flatMap(\.children).compactMap { pair in
+                pair["name"].map { ($0, pair["value"] ?? "") }
+            }
+            values[id] = Dictionary(pairs) { $1 }
+        }
+        return values
     }
 }
 
 extension AgentOutcome {
-    /// What went wrong with a program that should have ended with status 0.
+    /// Describes why a program that should have exited with status 0 failed, or returns `nil` if it did not.
     fileprivate func problem(timeout: Duration) -> String? {
         let said =
             (errorOutput + "\n" + output).split(whereSeparator: \.isNewline).first.map { ": \($0.prefix(500))" } ?? ""
         switch ending {
         case .exited(0), .terminated: return nil
-        case .exited(let status): return "ended with status \(status)\(said)"
-        case .signalled(let signal): return "was ended by signal \(signal)\(said)"
-        case .timedOut: return "was ended after its timeout of \(timeout.timeText)\(said)"
+        case .exited(let status): return "exited with status \(status)\(said)"
+        case .signalled(let signal): return "was killed by signal \(signal)\(said)"
+        case .timedOut: return "was killed after its timeout of \(timeout.timeText)\(said)"
         case .notStarted(.missing): return "does not exist"
-        case .notStarted(.notExecutable): return "cannot be executed, or not by the user that alerts run as"
-        case .notStarted(.secretMissing(let name)): return "needs the secret \(name)"
+        case .notStarted(.notExecutable): return "is not executable by the user that alerts run as"
+        case .notStarted(.secretMissing(let name)): return "needs the secret \(name), which is missing"
         case .notStarted(.refused(let reason)): return "could not be started: \(reason)"
         }
     }

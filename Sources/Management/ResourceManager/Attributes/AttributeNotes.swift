@@ -1,18 +1,19 @@
 import CIB
 import ClusterTypes
 
-/// What is remembered of node attributes beside the document and `HeldAttributes`: names of those that somebody removed, so that who
-/// asks for one learns that it is known, and what was said of nodes that nobody knows yet.
+/// Node attributes that are in neither the CIB nor `HeldAttributes`: the names of deleted attributes, so that a query
+/// shows that they are known, and attributes that were set for unknown nodes.
 ///
-/// The same on every member: notes come in the agreed order, and a node that joins learns those of the others from their `Hello`.
+/// The notes are the same on every member. They arrive in the agreed order, and a joining node learns the existing ones
+/// from the other members' `Hello`.
 ///
 /// - Source: behaviour of Pacemaker 2.1.5's attribute daemon.
 struct AttributeNotes: Sendable, Equatable {
     struct Note: Sendable, Equatable {
-        /// The node's id in the document; of a node that is not in it, its name.
+        /// The node's ID in the CIB, or its name if it is not in the CIB.
         var node: String
         var name: String
-        /// `nil` when it was removed.
+        /// `nil` if the attribute was deleted.
         var value: String?
 
         fileprivate var size: Int { node.utf8.count + RequestLimits.size(ofAttribute: name, value) }
@@ -23,7 +24,7 @@ struct AttributeNotes: Sendable, Equatable {
     private static let countLimit = 1000
     /// In bytes.
     private static let sizeLimit = 1 << 20
-    /// For messages.
+    /// The limits as they appear in error messages.
     static let limits = "the limit of \(countLimit) attributes or \(sizeLimit) bytes"
 
     func hasRoom(for note: Note) -> Bool {
@@ -31,7 +32,7 @@ struct AttributeNotes: Sendable, Equatable {
         return others.count < Self.countLimit && others.reduce(note.size) { $0 + $1.size } <= Self.sizeLimit
     }
 
-    /// A note for which there is no room is dropped.
+    /// Adds or replaces a note. The note is dropped if there is no room for it.
     mutating func take(_ note: Note) {
         guard hasRoom(for: note) else { return }
         let former = index(of: note)
@@ -45,12 +46,13 @@ struct AttributeNotes: Sendable, Equatable {
         }
     }
 
-    /// What another member remembers; where both know something, the first to speak is right.
+    /// Merges another member's notes. If both have a note for the same attribute, the earlier one wins.
     mutating func learn(_ others: [Note]) { for note in others where index(of: note) == nil { take(note) } }
 
     func of(_ node: String) -> [Note] { all.filter { $0.node == node } }
 
-    /// The members know each other: nothing remains of those that are gone, and who has come is known now, and has what was said.
+    /// Drops the notes of nodes that have left, and those of previously unknown nodes that have now joined and received
+    /// their attributes.
     mutating func settle(members: [NamedNode]) {
         all.removeAll { note in
             if let id = UInt32(note.node) { return !members.contains { $0.id.rawValue == id } }

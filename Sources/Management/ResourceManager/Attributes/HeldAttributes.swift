@@ -1,40 +1,41 @@
 import CIB
 import ClusterTypes
 
-/// Node attributes, lasting until their node leaves, of which the document does not tell all: private ones are never in it, and those
-/// with a delay come into it once nobody has changed them for that long.
+/// Stores private and dampened transient node attributes. Private attributes are never written to the CIB. Dampened
+/// ones are written once they have been unchanged for their delay.
 ///
-/// The same on every member: changes come in the agreed order, and after every change of the group each member says what its own
-/// node has (see `Hello`). So a node that joins knows all, and of a node that is lost nothing remains.
+/// The store is the same on every member. Changes arrive in the agreed order, and after every membership change each
+/// member announces its own values in its `Hello`. A joining node therefore learns all values, and those of a lost node
+/// disappear.
 ///
 /// - Source: behaviour of Pacemaker 2.1.5's attribute daemon.
 struct HeldAttributes: Sendable {
-    /// How an attribute is kept, on all nodes alike.
+    /// How an attribute is stored. It is the same on all nodes.
     struct Keeping: Sendable, Equatable {
         var delay: Duration = .zero
         var isPrivate = false
-        /// The id of the set that holds it in the document; `nil` for the usual one.
+        /// The ID of the attribute's set in the CIB, or `nil` for the default set.
         var set: String?
     }
 
     enum Value: Sendable, Equatable {
         case text(String)
-        /// There was one, and the document may still have it.
+        /// The value was deleted, but may still be in the CIB.
         case removed
     }
 
-    /// What a member says about an attribute: how it is kept, and what its own node has.
+    /// An attribute in a member's `Hello`: how it is stored, and that member's value.
     struct Entry: Sendable, Equatable {
         var name: String
         var keeping: Keeping
         var value: Value?
     }
 
-    /// When the document must tell of a change.
+    /// When a change must be written to the CIB.
     enum Writing: Equatable {
         case never
         case now
-        /// Unless there is another change before that.
+        /// After this delay, unless the attribute changes again first.
         case after(Duration)
     }
 
@@ -44,18 +45,19 @@ struct HeldAttributes: Sendable {
     }
 
     private var attributes: [String: Attribute] = [:]
-    /// What the members of a new group have said so far.
+    /// The attributes that the members of a new group have announced so far.
     private var announced: [String: Attribute] = [:]
-    /// Changed, and not told to the document yet: timers run for them on this node.
+    /// The changed attributes that have not been written to the CIB yet. Each has a timer running on this node.
     private var waiting: Set<String> = []
 
     // MARK: Changes
 
     func contains(_ name: String) -> Bool { attributes[name] != nil }
 
-    /// Checks a change before it is sent. Changing what is there to something no longer is always possible.
+    /// Checks that there is room for a change before it is sent. A change that does not make a value longer always
+    /// fits.
     ///
-    /// - Throws: `.invalid` when the attributes would exceed their limit.
+    /// - Throws: `.invalid` if the attributes would exceed their size limit.
     func checkRoom(for change: NodeAttributeChange, node: NodeID) throws(ClientFailure) {
         let added = RequestLimits.size(ofAttribute: change.name, change.value)
         let replaced = attributes[change.name].map {
@@ -70,9 +72,9 @@ struct HeldAttributes: Sendable {
         try RequestLimits.check("private and dampened node attributes", bytes: bytes, limit: RequestLimits.attributes)
     }
 
-    /// Applies a change that all members get.
+    /// Applies a change that all members receive.
     ///
-    /// - Parameter recorded: what the document says: the value of this node, and whether any node has the attribute.
+    /// - Parameter recorded: The node's value in the CIB, and whether any node has the attribute there.
     mutating func apply(
         _ change: NodeAttributeChange, node: NodeID, recorded: (value: String?, isKnown: Bool)
     ) -> Writing {
@@ -99,7 +101,7 @@ struct HeldAttributes: Sendable {
         }
         attributes[change.name] = attribute
         if attribute.keeping.isPrivate { return .never }
-        // Else somebody who changes the delay again and again would keep the document from ever learning the value.
+        // Otherwise a client that keeps changing the delay could keep the value out of the CIB forever.
         let isOverdue = hasOtherDelay && waiting.contains(change.name)
         if !isChanged && !isOverdue { return .never }
         if isOverdue || attribute.keeping.delay == .zero {
@@ -110,17 +112,17 @@ struct HeldAttributes: Sendable {
         return .after(attribute.keeping.delay)
     }
 
-    /// Nobody has changed the attribute for as long as its delay.
+    /// Notes that an attribute has been unchanged for its dampening delay.
     mutating func elapsed(_ name: String) { waiting.remove(name) }
 
-    // MARK: What is where
+    // MARK: Queries
 
-    /// What a node has, by name; only what is held here.
+    /// Returns a node's stored values, sorted by name.
     func values(of node: NodeID) -> [(name: String, value: Value)] {
         attributes.keys.sorted().compactMap { name in attributes[name]?.values[node].map { (name, $0) } }
     }
 
-    /// What the document must say about a node now.
+    /// Returns the values of a node that the CIB should have now.
     func recordedValues(of node: NodeID) -> [(name: String, value: Value, set: String?)] {
         values(of: node).compactMap { name, value in
             guard !waiting.contains(name), let keeping = attributes[name]?.keeping, !keeping.isPrivate else {
@@ -132,7 +134,7 @@ struct HeldAttributes: Sendable {
 
     // MARK: Members
 
-    /// What this node tells the members of a new group.
+    /// Returns the entries for this node's `Hello`.
     func entries(of node: NodeID) -> [Entry] {
         attributes.keys.sorted().compactMap { name in
             attributes[name].map { Entry(name: name, keeping: $0.keeping, value: $0.values[node]) }
@@ -143,12 +145,12 @@ struct HeldAttributes: Sendable {
 
     mutating func announced(_ entries: [Entry], by node: NodeID) {
         for entry in entries {
-            // Where groups merge that keep an attribute differently, the first to speak is right.
+            // If merging partitions store an attribute differently, the first announcement wins.
             announced[entry.name, default: Attribute(keeping: entry.keeping)].values[node] = entry.value
         }
     }
 
-    /// All members have spoken.
+    /// Replaces the store with the announced attributes, once all members have sent their `Hello`.
     mutating func established() {
         attributes = announced
         waiting.formIntersection(attributes.keys)
@@ -156,6 +158,6 @@ struct HeldAttributes: Sendable {
 }
 
 extension HeldAttributes.Value {
-    /// `nil` for one that was removed.
+    /// `nil` for a deleted value.
     var text: String? { if case .text(let text) = self { text } else { nil } }
 }

@@ -2,35 +2,36 @@ import Agents
 import CIB
 import XMLTree
 
-/// The limits, in bytes, of requests and of what they can make every node remember outside the configuration.
+/// Size limits, in bytes, for requests and for the data that they can make every node store outside the configuration.
 package enum RequestLimits {
-    /// A request that anybody may send who has any access rule. Larger ones need `ClientRequest.checkSize` first.
+    /// The limit for any user who has an ACL. A larger request needs `ClientRequest.checkSize` first.
     package static let smallRequest = 64 << 10
-    /// A request of a user whom access rules permit to write something.
+    /// The limit for a user whose ACLs grant some write access.
     static let restrictedRequest = 4 << 20
-    /// The name of a node, resource, device, attribute or set of attributes.
+    /// The name of a node, resource, device, attribute or attribute set.
     static let name = 1024
-    /// A secret's resource and parameter are file names, and the latter gets a suffix.
+    /// A secret's resource and parameter are used as file names, and the parameter gets a suffix.
     static let secretName = 250
     /// The value of a node attribute or a secret.
     static let value = 64 << 10
     /// All transient attributes of one node in the CIB; likewise all private and dampened attributes of the cluster.
     static let attributes = 8 << 20
-    /// What the name of a client program may take in the CIB.
+    /// The name of a client program, as recorded in the CIB.
     static let clientName = 64
 
-    /// What one attribute counts towards a limit. The constant stands for its ids and for the memory around it.
+    /// Returns how much one attribute counts towards a limit. The constant accounts for its IDs and memory overhead.
     static func size(ofAttribute name: String, _ value: String?) -> Int {
         64 + name.utf8.count + (value?.utf8.count ?? 0)
     }
 
-    /// - Throws: `.invalid` with the limit that is exceeded.
+    /// - Throws: `.invalid`, naming the limit that is exceeded.
     static func check(_ what: String, bytes: Int, limit: Int) throws(ClientFailure) {
         guard bytes > limit else { return }
         throw ClientFailure(.invalid, "\(what) would take \(bytes) bytes, over the limit of \(limit) bytes")
     }
 
-    /// Checks the texts of a request that go into messages, logs or the memory of all nodes. Changes of the CIB have `CIBLimits`.
+    /// Checks the strings of a request that end up in messages, logs or the memory of all nodes. CIB changes are
+    /// checked by `CIBLimits`.
     static func check(_ request: ClientRequest) throws(ClientFailure) {
         let names: [String?]
         switch request {
@@ -44,7 +45,7 @@ package enum RequestLimits {
             return try check("the secret", bytes: secret?.utf8.count ?? 0, limit: value)
         case .registerFencing(let element):
             var budget = WorkBudget(steps: 1_000_000)
-            // It will be below cib, configuration and a section.
+            // The element will be nested in `cib`, `configuration` and a section.
             do { return try CIBLimits.check(element, ancestors: 3, &budget) } catch { throw ClientFailure(error) }
         case .cleanup(let resource, let node), .refresh(let resource, let node): names = [resource, node]
         case .reportFailure(let resource, let node): names = [resource, node]

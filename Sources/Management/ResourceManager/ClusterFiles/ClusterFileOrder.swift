@@ -1,12 +1,12 @@
 package import ClusterTypes
 
-/// A change of all members' files on its way through them: first each tries whether it could, then each does it.
+/// A request to all members to change their files. It is sent twice: first as a dry run, then for real.
 package struct ClusterFileOrder: Sendable, Equatable {
     package var change: ClusterFileChange
-    /// The member that was asked for it, and its number there.
+    /// The member that received the client's request. `number` identifies the request on that member.
     package var asker: NodeID
     package var number: UInt64
-    /// Whether nothing is changed yet.
+    /// Whether this is the dry run.
     package var isRehearsal: Bool
 }
 
@@ -41,7 +41,7 @@ extension ClusterFileOrder {
     init(from reader: inout ByteReader) throws(DecodingFailure) {
         let basis = try reader.read(UInt64.self)
         guard let kind = StepKind(rawValue: try reader.read()) else {
-            throw reader.failure("an unknown change of files")
+            throw reader.failure("unknown type of file change")
         }
         change = ClusterFileChange(try Self.readStep(kind, from: &reader), basis: basis)
         asker = NodeID(try reader.read(UInt32.self))

@@ -1,13 +1,13 @@
 import ClusterTypes
 
-/// What the member that was asked for a change of the node list has heard of it from the others.
+/// Collects the members' answers to a file change, on the node that requested it.
 ///
-/// No member changes anything before all have said that they can: a file that cannot be written, or another node list, would leave
-/// nodes that do not know each other.
+/// No member changes anything until all have confirmed that they can. A file that cannot be written, or a different
+/// node list, would leave nodes that cannot find each other.
 struct ClusterFileVote: Sendable, Equatable {
     enum Next: Equatable {
         case waits
-        /// All can: now do it.
+        /// The dry run succeeded everywhere; this request makes the change.
         case goOn(ClusterFileOrder)
         case done
         case refused(String)
@@ -15,7 +15,7 @@ struct ClusterFileVote: Sendable, Equatable {
 
     let client: RequestID
     private(set) var order: ClusterFileOrder
-    /// Members that have not answered yet; `nil` until the order itself has come to them.
+    /// The members that have not answered yet, or `nil` until the request has been delivered.
     private var awaited: Set<NodeID>?
     private var refusals: [String] = []
 
@@ -24,7 +24,7 @@ struct ClusterFileVote: Sendable, Equatable {
         self.client = client
     }
 
-    /// The order has come to these members.
+    /// Notes that the request has been delivered to these members.
     mutating func delivered(to members: [NodeID]) { awaited = Set(members) }
 
     mutating func answered(_ refusal: String?, by node: NodeID, named name: String) -> Next {
@@ -32,7 +32,7 @@ struct ClusterFileVote: Sendable, Equatable {
         return lost(node)
     }
 
-    /// A member is gone: it will not answer.
+    /// Stops waiting for a member.
     mutating func lost(_ node: NodeID) -> Next {
         guard awaited?.remove(node) != nil, awaited?.isEmpty == true else { return .waits }
         awaited = nil

@@ -1,16 +1,16 @@
 import Agents
 import Executor
 
-/// What an agent printed during an operation, for the log of its node.
+/// The output of an agent during an operation, prepared for the node's log.
 ///
-/// Its standard output counts when the operation failed: otherwise it is an answer to the operation, and says nothing new.
+/// Standard output is included only if the operation failed. Otherwise it is the operation's answer and adds nothing.
 struct AgentWords {
     private static let lineLimit = 50
     private static let lengthLimit = 500
 
     let result: OperationResult
 
-    /// A text for each line, with resource and operation.
+    /// The log lines, each labelled with the resource and the operation.
     var lines: [String] {
         var words = Self.lines(result.errorOutput)
         if result.judgement.isUnexpected { words = Self.lines(result.output) + words }

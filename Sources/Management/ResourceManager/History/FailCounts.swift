@@ -4,23 +4,23 @@ import ClusterTypes
 import Executor
 import XMLTree
 
-/// Counts failures of operations in transient attributes of the node: `fail-count-RESOURCE#OPERATION_INTERVAL` and
+/// Counts failed operations in the transient node attributes `fail-count-RESOURCE#OPERATION_INTERVAL` and
 /// `last-failure-…`.
 ///
-/// - Source: Pacemaker Explained, "Handling Resource Failure"; what Pacemaker 2.1.5 writes.
+/// - Source: Pacemaker Explained, "Handling Resource Failure"; the attributes that Pacemaker 2.1.5 writes.
 enum FailCounts {
     static let countPrefix = "fail-count-"
     static let timePrefix = "last-failure-"
 
     private enum Increase { case none, one, infinity }
 
-    /// The edits that a failure calls for.
+    /// Returns the CIB operations that count a failure.
     static func changes(
         for report: ActionReport, in document: CIBDocument, startFailureIsFatal: Bool, wallTime: WallTime
     ) -> [CIBOperation] {
         guard report.judgement.isFailure, !report.isCancellation else { return [] }
         var key = report.key
-        // A reload is recorded as the start that it renews.
+        // A reload is recorded as the start that it replaces.
         if ["reload", "reload-agent"].contains(key.operation) { key.operation = "start" }
         let increase = increase(for: key, startFailureIsFatal: startFailureIsFatal)
         if increase == .none { return [] }
@@ -38,17 +38,17 @@ enum FailCounts {
         switch key.operation {
         case "start": return startFailureIsFatal ? .infinity : .one
         case "stop": return .infinity
-        case "promote", "demote", PretendedFailure.operation: return .one
+        case "promote", "demote", InjectedFailure.operation: return .one
         default: return .none
         }
     }
 
-    /// `web#monitor_10000`.
+    /// Returns the end of an attribute name, such as `web#monitor_10000`.
     private static func suffix(of key: OperationKey) -> String {
         "\(key.resource)#\(key.operation)_\(key.interval.milliseconds)"
     }
 
-    /// The names of a node's attributes that count failures of a resource, in document order.
+    /// Returns the names of a node's failure attributes for a resource, in document order.
     static func attributeNames(of resource: String, on state: XMLElement) -> [String] {
         var names: [String] = []
         for set in state.child("transient_attributes")?.children ?? [] {
@@ -57,7 +57,7 @@ enum FailCounts {
         return names
     }
 
-    /// Also the names without an operation, which older versions wrote.
+    /// Also matches the names without an operation that older Pacemaker versions wrote.
     private static func concerns(_ attribute: String, _ resource: String) -> Bool {
         for prefix in [countPrefix, timePrefix] where attribute.hasPrefix(prefix) {
             let rest = attribute.dropFirst(prefix.count)
@@ -68,7 +68,7 @@ enum FailCounts {
 }
 
 extension Score {
-    /// Reads `INFINITY`, `+INFINITY`, `-INFINITY` or a number; `nil` for anything else.
+    /// Parses `INFINITY`, `+INFINITY`, `-INFINITY` or a number. Returns `nil` for anything else.
     fileprivate init?(parsing text: String?) {
         switch text {
         case "INFINITY", "+INFINITY": self = .infinity

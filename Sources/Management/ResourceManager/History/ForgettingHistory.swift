@@ -3,9 +3,10 @@ import CIB
 import ClusterTypes
 import Executor
 import Scheduler
+import TransitionGraph
 import XMLTree
 
-/// Finds what a cleanup or refresh has to forget.
+/// Determines which operation history and fail counts a cleanup or refresh deletes.
 struct ForgettingHistory {
     struct Place: Equatable {
         var resource: String
@@ -13,18 +14,18 @@ struct ForgettingHistory {
     }
 
     var document: CIBDocument
-    /// Only resources that failed on the node (cleanup), or all (refresh).
+    /// Whether to clear only resources that failed on the node (cleanup) or all resources (refresh).
     var onlyFailed: Bool
-    /// Whether the next schedule looks for what is forgotten.
+    /// Whether the next transition probes the cleared resources (`enable-startup-probes`).
     var isLookedFor = true
 
-    /// Where something is to be forgotten, by node, then resource, in document order. What is kept for a node that was shut down stays
-    /// kept for it unless that node is named.
+    /// Returns the resources to clear, ordered by node and then by resource as in the CIB. A resource that
+    /// `shutdown-lock` keeps for a node stays locked unless that node is named.
     ///
-    /// - Throws: `.notFound` for a resource that neither configuration nor history knows, or a node without state.
+    /// - Throws: `.notFound` if the resource is in neither the configuration nor the history, or the node has no state.
     func places(resource: String?, node: String?) throws(ClientFailure) -> [Place] {
         let states = document.status.children("node_state").filter { node == nil || $0["uname"] == node }
-        if let node, states.isEmpty { throw ClientFailure(.notFound, "nothing is known about a node \"\(node)\"") }
+        if let node, states.isEmpty { throw ClientFailure(.notFound, "the CIB has no state for node \"\(node)\"") }
         let wanted = try resource.map { (resource) throws(ClientFailure) in try members(of: resource) }
         var places: [Place] = []
         for state in states {
@@ -38,22 +39,22 @@ struct ForgettingHistory {
         return places
     }
 
-    /// The edits that forget a resource on a node, fail counts included.
+    /// Returns the CIB operations that clear a resource on a node, including its fail counts.
     func changes(for place: Place) -> [CIBOperation] {
         let failCounts = Self.clearFailCounts(of: place.resource, node: place.node, in: document)
-        // Where nothing has failed but the count, somebody set it: nobody needs to look again.
+        // A fail count without a recorded failure was set by hand, so no new probe is needed.
         if onlyFailed, let state = document.nodeState(of: place.node), !hasFailureRecord(place.resource, on: state) {
             return failCounts
         }
-        // A service that nobody looks for would be started a second time, if nothing said any more that it runs.
+        // Without probes, deleting the record of a running resource would make the cluster start it a second time.
         if !isLookedFor, let state = document.nodeState(of: place.node), isTakenToRun(place.resource, on: state) {
             return HistoryChanges.forgetFailures(of: place.resource, node: place.node, in: state) + failCounts
         }
         return HistoryChanges.forget(resource: place.resource, node: place.node) + failCounts
     }
 
-    /// Forgets that a resource ever failed on a node: its fail counts, and the recorded failure, for which the scheduler
-    /// would otherwise ask for the same again and again.
+    /// Clears a resource's fail counts on a node, and its last recorded failure. Without the latter, the scheduler
+    /// would request the same clearing again and again.
     static func clearFailCounts(
         of resource: String, node: some NodeStateOwner, in document: CIBDocument
     ) -> [CIBOperation] {
@@ -62,11 +63,20 @@ struct ForgettingHistory {
             + HistoryChanges.forgetLastFailure(of: resource, node: node, in: state)
     }
 
+    /// Clears the fail counts of a resource under every name that the node's history has for it.
+    static func clearFailCounts(
+        ofInstancesOf resource: TransitionGraph.ResourceReference, node: NodeStateID, in document: CIBDocument
+    ) -> [CIBOperation] {
+        let recorded = document.histories(of: node)?.children.compactMap(\.id) ?? []
+        let names = Set([resource.id] + recorded.filter { resource.isRecorded(as: $0[...]) }).sorted()
+        return names.flatMap { clearFailCounts(of: $0, node: node, in: document) }
+    }
+
     private func resources(of state: XMLElement) -> [String] {
         state.child("lrm")?.child("lrm_resources")?.children.compactMap(\.id) ?? []
     }
 
-    /// The primitives that a name stands for: itself, or everything in the group, clone or bundle.
+    /// Returns the primitives that a name refers to: the resource itself, or all members of a group, clone or bundle.
     private func members(of resource: String) throws(ClientFailure) -> [String] {
         let name = baseName(resource)
         var names: [String] = []
@@ -80,7 +90,7 @@ struct ForgettingHistory {
             guard isRecorded else { throw ClientFailure(.notFound, "there is no resource \"\(resource)\"") }
             names = [resource, name]
         }
-        // Instances of unique clones have histories of their own.
+        // Each instance of a globally unique clone has its own history.
         let recorded = document.status.children("node_state").flatMap { resources(of: $0) }
         return names + recorded.filter { entry in names.contains { entry.hasPrefix($0 + ":") } }
     }
@@ -99,7 +109,8 @@ struct ForgettingHistory {
         HistoryChanges.entries(of: resource, in: state).contains { OperationJudgement(recorded: $0).isFailure }
     }
 
-    /// Whether something else than a failure tells if the resource runs, and it was not found missing since (`on-fail=block`).
+    /// Whether a successful operation shows the resource's state, and the resource has not been found stopped since
+    /// (`on-fail=block`).
     private func isTakenToRun(_ resource: String, on state: XMLElement) -> Bool {
         let entries = HistoryChanges.entries(of: resource, in: state)
         func lastCall(_ isMeant: (XMLElement) -> Bool) -> Int32? {

@@ -4,7 +4,7 @@ import ClusterTypes
 import Executor
 import XMLTree
 
-/// The edits of the status section that record operations and forget them: `lrm_resource` and what is in it.
+/// Builds the CIB operations that write and delete operation history: `lrm_resource` elements and their contents.
 enum HistoryChanges {
     /// Writes the history entries of a result.
     static func record(_ result: OperationResult, node: some NodeStateOwner, nodeName: String) -> [CIBOperation] {
@@ -20,9 +20,10 @@ enum HistoryChanges {
         return [.modify(inNode(node, resource), in: .section(.status), allowsCreation: true)]
     }
 
-    /// Whether a resource that is kept for this node stays so: as long as it is stopped. `0` ends it, `nil` leaves it as it is.
+    /// Returns the new `shutdown-lock` value. A locked resource stays locked while it is stopped. `0` removes the lock,
+    /// and `nil` leaves it unchanged.
     private static func shutdownLock(after result: OperationResult) -> String? {
-        // A monitor that recurs outlives the lock that it was ordered under.
+        // A recurring monitor outlives the lock that was in effect when it was started.
         guard let since = result.request.shutdownLock, result.status != .pending, result.request.interval == .zero
         else {
             return nil
@@ -45,16 +46,16 @@ enum HistoryChanges {
         return [.deleteMatching(xpath: "\(path)/lrm_rsc_op[@id=\(id)]")]
     }
 
-    /// Deletes the record of the last failure of a resource, where there is one.
+    /// Deletes the record of a resource's last failure, if there is one.
     ///
-    /// - Parameter state: the node's `node_state`.
+    /// - Parameter state: The node's `node_state`.
     static func forgetLastFailure(
         of resource: String, node: some NodeStateOwner, in state: XMLElement
     ) -> [CIBOperation] {
         forgetEntries(of: resource, node: node, in: state) { $0.id == "\(resource)_last_failure_0" }
     }
 
-    /// Deletes the records of all operations of a resource that failed.
+    /// Deletes the records of all failed operations of a resource.
     static func forgetFailures(
         of resource: String, node: some NodeStateOwner, in state: XMLElement
     ) -> [CIBOperation] {
@@ -69,14 +70,14 @@ enum HistoryChanges {
             .map { .deleteMatching(xpath: "\(path)/lrm_rsc_op[@id=\($0)]") }
     }
 
-    /// What is recorded of the operations of a resource.
+    /// Returns a resource's history entries.
     ///
-    /// - Parameter state: the node's `node_state`.
+    /// - Parameter state: The node's `node_state`.
     static func entries(of resource: String, in state: XMLElement) -> [XMLElement] {
         state.child("lrm")?.child("lrm_resources")?.children.first { $0.id == resource }?.children ?? []
     }
 
-    /// Deletes all that is recorded of a resource on a node.
+    /// Deletes a resource's entire history on a node.
     static func forget(resource: String, node: some NodeStateOwner) -> [CIBOperation] {
         path(of: resource, node: node).map { [.deleteMatching(xpath: $0)] } ?? []
     }
@@ -86,7 +87,7 @@ enum HistoryChanges {
         return "/cib/status/node_state[@id=\(id)]/lrm/lrm_resources/lrm_resource[@id=\(name)]"
     }
 
-    /// A text as XPath writes it; `nil` when it holds both kinds of quotes, which XPath cannot.
+    /// Returns an XPath string literal, or `nil` if the text contains both kinds of quotes, which XPath cannot express.
     private static func quoted(_ text: String) -> String? {
         if !text.utf8.contains(UInt8(ascii: "'")) { return "'\(text)'" }
         return text.utf8.contains(UInt8(ascii: "\"")) ? nil : "\"\(text)\""

@@ -2,7 +2,8 @@ import Agents
 import XMLTree
 
 extension AgentReference {
-    /// The agent that a resource had when its history began; `nil` when the entry (`lrm_resource`) does not tell.
+    /// Reads the agent that a resource had when its history began. Returns `nil` if the `lrm_resource` does not specify
+    /// one.
     init?(recordedIn entry: XMLElement) {
         guard let standard = entry["class"].flatMap({ AgentStandard(rawValue: $0) }), let type = entry["type"] else {
             return nil

@@ -3,15 +3,15 @@ package import ClusterTypes
 package import Fencing
 package import XMLTree
 
-/// Who sent a request through the local API.
+/// The sender of a request to the local API.
 package struct ClientIdentity: Sendable, Equatable {
-    /// The peer's user name, or its numeric id where it has none.
+    /// The peer's user name, or its numeric ID if it has no name.
     package var user: String
-    /// The program that asked, as it calls itself (`crm_resource`, `lockstep`); empty when unknown.
+    /// The name that the client program reports (`crm_resource`, `lockstep`), or empty if it is unknown.
     package var client: String
-    /// Whom access rules see, where they are in force; `nil` for those who may do everything.
+    /// The user and groups that ACLs apply to, or `nil` for an unrestricted user.
     package var subject: AccessSubject?
-    /// Whether the groups of the subject have been looked up; that is done only where access rules want to know.
+    /// Whether the subject's groups have been looked up. That is done only when ACLs are in effect.
     package var hasGroups = false
 
     package init(user: String, client: String = "", subject: AccessSubject? = nil) {
@@ -21,72 +21,76 @@ package struct ClientIdentity: Sendable, Equatable {
     }
 }
 
-/// What a client of this node may ask.
+/// A request from a client of this node.
 package enum ClientRequest: Sendable, Equatable {
     case status
-    /// Whether the client may read the cluster's timeline; the answer is `.done` or `.refused`.
+    /// Asks whether the client may read the cluster's timeline. The answer is `.done` or `.refused`.
     case followEvents
-    /// Whether the client may send a request of that many bytes; the answer is `.done` or `.refused`. For a client with a subject
-    /// it is asked before the request is parsed.
+    /// Asks whether the client may send a request of this size. The answer is `.done` or `.refused`. For a client with
+    /// a subject, this is asked before the request is parsed.
     case checkSize(bytes: Int)
-    /// Which nodes were fenced, or could not be, since this node came.
+    /// Asks for the fencing results since this node joined.
     case fencingHistory
-    /// The whole CIB when `xpath` is nil, else the elements that it selects: the answer is `.elements`.
+    /// Asks for the elements that `xpath` selects, or the whole CIB if it is `nil`. The answer is `.elements`.
     case queryCIB(xpath: String?)
-    /// The whole CIB, in whose configuration also stands what was registered for fencing: the answer is `.elements`.
+    /// Asks for the whole CIB, with the registered fence devices and levels added to its configuration. The answer is
+    /// `.elements`.
     case fencingConfiguration
-    /// Has all members know a fence device (`primitive`) or a level of them (`fencing-level`) that the configuration does not have, or
-    /// forget it when it names no agent or no devices. For root alone, and `hacluster`.
+    /// Registers a fence device (`primitive`) or a fencing level (`fencing-level`) on all members, outside the
+    /// configuration. An element without an agent or devices is unregistered. Only root and `hacluster` may do this.
     case registerFencing(XMLElement)
-    /// The whole CIB as soon as it is another one than that at this version: the answer is `.document`.
+    /// Asks for the whole CIB as soon as its version differs from this one. The answer is `.document`.
     case awaitCIB(after: CIBVersion)
-    /// Makes all edits or none. `expectedVersion`: only when the document is at this version. The answer is `.changed`
-    /// once the change is stable on every member.
+    /// Applies all operations or none. With `expectedVersion`, the CIB must be at that version. The answer is
+    /// `.changed` once the change is stable on every member.
     case changeCIB([CIBOperation], expectedVersion: CIBVersion?)
-    /// Forgets the recorded failures of a resource (all resources when `nil`) on a node (all when `nil`), so that it is
-    /// probed and scheduled afresh.
+    /// Clears the recorded failures of a resource on a node, so that it is probed and scheduled again. `nil` means all
+    /// resources or all nodes.
     case cleanup(resource: String?, node: String?)
-    /// As `cleanup`, and forgets successful history too: everything about the resource is probed again.
+    /// Like `cleanup`, but also clears the successful history, so that the resource is always probed again.
     case refresh(resource: String?, node: String?)
-    /// Has the cluster recover a resource as if it had failed on the node.
+    /// Makes the cluster recover a resource as if it had failed on the node.
     case reportFailure(resource: String, node: String)
-    /// Done when every member knows it; the document tells of it then, later or never, as the change says.
+    /// Answered when every member has received the change. The CIB is updated then, later or never, as the change
+    /// specifies.
     case setAttribute(NodeAttributeChange)
-    /// The attributes that nodes have until they leave, private ones and those with a delay included: the answer is
-    /// `.elements`, a `node_state` for each node.
+    /// Asks for all transient attributes, including private and dampened ones. The answer is `.elements`, with a
+    /// `node_state` for each node.
     case attributes
-    /// Has every member keep the value of a parameter beside the document, or with `nil` forget it. For root alone, and `hacluster`.
+    /// Stores a parameter's value outside the CIB on every member, or deletes it if `value` is `nil`. Only root and
+    /// `hacluster` may do this.
     case setSecret(resource: String, parameter: String, value: String?)
-    /// Has the other members take over this node's secrets, where theirs are older.
+    /// Copies this node's secrets to the members that have older ones.
     case shareSecrets
-    /// Has every member change its files in the same way, or none. For root alone, and `hacluster`.
+    /// Makes the same file change on all members or on none. Only root and `hacluster` may do this.
     case changeFiles(ClusterFileChange)
-    /// `timeout`: in the place of `stonith-timeout`. `delay`: added to the device's own; `nil` switches all delays off.
+    /// Fences a node. `timeout` overrides `stonith-timeout`. `delay` is added to the device's own delay, and `nil`
+    /// disables all delays.
     case fence(
         node: String, action: FencingAction, isTrial: Bool = false, timeout: Duration? = nil, delay: Duration? = .zero)
-    /// Has a member ask a fence device how a node stands; refused with what is wrong.
+    /// Makes a member query a fence device for the status of a node. A refusal describes the problem.
     case checkDevice(String, target: String, from: String)
-    /// Has every member forget the fencings of a node, or of all.
+    /// Clears the fencing history of one node, or of all nodes, on every member.
     case forgetFencing(node: String?)
-    /// The operator vouches that the node is down.
+    /// The administrator confirms that the node is down.
     case confirmFenced(node: String)
-    /// Stops this node cleanly.
+    /// Shuts this node down cleanly.
     case shutDown
 }
 
-/// Sets, or with `value` nil removes, an attribute of a node.
+/// Sets a node attribute, or deletes it if `value` is `nil`.
 package struct NodeAttributeChange: Sendable, Equatable {
     package enum Lifetime: String, Sendable {
-        /// Kept in `nodes` of the configuration.
+        /// A permanent attribute, stored in the `nodes` section of the configuration.
         case forever
-        /// Kept in `transient_attributes` of the status, until the node leaves.
+        /// A transient attribute, stored in the status section until the node leaves.
         case reboot
     }
 
-    /// What of an attribute changes.
+    /// The part of the attribute that changes.
     package enum Part: String, Sendable {
         case value, delay, both
-        /// Nothing: the document tells now of values that wait for their delay.
+        /// Changes nothing, but writes dampened values to the CIB without waiting for their delay.
         case refresh
     }
 
@@ -95,16 +99,18 @@ package struct NodeAttributeChange: Sendable, Equatable {
     package var value: String?
     package var lifetime: Lifetime
     package var part = Part.value
-    /// How long nobody may have changed the attribute before the document tells of it. A change of the value alone sets it only for
-    /// a new attribute. Like the next two it is for attributes that last until the node leaves.
+    /// The dampening delay: how long the attribute must be unchanged before it is written to the CIB. A change of the
+    /// value alone sets the delay only for a new attribute. Like `isPrivate` and `set`, it applies only to transient
+    /// attributes.
     package var delay: Duration?
-    /// Whether a new attribute stays out of the document for ever.
+    /// Whether a new attribute is never written to the CIB.
     package var isPrivate = false
-    /// The id of the set that holds a new attribute in the document; `nil` for the usual one.
+    /// The ID of the set for a new attribute in the CIB, or `nil` for the default set.
     package var set: String?
-    /// Whether it says how much the node can bear, for the placement of resources. The document tells of that at once.
+    /// Whether this is a utilization attribute. Those are always written to the CIB at once.
     package var isUtilization = false
-    /// Whether the node may be one that nobody knows yet: all remember the attribute then, and the node has it once it comes.
+    /// Whether the node may be unknown to the cluster. All members then remember the attribute, and the node gets it
+    /// when it joins.
     package var mayBeForStranger = false
 
     package init(node: String, name: String, value: String?, lifetime: Lifetime) {
@@ -116,7 +122,7 @@ package struct NodeAttributeChange: Sendable, Equatable {
 }
 
 extension ClientRequest {
-    /// The same request with its node names as the cluster spells them.
+    /// Returns the same request with its node names spelled as the cluster spells them.
     func spellingNodeNames(as spelling: (NodeName) -> String) -> ClientRequest {
         func spelled(_ name: String) -> String { spelling(NodeName(name)) }
         switch self {

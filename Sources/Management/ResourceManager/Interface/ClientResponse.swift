@@ -9,41 +9,41 @@ package enum ClientResponse: Sendable, Equatable {
     case fencingHistory([FencingOutcome])
     /// The selected elements, in document order.
     case elements([XMLElement])
-    /// What the client may see of the CIB, and the version of the whole.
+    /// The part of the CIB that the client may read, and the version of the whole CIB.
     case document(XMLElement, CIBVersion)
-    /// The document after the change; a change of the configuration is on the disk of every member but those in
-    /// `diskFailures`. `isLasting`: no copy without it can win when nodes meet.
+    /// The CIB's version after the change. A configuration change is on the disk of every member except those in
+    /// `diskFailures`. `isLasting` means that no CIB without the change can win when partitions merge.
     case changed(CIBVersion, isLasting: Bool, diskFailures: [DiskFailure] = [])
-    /// Done: the attribute is set, the history forgotten, the node is fenced, the shutdown has begun.
+    /// The request succeeded: for example, the attribute is set, the node is fenced, or the shutdown has begun.
     case done
     case refused(ClientFailure)
-    /// Access rules are in force: the request must come again, with the user's groups.
+    /// ACLs are in effect, so the request must be repeated with the user's groups.
     case groupsWanted
 }
 
-/// Why a request was not carried out.
+/// The reason why a request failed.
 package struct ClientFailure: Error, Sendable, Equatable, CustomStringConvertible {
     package enum Code: String, Sendable {
-        /// The expected version is not the current one: 409.
+        /// The CIB is not at the expected version (HTTP 409).
         case versionConflict
-        /// The result would break the schema, or the request makes no sense: 422.
+        /// The request is malformed, or its result would violate the schema (HTTP 422).
         case invalid
-        /// What should be created is already there: 422.
+        /// The object to create already exists (HTTP 422).
         case exists
-        /// The resource, node or element does not exist: 404.
+        /// The resource, node or element does not exist (HTTP 404).
         case notFound
-        /// The user's access rules do not permit it: 403.
+        /// The user's ACLs do not permit the request (HTTP 403).
         case forbidden
-        /// The node is not in the cluster yet, or leaves it: 503.
+        /// The node has not joined the cluster yet, or is leaving it (HTTP 503).
         case unavailable
-        /// The attempt failed: fencing did not succeed, a secret could not be stored: 500.
+        /// The attempt failed; for example, fencing did not succeed or a secret could not be stored (HTTP 500).
         case failed
     }
 
     package var code: Code
-    /// What, where, and what was expected.
+    /// Describes the problem, where it is, and what was expected.
     package var message: String
-    /// What exactly was wrong with a change of the CIB; `nil` for anything else.
+    /// The precise error of a rejected CIB change, or `nil` for other requests.
     package var cause: CIBFailure.Code?
 
     package init(_ code: Code, _ message: String, cause: CIBFailure.Code? = nil) {

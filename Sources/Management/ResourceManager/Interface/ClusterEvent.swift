@@ -1,9 +1,9 @@
 package import ClusterTypes
 
-/// An entry of the cluster's timeline, published on every member as it learns of it.
+/// An entry in the cluster's timeline. Every member publishes it when it learns of the event.
 package struct ClusterEvent: Sendable, Equatable {
     package enum Kind: Sendable, Equatable {
-        /// The daemon of this node starts: what it knows of the time before may have ended meanwhile.
+        /// This node's daemon has started. Any state from earlier events may be outdated.
         case daemonStarted(node: String, version: String)
         case nodeJoined(node: String)
         /// The node left the group without having shut down cleanly.
@@ -11,24 +11,24 @@ package struct ClusterEvent: Sendable, Equatable {
         /// The node left after a clean shutdown.
         case nodeLeft(node: String)
         case membershipChanged(members: [String])
-        /// What the messaging below says of its new ring: who is in it, who is not any more, and why.
-        /// `interruption`: the time since the ring before it last worked, so about since the death that ended it.
+        /// The messaging layer has formed a new ring. The description lists its members, the nodes that left, and why.
+        /// `interruption` is the time since the previous ring last worked, which is roughly the time since the failure.
         case ringFormed(description: String, interruption: Duration)
         case quorumChanged(isQuorate: Bool)
         case controllerChanged(node: String)
         case configurationChanged(version: String, user: String, client: String)
-        /// This node goes on with the copy of others that it has met: what was changed there, or here, has no events of its own.
-        /// `active`: what runs by now, such as `web on n1` and `db promoted on n2`.
+        /// This node has replaced its CIB with that of other nodes. The differences produce no events of their own.
+        /// `active` lists the running resources, such as `web on n1` and `db promoted on n2`.
         case configurationAdopted(version: String, active: [String])
         case transitionComputed(id: Int, actions: Int, summary: [String])
         case transitionFinished(id: Int)
         case transitionAborted(id: Int, reason: String)
         case schedulingFailed(reason: String)
-        /// An agent's operation was ordered: `operation` is `web_start_0`.
+        /// The DC has requested an operation, such as `web_start_0`.
         case actionStarted(operation: String, resource: String, node: String)
-        /// `resultCode` is OCF's (0 success, 7 not running, …); `outcome` says it in words.
+        /// `resultCode` is the OCF exit code (0 for success, 7 for not running, and so on), and `outcome` describes it.
         case actionFinished(operation: String, resource: String, node: String, resultCode: Int, outcome: String)
-        /// A recurring monitor found something else than expected.
+        /// A recurring monitor returned an unexpected result.
         case resourceFailed(resource: String, node: String, resultCode: Int)
         case fencingRequested(target: String, action: String, reason: String)
         case fencingStarted(target: String, action: String, device: String, by: String)
@@ -47,7 +47,7 @@ package struct ClusterEvent: Sendable, Equatable {
 }
 
 extension ClusterEvent.Kind {
-    /// Whether access rules, among others, may be new.
+    /// Whether the configuration, including the ACLs, may have changed.
     package var concernsConfiguration: Bool {
         switch self {
         case .configurationChanged, .configurationAdopted: true

@@ -5,39 +5,42 @@ package import Fencing
 internal import RemoteExecution
 package import Replication
 
-/// What a resource manager knows from the start: who it is and who its peers may be.
+/// The startup settings of a resource manager, including its own identity and the configured nodes.
 package struct ManagerSettings: Sendable, Equatable {
-    /// This node and its process, as the process group knows it.
+    /// This node and process, as identified in the process group.
     package var member: GroupMember
-    /// This node's name; one of `nodes` unless the node list does not mention it.
+    /// This node's name. It is one of `nodes`, unless the node list does not include this node.
     package var nodeName: String
     /// Every configured node, this one included, in ascending order of id.
     package var nodes: [NamedNode]
-    /// `totem.cluster_name`; becomes the `cluster-name` property when that is absent.
+    /// `totem.cluster_name`. It becomes the `cluster-name` property if that is not set.
     package var clusterName: String?
-    /// The seed of every random choice made here (fencing delays), so that a run can be repeated.
+    /// The seed for all random choices (fencing delays), so that a run can be repeated.
     package var seed: UInt64
     package var executor: ExecutorSettings
     package var fencer: FencerSettings
     package var replication = ReplicationSettings(versions: ClusterMessage.versions)
-    /// How long a cold start waits for configured nodes that are not yet members before it acts without them.
+    /// How long a cold start waits for absent configured nodes before it continues without them.
     ///
-    /// Default 1 s; the cluster option `dc-deadtime` counts before it. Raising it avoids fencing of nodes that start late; lowering it speeds up a start without the peer.
-    /// No wait when all configured nodes are present.
+    /// The default is 1 s, and the cluster option `dc-deadtime` overrides it. A longer wait avoids fencing nodes that
+    /// start late; a shorter one speeds up a start without the peer. There is no wait if all configured nodes are
+    /// present.
     package var startWait: Duration
-    /// The number of the last schedule that this node recorded as controller; its next ones count on from there.
+    /// The number of the last scheduler run that this node saved as DC. Numbering continues from there.
     package var lastSchedule: UInt64
-    /// Seconds east of UTC where a time in a rule names no zone, for what this node decides without a schedule. Default 0.
+    /// The time zone, in seconds east of UTC, for rules that specify none and that this node evaluates outside the
+    /// scheduler. The default is 0.
     package var utcOffset: Int64 = 0
     /// `nil` without `watchdog_fencing`.
     package var watchdog: WatchdogLimits?
-    /// How many this machine has; at least 1, the default. Its load is measured by them, and how many actions it gets at a time.
+    /// The number of CPUs, at least 1 (the default). It scales the load measurement and the number of concurrent
+    /// actions.
     package var processors = 1
-    /// Whether the node joins in standby after its daemon has started, or out of it; `nil`: as it was.
+    /// Whether the node joins in standby or online after the daemon starts. `nil` keeps its previous state.
     package var startsInStandby: Bool?
-    /// Where the daemons of remote nodes listen, unless their resource says it.
+    /// The port of remote nodes whose connection resource does not specify one.
     package var remotePort = RemoteAddress.standardPort
-    /// As whom the programs of alerts run; `nil` for the daemon's own user.
+    /// The user that alert agents run as, or `nil` for the daemon's own user.
     package var alertAccount: AgentInvocation.Account?
     /// A mended fault put back, for tests; `nil` otherwise.
     package var relapse: Relapse?
@@ -58,12 +61,11 @@ package struct ManagerSettings: Sendable, Equatable {
         self.lastSchedule = lastSchedule
     }
 
-    /// The id of this node.
     package var node: NodeID { member.node }
 
-    /// The configured name of a node.
+    /// Returns the configured name of a node.
     package func name(of node: NodeID) -> String? { nodes.first { $0.id == node }?.name }
 
-    /// The node of that name.
+    /// Returns the configured node with this name.
     package func node(named name: String) -> NodeID? { nodes.first { NodeName(name).matches($0.name) }?.id }
 }

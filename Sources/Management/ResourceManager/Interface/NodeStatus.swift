@@ -2,29 +2,29 @@ package import CIB
 package import ClusterTypes
 package import Fencing
 
-/// What a node knows of the cluster's doings right now, beyond the CIB: what `--wait` looks at.
+/// A node's current view of the cluster's activity, beyond what is in the CIB. `--wait` is based on it.
 package struct NodeStatus: Sendable, Equatable {
-    /// Where this node stands.
+    /// This node's membership state.
     package enum Phase: String, Sendable {
-        /// Not yet in the process group, or the replicas are being compared.
+        /// The node is not in the process group yet, or the members are comparing their CIBs.
         case joining
-        /// A member with the agreed document.
+        /// The node is a member and has the agreed CIB.
         case member
-        /// Asked to stop; resources move away.
+        /// The node is shutting down, and its resources are moving away.
         case leaving
     }
 
     package enum Activity: Sendable, Equatable {
-        /// Nothing to do, and the last schedule is for the present document.
+        /// There is nothing to do, and the last transition was computed for the current CIB.
         case idle
-        /// The scheduler runs, or waits for something in flight.
+        /// The scheduler is running, or is waiting for an action in flight.
         case computing
         case transition(id: Int, completed: Int, actions: Int)
     }
 
-    /// An action that runs on some node.
+    /// An action that is running on a node.
     package struct PendingAction: Sendable, Equatable {
-        /// `web_start_0`.
+        /// The operation key, such as `web_start_0`.
         package var operation: String
         package var node: String
 
@@ -39,15 +39,15 @@ package struct NodeStatus: Sendable, Equatable {
     /// The members of the resource managers' group, ascending by id.
     package var members: [NamedNode]
     package var isQuorate: Bool
-    /// Whether it has no quorum because it has yet to see all nodes at once.
+    /// Whether the node lacks quorum because it has not yet seen all nodes at the same time (`wait_for_all`).
     package var isWaitingForAll: Bool
-    /// Whether there is a quorum device whose votes this partition has not.
+    /// Whether a quorum device is configured but this partition does not have its votes.
     package var lacksDeviceVotes = false
-    /// By the names of members, how many seconds their clocks are ahead of this node's, where that is more than some.
+    /// How many seconds each member's clock is ahead of this node's, by node name. Small differences are omitted.
     package var clockDifferences: [String: Int64] = [:]
     /// The members that cannot write the CIB at present.
     package var diskFailures: [DiskFailure] = []
-    /// The names of nodes that send with another key, and so cannot become members.
+    /// The nodes that use a different key and therefore cannot join.
     package var unreadableNodes: [String]
     /// The nodes that are running Pacemaker. While there are any, no node is fenced and no resource is started.
     package var pacemakerNodes: [String] = []
@@ -57,12 +57,12 @@ package struct NodeStatus: Sendable, Equatable {
     package var protocolVersion: Int?
     /// The name of the designated controller.
     package var controller: String?
-    /// As the designated controller last announced it; the same on every member.
+    /// The activity that the DC last announced. It is the same on every member.
     package var activity: Activity
     package var pendingActions: [PendingAction]
     /// Nodes that are being fenced, or could not be fenced yet.
     package var fencing: [FencingProgress]
-    /// Of this node's document.
+    /// The version of this node's CIB.
     package var documentVersion: CIBVersion
 
     package init(

@@ -7,113 +7,117 @@ package import RemoteExecution
 package import XMLTree
 
 extension ResourceManagerNode {
-    /// What happens to the resource manager of one node.
+    /// An input to the resource manager of one node.
     package enum Event: Sendable, Equatable {
-        /// The first event. `document` is the stored CIB (newest undamaged copy) or `nil` on a new node, `lineage` what was
-        /// stored with it; `incarnation` differs at every start of the daemon (for example the wall clock in nanoseconds).
+        /// The first event. `document` is the newest undamaged stored CIB, or `nil` on a new node, and `lineage` was
+        /// stored with it. `incarnation` must differ at every start of the daemon; the wall clock in nanoseconds will
+        /// do.
         case started(document: CIBDocument?, lineage: CIBLineage = .none, incarnation: UInt64)
         case messaging(MessagingEvent)
         case timerFired(Timer)
-        /// The document of that `.store` is on disk and will survive a power cut.
+        /// The CIB of a `.store` effect is on disk and will survive a power failure.
         case documentStored(CIBStoreID)
-        /// It is not, for a reason in words.
+        /// A `.store` effect failed for the given reason.
         case storeFailed(CIBStoreID, String)
-        /// A run of `.runAgent` ended.
+        /// The agent of a `.runAgent` effect has finished.
         case agentFinished(AgentRun, AgentOutcome)
         case scheduleComputed(ScheduleID, ScheduleOutcome)
         case remoteLineChanged(RemoteLineEvent)
-        /// What a program on a remote node is to be told.
+        /// A message to deliver to a client on a remote node.
         case remoteProgramTold(XMLElement, of: String)
-        /// The answer to `.readSecrets` of a node that has some.
+        /// The answer to `.readSecrets`, if this node has any secrets.
         case secretsRead([Secret])
-        /// The answer to `.changeFiles`: `nil`, or why this node cannot do it.
+        /// The answer to `.changeFiles`: `nil` on success, or the reason why this node cannot make the change.
         case filesChanged(ClusterFileOrder, refusal: String?)
         case clientRequested(RequestID, ClientRequest, by: ClientIdentity)
-        /// The node list of the configuration was read again, ascending by id. Nodes that it no longer has stay in the document until
-        /// somebody deletes them.
+        /// The node list was reloaded; it is sorted by ID. Removed nodes stay in the CIB until an administrator deletes
+        /// them.
         case nodesConfigured([NamedNode])
-        /// corosync.conf was read again, on a node with `watchdog_fencing`.
+        /// corosync.conf was reloaded on a node with `watchdog_fencing`.
         case watchdogConfigured(WatchdogLimits)
-        /// How many processes wanted to run in the last minute, on average; about twice a minute.
+        /// The one-minute load average. It is reported about twice a minute.
         case loadMeasured(Double)
-        /// The operator asked the daemon to stop (SIGTERM, service manager): resources move away, then `.exit(.shutDown)`.
+        /// The daemon was asked to stop (SIGTERM or the service manager). Resources move away, and then
+        /// `.exit(.shutDown)` follows.
         case shutdownRequested
     }
 
-    /// What the driver must do, in order.
+    /// An action that the driver must perform. Effects must be performed in order.
     package enum Effect: Sendable, Equatable {
         case messaging(MessagingRequest)
-        /// Arms a timer, replacing an armed one that is equal.
+        /// Arms a timer, replacing an equal one that is already armed.
         case arm(Timer, after: Duration)
         case cancel(Timer)
-        /// Writes the document (if there is one), then its lineage, durably and in this order; answered by
-        /// `.documentStored` or `.storeFailed`. One is under way at a time.
+        /// Durably writes the CIB (if given) and then its lineage. It is answered by `.documentStored` or
+        /// `.storeFailed`. Only one write is in progress at a time.
         case store(CIBStoreID, CIBDocument?, CIBLineage)
-        /// Runs a program; answered by `.agentFinished`, always.
+        /// Runs an agent. It is always answered by `.agentFinished`.
         case runAgent(AgentRun, AgentInvocation)
-        /// Ends a run before its time; its outcome still comes.
+        /// Terminates an agent early. `.agentFinished` still follows.
         case terminateAgent(AgentRun)
-        /// A line to a remote node; what happens to it comes as `.remoteLineChanged`.
+        /// Controls the connection to a remote node. Its state changes arrive as `.remoteLineChanged`.
         case remoteLine(RemoteLineRequest)
-        /// What a program on a remote node says, as the daemon there passes it on; answered by `.remoteProgramTold`.
+        /// A message from a client on a remote node, forwarded by the daemon there. It is answered by
+        /// `.remoteProgramTold`.
         case remoteProgramSaid(XMLElement, of: String)
-        /// The connection to a remote node has ended, and with it those of its programs.
+        /// The connection to a remote node has ended, and so have the connections of its clients.
         case remoteProgramsEnded(of: String)
-        /// Runs the scheduler on a snapshot. Answers with `.scheduleComputed`; a newer request supersedes an older one,
-        /// whose answer is then ignored (and need not come).
+        /// Runs the scheduler on a snapshot. It is answered by `.scheduleComputed`. A newer request supersedes an older
+        /// one, whose answer is then ignored and may be omitted.
         case computeSchedule(ScheduleID, snapshot: XMLElement, now: WallTime)
-        /// Keeps a secret in this node's files, and answers the request that waits for that. `isCopy`: only if the one there is older.
+        /// Stores a secret on this node and answers the waiting request. With `isCopy`, it is stored only if the
+        /// existing one is older.
         case storeSecret(Secret, isCopy: Bool, for: RequestID?)
-        /// Reads the secrets of this node; answered by `.secretsRead` when there are any.
+        /// Reads this node's secrets. It is answered by `.secretsRead` if there are any.
         case readSecrets
-        /// Changes this node's files and reads them again, or only tries; answered by `.filesChanged`.
+        /// Changes and reloads this node's files, or does a dry run. It is answered by `.filesChanged`.
         case changeFiles(ClusterFileOrder)
         case respond(RequestID, ClientResponse)
         case publish(ClusterEvent)
         case report(ReportLevel, String)
-        /// The daemon must end; nothing else follows.
+        /// The daemon must exit. This is the last effect.
         case exit(ExitReason)
     }
 
-    /// The timers of a resource manager; the driver keeps at most one of each value armed.
+    /// The timers of a resource manager. The driver keeps at most one timer armed for each value.
     package enum Timer: Hashable, Sendable {
         /// Ends the wait for configured nodes after a cold start.
         case startWait
-        /// A new transition is due by time: `cluster-recheck-interval`, or what the scheduler asked for.
+        /// A new transition is due because of `cluster-recheck-interval` or a time that the scheduler specified.
         case recheck
-        /// An action sent to a node did not report back in its timeout plus `cluster-delay`.
+        /// A node did not report an action's result within its timeout plus `cluster-delay`.
         case action(key: String)
         /// The next heartbeat to the other members is due.
         case heartbeat
-        /// Pacemaker stopped on a node, and has not come back.
+        /// Pacemaker stopped on a node and has not restarted.
         case pacemakerGrace
-        /// This node asked to leave the group and has not seen that it did.
+        /// This node asked to leave the group and has not received confirmation.
         case departure
-        /// Of an operation on this node, or on a remote node that it is connected to.
+        /// A timer of this node's executor, or of the executor for a connected remote node.
         case executor(OperationExecutor.Timer, remote: String? = nil)
-        /// Of the connection to a remote node.
+        /// A timer of the connection to a remote node.
         case remote(String, RemoteConnection.Timer)
         case fencer(Fencer.Timer)
-        /// The clean shutdown takes longer than `shutdown-escalation`.
+        /// The clean shutdown has taken longer than `shutdown-escalation`.
         case shutdownEscalation
-        /// A failed fencing is tried again, or a failed computation.
+        /// A failed fencing or scheduler run is due to be retried.
         case retry
-        /// Nothing new has asked for a schedule for as long as `transition-delay`.
+        /// No event has requested a transition for `transition-delay`.
         case transitionDelay
-        /// Schedules that repeat themselves have waited long enough.
+        /// The backoff after repeated identical transitions is over.
         case pause
-        /// Nobody has changed this node attribute for as long as its delay.
+        /// This node attribute has been unchanged for its dampening delay.
         case attribute(String)
-        /// A write of the CIB takes too long, or one that failed is due to be tried again.
+        /// A CIB write is taking too long, or a failed one is due to be retried.
         case store
     }
 }
 
-/// Names a run of an agent's program: executor, fencer and alerts number theirs independently.
+/// Identifies one run of an agent. The executor, the fencer and alerts number their runs independently.
 package enum AgentRun: Hashable, Sendable, CustomStringConvertible {
     case executor(AgentRunID)
     case fencer(AgentRunID)
-    /// Of a program that is told of an event: it should see its end, also when the daemon ends.
+    /// A run of an alert agent. It should be allowed to finish even if the daemon exits.
     case alert(AgentRunID)
 
     package var description: String {
@@ -125,14 +129,14 @@ package enum AgentRun: Hashable, Sendable, CustomStringConvertible {
     }
 }
 
-/// The number of a scheduler run, growing.
+/// The sequence number of a scheduler run.
 package struct ScheduleID: Hashable, Sendable, CustomStringConvertible {
     package let rawValue: UInt64
     package init(_ rawValue: UInt64) { self.rawValue = rawValue }
     package var description: String { String(rawValue) }
 }
 
-/// The number that the edge gave a client's request; unique among the open requests of this node.
+/// The number that the I/O layer gave a client's request. It is unique among this node's open requests.
 package struct RequestID: Hashable, Sendable, CustomStringConvertible {
     package let rawValue: UInt64
     package init(_ rawValue: UInt64) { self.rawValue = rawValue }
@@ -140,7 +144,7 @@ package struct RequestID: Hashable, Sendable, CustomStringConvertible {
 }
 
 extension RequestID {
-    /// The local API counts from 1, programs written for Pacemaker from here.
+    /// The first number for requests from Pacemaker-compatible clients. The local API counts from 1.
     package static let firstOfPrograms = RequestID(1 << 62)
 
     package var isOfPrograms: Bool { rawValue >= Self.firstOfPrograms.rawValue }
@@ -159,16 +163,17 @@ package enum ReportLevel: String, Sendable {
     case error
 }
 
-/// Why the daemon must end.
+/// The reason why the daemon must exit.
 package enum ExitReason: Sendable, Equatable, CustomStringConvertible {
-    /// A clean shutdown is complete: the exit status is 0 and the service manager must not restart the daemon.
+    /// A clean shutdown is complete. The exit status is 0, and the service manager must not restart the daemon.
     case shutDown
-    /// This node was fenced by a peer, yet still runs: it must stop at once and not restart by itself. `resetsMachine`: the machine
-    /// must be reset before anything else.
+    /// This node was fenced by a peer but is still running. The daemon must stop at once and must not restart
+    /// automatically. With `resetsMachine`, the node must be reset before anything else.
     case fenced(by: String, resetsMachine: Bool)
-    /// This node cannot go on (its document cannot be stored, it violates the protocol); it may be restarted.
+    /// This node cannot continue, for example because it cannot store the CIB or has violated the protocol. The daemon
+    /// may be restarted.
     case failed(String)
-    /// This node's software cannot work with that of the other nodes. Restarting it would not help.
+    /// This node's software is incompatible with that of the other nodes. Restarting it would not help.
     case incompatible(String)
 
     package var description: String {

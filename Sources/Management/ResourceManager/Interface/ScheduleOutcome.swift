@@ -1,21 +1,21 @@
 package import ClusterTypes
 package import TransitionGraph
 
-/// What a run of the scheduler came to.
+/// The result of a scheduler run.
 package enum ScheduleOutcome: Sendable, Equatable {
     case computed(ComputedSchedule)
-    /// The scheduler refused the document, crashed or took too long; the text says which.
+    /// The scheduler rejected the CIB, crashed or timed out, as the text describes.
     case failed(String)
 }
 
-/// The scheduler's answer as far as the controller needs it.
+/// The parts of the scheduler's output that the controller needs.
 package struct ComputedSchedule: Sendable, Equatable {
     package var graph: TransitionGraph
-    /// When the scheduler wants to be asked again (an expiring failure, a rule that changes with time), if ever.
+    /// When the scheduler must run again because a failure expires or a time-based rule changes, if ever.
     package var recheckAt: WallTime?
-    /// Lines for the log: what will be done to which resource.
+    /// Log lines that describe the planned changes to each resource.
     package var summary: [String]
-    /// Complaints about the configuration.
+    /// Warnings about the configuration.
     package var warnings: [String]
 
     package init(graph: TransitionGraph, recheckAt: WallTime? = nil, summary: [String] = [], warnings: [String] = []) {

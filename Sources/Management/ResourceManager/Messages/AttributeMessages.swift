@@ -1,6 +1,6 @@
 import ClusterTypes
 
-// How changes of held attributes, and the attributes themselves, travel.
+// The wire format of private and dampened node attributes, and of changes to them.
 
 extension AttributeOrder {
     func write(to writer: inout ByteWriter) {
@@ -24,7 +24,7 @@ extension AttributeOrder {
             node: name, name: try reader.readText(), value: try reader.readOptionalText(), lifetime: .reboot)
         let part = try reader.readText()
         guard let known = NodeAttributeChange.Part(rawValue: part) else {
-            throw reader.failure("an attribute has no part \"\(part)\"")
+            throw reader.failure("unknown attribute part \"\(part)\"")
         }
         change.part = known
         let hasDelay = try reader.readFlag()

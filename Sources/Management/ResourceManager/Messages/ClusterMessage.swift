@@ -41,8 +41,8 @@ enum ClusterMessage: ReplicatedMessage, Equatable {
 }
 
 extension ManagerMessage {
-    /// Announcements mean nothing in a later view, and a DC's requests were made for the members of this one: the next transition
-    /// replaces them.
+    /// Announcements are meaningless in a later view. A DC's requests were made for the members of the current view,
+    /// and the next transition replaces them.
     fileprivate var lifetime: MessageLifetime {
         switch self {
         case .hello: .state
@@ -54,7 +54,7 @@ extension ManagerMessage {
         }
     }
 
-    /// The number under which a client waits for this message to be delivered (see `OpenRequests.openMessage(for:)`).
+    /// The number under which a client waits for this message to be delivered (see `ClientRequests`).
     var clientNumber: UInt64? {
         switch self {
         case .attribute(let order): order.number

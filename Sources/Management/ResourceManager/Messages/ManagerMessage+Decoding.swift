@@ -6,18 +6,18 @@ import Fencing
 import XMLTree
 
 extension ManagerMessage {
-    /// - Throws: `DecodingFailure` for a kind that is unknown here, or a length that does not fit.
+    /// - Throws: `DecodingFailure` for an unknown message type or an invalid length.
     init(from reader: inout ByteReader) throws(DecodingFailure) {
         self = try Self.read(Kind(from: &reader), from: &reader)
     }
 
-    /// Reads one of the messages of fencing that a member still had in hand.
+    /// Reads a deferred fencing message from a member's `Hello`.
     fileprivate static func readFencing(from reader: inout ByteReader) throws(DecodingFailure) -> ManagerMessage {
         let kind = try Kind(from: &reader)
         switch kind {
         case .fencingWanted, .fencingStepRequested, .fencingStepFinished, .fencingFinished, .fencingForgotten:
             return try read(kind, from: &reader)
-        default: throw reader.failure("a member waits with a message that is none of fencing")
+        default: throw reader.failure("a deferred message is not a fencing message")
         }
     }
 
@@ -35,7 +35,7 @@ extension ManagerMessage {
         case .load:
             let number = try reader.read(UInt8.self)
             guard let level = LoadLevel(rawValue: number) else {
-                throw reader.failure("there is no load of level \(number)")
+                throw reader.failure("unknown load level \(number)")
             }
             return .load(level)
         case .clock: return .clock(WallTime(seconds: try reader.read()))
@@ -82,7 +82,7 @@ extension ManagerMessage.Kind {
     fileprivate init(from reader: inout ByteReader) throws(DecodingFailure) {
         let number = try reader.read(UInt8.self)
         guard let kind = Self(rawValue: number) else {
-            throw reader.failure("the kind of message \(number) is unknown")
+            throw reader.failure("unknown message type \(number)")
         }
         self = kind
     }
@@ -136,7 +136,7 @@ extension ExecutionOrder {
         let resource = try reader.readText()
         let standardName = try reader.readText()
         guard let standard = AgentStandard(rawValue: standardName) else {
-            throw reader.failure("there is no agent standard \"\(standardName)\"")
+            throw reader.failure("unknown agent standard \"\(standardName)\"")
         }
         let provider = try reader.readText()
         let agent = AgentReference(standard, provider: provider.isEmpty ? nil : provider, try reader.readText())
@@ -162,7 +162,7 @@ extension ActionReport {
         key = try OperationKey(from: &reader)
         let number = try reader.read(Int32.self)
         guard let status = ExecutionStatus(rawValue: number) else {
-            throw reader.failure("the execution status \(number) is unknown")
+            throw reader.failure("unknown execution status \(number)")
         }
         self.status = status
         code = ResultCode(rawValue: try reader.read())
@@ -183,7 +183,7 @@ extension ActivityAnnouncement {
             var numbers: [Int] = []
             for _ in 0..<3 { numbers.append(Int(clamping: try reader.read(Int64.self))) }
             activity = .transition(id: numbers[0], completed: numbers[1], actions: numbers[2])
-        default: throw reader.failure("the activity \(form) is unknown")
+        default: throw reader.failure("unknown activity \(form)")
         }
         let adminEpoch = try reader.read(UInt32.self)
         let epoch = try reader.read(UInt32.self)

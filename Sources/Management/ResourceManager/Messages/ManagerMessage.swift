@@ -5,103 +5,103 @@ import Executor
 import Fencing
 import XMLTree
 
-/// What resource managers tell each other beside CIB changes; all members receive all of them in the agreed order.
+/// The messages between resource managers, apart from CIB changes. All members receive all of them in the agreed order.
 enum ManagerMessage: Sendable, Equatable {
     case hello(Hello)
-    /// The designated controller orders an operation.
+    /// The DC requests an operation.
     case execute(ExecutionOrder)
-    /// A node tells what came of an operation; the designated controller may do so in place of a silent node.
+    /// A node reports the result of an operation. The DC may report it on behalf of a node that does not respond.
     case reported(ActionReport)
-    /// Who runs the operations of a node must drop what it remembers of a resource's recurring ones.
+    /// The executor for a node must drop its state of a resource's recurring operations.
     case forget(resource: String, node: NodeStateID)
-    /// The designated controller lets a node go.
+    /// The DC permits a node to shut down.
     case shutDown(NodeID)
     case activity(ActivityAnnouncement)
-    /// A member changed something that asks for a new schedule.
+    /// A member has made a change that requires a new transition.
     case reconsider(reason: String)
-    /// How busy the sender's machine is from now on.
+    /// The sender's current load.
     case load(LoadLevel)
-    /// What the sender's clock shows.
+    /// The sender's wall clock time.
     case clock(WallTime)
     case attribute(AttributeOrder)
-    /// All members remember this of an attribute; `number` is that of the request at the member that sends it, 0 for none.
+    /// All members store this note. `number` identifies the request on the sender, or is 0 if there is none.
     case attributeNoted(AttributeNotes.Note, number: UInt64)
-    /// An operator wants a node fenced; `isConfirmation`: vouches that it is down.
+    /// Requests fencing of a node. With `isConfirmation`, an administrator confirms that the node is already down.
     case fencingWanted(FencingRequest, isConfirmation: Bool)
     case fencingStepRequested(FencingStep, executor: String)
     case fencingStepFinished(FencingStep.ID, FencingStep.Result)
     case fencingFinished(FencingOutcome)
-    /// An operator wants the history of a node's fencing forgotten, or that of all.
+    /// Clears the fencing history of one node, or of all nodes.
     case fencingForgotten(target: String?)
-    /// All members know a fence device or a level from now on, or forget it; `number` is that of the request at the member that sends it.
+    /// Registers or unregisters a fence device or level. `number` identifies the request on the sender.
     case fencingRegistered(XMLElement, number: UInt64)
-    /// Somebody wants to know whether a device answers a member, and what came of it: what is wrong, or `nil`.
+    /// Asks a member to check a fence device. `deviceChecked` answers with the problem, or `nil` if there is none.
     case deviceCheckWanted(DeviceCheck)
     case deviceChecked(DeviceCheck, complaint: String?)
-    /// Every member keeps this secret; `number` is that of the request at the member that sends it, 0 for a copy of what that
-    /// member has.
+    /// Every member stores this secret. `number` identifies the request on the sender, or is 0 for a copy of an
+    /// existing secret.
     case secret(Secret, number: UInt64)
-    /// Every member changes its files, or first tries whether it could.
+    /// Every member changes its files, or does a dry run of the change.
     case changeFiles(ClusterFileOrder)
-    /// What came of it at the sender: `nil`, or why not.
+    /// The sender's result of `changeFiles`: `nil` on success, or the reason for the failure.
     case changedFiles(ClusterFileOrder, refusal: String?)
 }
 
-/// What a member says about itself after every change of the group; the members know each other once all have.
+/// The state that each member sends after every membership change. The membership is established once all have sent it.
 struct Hello: Equatable {
     /// Differs at every start of the daemon.
     var incarnation: UInt64
-    /// The ring in which this incarnation joined the group: the smallest is the longest standing member.
+    /// The ring in which this incarnation joined the group. The longest-standing member has the smallest.
     var joined: RingID
-    /// Whether the member was designated controller when the group changed.
+    /// Whether the member was the DC when the group changed.
     var isController: Bool
-    /// What the member's node is called: a node without a name in corosync.conf is the only one that knows.
+    /// The node's name. If corosync.conf does not specify it, only the node itself knows it.
     var name = ""
     /// The number of CPUs of its node, which determines how many actions it runs at a time.
     var processors: UInt16 = 1
-    /// What `standby` of its node must be, until a designated controller has taken the node in; `nil`: as it is.
+    /// The `standby` value to set when the DC records the node as a member, or `nil` to leave it unchanged.
     var startsInStandby: Bool?
-    /// What its node has of the attributes that the document does not tell of.
+    /// The node's private and dampened attributes.
     var attributes: [HeldAttributes.Entry] = []
-    /// What it remembers of further ones.
+    /// The deleted attributes, and attributes of unknown nodes, that the member remembers.
     var notes: [AttributeNotes.Note] = []
-    /// What its node has done, when it meets members that it has not met (see `OwnHistory`).
+    /// The node's operation history. It is sent only when there are new members (see `OwnHistory`).
     var history: [XMLElement] = []
-    /// Fence devices and levels that are registered beside the configuration.
+    /// The fence devices and levels that are registered outside the configuration.
     var registered: [XMLElement] = []
-    /// What it knows of the fencing that is under way.
+    /// The fencing operations that the member knows are in progress.
     var fencing = UnsettledFencing.Account()
 }
 
-/// A change of an attribute that the document does not, or not yet, tell of.
+/// A change of a private or dampened attribute.
 struct AttributeOrder: Equatable {
     var node: NodeID
     var change: NodeAttributeChange
-    /// Of the request, at the member that sends it.
+    /// Identifies the request on the sender.
     var number: UInt64
 }
 
-/// An operation to run on a node.
+/// A request to run an operation on a node.
 struct ExecutionOrder: Equatable {
     var node: NodeID
-    /// The remote node on which it runs, through that member's connection.
+    /// The remote node to run the operation on, through the connection that `node` holds.
     var remote: String?
     var transition: Int64
     var action: Int64
     var request: OperationRequest
-    /// The operation to end, when this is a cancellation of a recurring operation.
+    /// The recurring operation to cancel, if this is a cancellation.
     var cancels: OperationKey?
 
     var place: OperationPlace { OperationPlace(member: node, remote: remote) }
 
-    /// As the history calls it: `web_start_0`.
+    /// The key in the operation history, such as `web_start_0`.
     var operationKey: String { (cancels ?? request.key).description }
 }
 
-/// What came of an operation.
+/// The result of an operation.
 struct ActionReport: Equatable {
     var node: NodeID
-    /// The remote node on which it ran, through that member's connection.
+    /// The remote node that the operation ran on, through the connection that `node` holds.
     var remote: String?
     var transitionKey: String
     var key: OperationKey
@@ -109,9 +109,9 @@ struct ActionReport: Equatable {
     var code: ResultCode
     var expectedCode: ResultCode
     var exitReason: String
-    /// `on-fail=ignore`: the failure is remembered but not counted.
+    /// With `on-fail=ignore`, the failure is recorded but not counted.
     var ignoresFailure: Bool
-    /// The report is a cancellation's, not the operation's own.
+    /// Whether this is the result of a cancellation rather than of the operation itself.
     var isCancellation: Bool
 
     var place: OperationPlace { OperationPlace(member: node, remote: remote) }
@@ -122,7 +122,7 @@ struct ActionReport: Equatable {
             isProbe: key.operation == "monitor" && key.interval == .zero)
     }
 
-    /// `ok`, or what went wrong, for people.
+    /// The result as text: `ok`, or a description of the failure.
     var outcome: String {
         let words: String =
             switch status {
@@ -141,15 +141,16 @@ struct ActionReport: Equatable {
     }
 }
 
-/// What the designated controller is doing.
+/// The DC's announcement of its current activity.
 struct ActivityAnnouncement: Equatable {
     var activity: NodeStatus.Activity
-    /// Of the document that an `.idle` was computed for.
+    /// The version of the CIB that an `.idle` applies to.
     var version: CIBVersion
-    /// How many `reconsider` of the present group configuration it takes account of.
+    /// The number of `reconsider` messages in the current view that the announcement takes into account.
     var considered: UInt64
 
-    /// The controller tells only of beginnings and ends: in between, the others count what is reported.
+    /// Counts a completed action. The DC announces only the start and end of a transition, so the members track its
+    /// progress themselves.
     mutating func countEnd(of entry: InFlightActions.Entry) {
         guard case .transition(let id, let completed, let actions) = activity, entry.transition == Int64(id),
             completed < actions

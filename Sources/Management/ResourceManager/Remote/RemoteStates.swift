@@ -3,18 +3,18 @@ import ClusterTypes
 import TransitionGraph
 import XMLTree
 
-// Writes the `node_state` of remote nodes, in the form of Pacemaker 2.1.5.
+// Builds the `node_state` of remote nodes, in the format of Pacemaker 2.1.5.
 extension NodeStates {
-    /// A remote node is connected. Nothing is known about its resources: all of them will be probed.
+    /// Records a remote node as connected. It has no history, so all resources will be probed there.
     ///
-    /// - Parameter reserved: the `lrm_resource` elements of what was kept for it while it was away.
+    /// - Parameter reserved: The `lrm_resource` elements that `shutdown-lock` kept for the node while it was down.
     static func remoteJoined(_ name: String, reserved: [XMLElement]) -> [CIBOperation] {
         var state = remote(name, isConnected: true, isFenced: false, origin: "remote_node_up")
         state.children = [XMLElement("lrm", ["id": name], children: [XMLElement("lrm_resources", children: reserved)])]
         return [.replace(state, in: .section(.status), allowsCreation: true)]
     }
 
-    /// The connection was stopped: what ran there is known to have been stopped before, and stays recorded.
+    /// Records that the connection was stopped. The node's resources were stopped first, and their history is kept.
     static func remoteLeft(_ name: String) -> [CIBOperation] {
         [
             .modify(remote(name, isConnected: false, origin: "remote_node_down"), in: .section(.status)),
@@ -22,7 +22,7 @@ extension NodeStates {
         ]
     }
 
-    /// A remote node is confirmed to be down: all that was known about it is void.
+    /// Records a remote node that is confirmed to be down, and erases its history and attributes.
     static func remoteFenced(_ name: String) -> [CIBOperation] {
         let state = remote(name, isConnected: false, isFenced: true, origin: "fencing_confirmed")
         return [.replace(state, in: .section(.status), allowsCreation: true)]
@@ -41,11 +41,11 @@ extension NodeStates {
 }
 
 extension CIBDocument {
-    /// Whether the status tells of a remote node of that name.
+    /// Whether the status section has a remote node with this name.
     func knowsRemoteNode(_ name: String) -> Bool { nodeState(of: NodeStateID(name))?["remote_node"] == "true" }
 }
 
 extension TransitionGraph.Action {
-    /// The ids of the nodes that are down after it.
+    /// The IDs of the nodes that are down after this action.
     var downedNodes: [String] { extra.filter { $0.name == "downed" }.flatMap(\.children).compactMap(\.id) }
 }

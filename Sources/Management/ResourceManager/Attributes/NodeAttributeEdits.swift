@@ -1,0 +1,98 @@
+import CIB
+import ClusterTypes
+import XMLTree
+
+/// Translates a change of a node attribute into CIB operations.
+struct NodeAttributeEdits {
+    var document: CIBDocument
+
+    /// - Throws: `.invalid` for an empty name or too many attributes, and `.notFound` for a node that is not in the
+    ///   relevant section of the CIB.
+    func operations(
+        for change: NodeAttributeChange, node: some NodeStateOwner
+    ) throws(ClientFailure) -> [CIBOperation] {
+        try check(change, node: node)
+        switch change.lifetime {
+        case .reboot:
+            return transient(
+                change.name, change.value, of: node, inSet: change.set, isUtilization: change.isUtilization)
+        case .forever: return [permanent(change, id: node.stateID)]
+        }
+    }
+
+    func check(_ change: NodeAttributeChange, node: some NodeStateOwner) throws(ClientFailure) {
+        guard !change.name.isEmpty else { throw ClientFailure(.invalid, "the name of a node attribute is empty") }
+        if let set = change.set, set.isEmpty || TransientAttributes.identifier(set) != set {
+            throw ClientFailure(.invalid, "\"\(set)\" is not a valid ID for an attribute set")
+        }
+        guard change.lifetime == .forever || document.nodeState(of: node) != nil else {
+            throw ClientFailure(
+                .notFound,
+                "cannot set a transient attribute on node \"\(change.node)\": it has never joined the cluster")
+        }
+        guard change.lifetime == .reboot, change.value != nil else { return }
+        var bytes = RequestLimits.size(ofAttribute: change.name, change.value)
+        for set in document.nodeState(of: node)?.child("transient_attributes")?.children ?? [] {
+            for pair in set.children {
+                guard let name = pair["name"], name != change.name else { continue }
+                bytes += RequestLimits.size(ofAttribute: name, pair["value"])
+            }
+        }
+        try RequestLimits.check(
+            "the transient attributes of \(change.node)", bytes: bytes, limit: RequestLimits.attributes)
+    }
+
+    /// Sets a transient attribute, or deletes it if `value` is `nil`. An existing attribute stays in its set, and a new
+    /// one goes into the set `wanted`.
+    func transient(
+        _ name: String, _ value: String?, of node: some NodeStateOwner, inSet wanted: String?,
+        isUtilization: Bool = false
+    ) -> [CIBOperation] {
+        let kind = isUtilization ? "utilization" : "instance_attributes"
+        let sets = document.nodeState(of: node)?.child("transient_attributes")?.children(kind) ?? []
+        let present = sets.lazy.compactMap { set in
+            set.children.first { $0["name"] == name }.map { (set: set.id, pair: $0.id) }
+        }.first
+        let id = node.stateID
+        let usual = isUtilization ? "status-\(id)-utilization" : nil
+        guard let set = present?.set ?? wanted ?? usual, set != "status-\(id)" else {
+            return [.transientAttribute(name, value, ofNode: id)]
+        }
+        let pairID = present?.pair ?? "\(set)-\(TransientAttributes.identifier(name))"
+        let pair = XMLElement("nvpair", ["id": pairID, "name": name, "value": value])
+        // Other nodes may have a set with the same ID, so the path starts at this node.
+        guard value != nil else {
+            return [
+                .deleteMatching(
+                    xpath: "/cib/status/node_state[@id='\(id)']/transient_attributes//nvpair[@id='\(pairID)']")
+            ]
+        }
+        let attributes = XMLElement(kind, ["id": set], children: [pair])
+        let state = XMLElement(
+            "node_state", ["id": id],
+            children: [XMLElement("transient_attributes", ["id": id], children: [attributes])])
+        return [.modify(state, in: .section(.status), allowsCreation: true)]
+    }
+
+    /// Sets a permanent attribute, or deletes it if the change has no value.
+    func permanent(_ change: NodeAttributeChange, id: String) -> CIBOperation {
+        let set = attributeSet(of: id)
+        let existing = set?.children.first { $0["name"] == change.name }
+        let pairID = existing?.id ?? "nodes-\(id)-\(TransientAttributes.identifier(change.name))"
+        guard let value = change.value else {
+            return .delete(XMLElement("nvpair", ["id": pairID]), in: .section(.nodes))
+        }
+        let pair = XMLElement("nvpair", ["id": pairID, "name": change.name, "value": value])
+        let attributes = XMLElement("instance_attributes", ["id": set?.id ?? "nodes-\(id)"], children: [pair])
+        // A remote node appears in the `nodes` section only once it has attributes.
+        let isNew = document.section(.nodes)?.childIndex("node", id: id) == nil && UInt32(id) == nil
+        return .modify(
+            XMLElement(
+                "node", ["id": id, "type": isNew ? "remote" : nil, "uname": isNew ? id : nil], children: [attributes]),
+            in: .section(.nodes), allowsCreation: true)
+    }
+
+    private func attributeSet(of id: String) -> XMLElement? {
+        document.section(.nodes)?.children.first { $0.id == id }?.child("instance_attributes")
+    }
+}

@@ -1,0 +1,146 @@
+import CIB
+import ClusterTypes
+import XMLTree
+
+/// Manages the transient node attributes that are not in the CIB, or not yet: private and dampened attributes, deleted
+/// ones, and attributes of unknown nodes. It does the job of Pacemaker's attribute daemon.
+struct NodeAttributes: Sendable {
+    private(set) var store = HeldAttributes()
+    private(set) var notes = AttributeNotes()
+    /// The updates that arrived before the membership had settled, in the agreed order.
+    private var deferred: [(order: AttributeOrder, sender: GroupMember)] = []
+
+    // MARK: - Membership
+
+    mutating func groupChanged() { store.groupChanged() }
+
+    func addState(of node: NodeID, to hello: inout Hello) {
+        hello.attributes = store.entries(of: node)
+        hello.notes = notes.all
+    }
+
+    mutating func learn(_ hello: Hello, from node: NodeID) {
+        store.announced(hello.attributes, by: node)
+        notes.learn(hello.notes)
+    }
+
+    mutating func membershipEstablished() { store.established() }
+
+    mutating func membershipSettled(in cluster: ClusterView) {
+        notes.settle(members: cluster.members.map { cluster.named($0.node) })
+    }
+
+    // MARK: - Updates
+
+    /// Whether a change goes through the attribute store. Any other change is written to the CIB at once.
+    func isStored(_ change: NodeAttributeChange, in document: CIBDocument) -> Bool {
+        guard change.lifetime == .reboot, !change.isUtilization else { return false }
+        if store.contains(change.name) { return true }
+        let isSpecial = change.isPrivate || change.part == .delay || change.delay.map { $0 > .zero } ?? false
+        // An attribute that is already in the CIB stays as it is, unless the change sets its dampening delay.
+        return isSpecial && !(change.part == .value && Self.isInCIB(change.name, document))
+    }
+
+    private static func isInCIB(_ name: String, _ document: CIBDocument) -> Bool {
+        document.status.children("node_state").contains { state in
+            state.children("transient_attributes").contains { sets in
+                sets.children.contains { set in set.children.contains { $0["name"] == name } }
+            }
+        }
+    }
+
+    mutating func add(_ note: AttributeNotes.Note) { notes.take(note) }
+
+    mutating func deferUpdate(_ order: AttributeOrder, from sender: GroupMember) { deferred.append((order, sender)) }
+
+    mutating func removeDeferredUpdates() -> [(order: AttributeOrder, sender: GroupMember)] {
+        defer { deferred = [] }
+        return deferred
+    }
+
+    mutating func update(_ order: AttributeOrder, in cluster: ClusterView) -> [ComponentEffect] {
+        let (name, document) = (order.change.name, cluster.document)
+        let recorded = (document.transientAttribute(name, of: order.node), Self.isInCIB(name, document))
+        switch store.apply(order.change, node: order.node, recorded: recorded) {
+        case .never: return []
+        case .now: return [.emit(.cancel(.attribute(name)))] + write(in: cluster)
+        case .after(let delay): return [.emit(.arm(.attribute(name), after: delay))]
+        }
+    }
+
+    mutating func dampeningElapsed(_ name: String, in cluster: ClusterView) -> [ComponentEffect] {
+        store.elapsed(name)
+        return write(in: cluster)
+    }
+
+    /// On the DC, writes the stored values whose dampening delay has elapsed to the CIB.
+    ///
+    /// - Parameter renewed: The nodes whose attributes are about to be erased from the CIB.
+    func write(renewed: [NodeID] = [], in cluster: ClusterView) -> [ComponentEffect] {
+        guard cluster.isSettledController, cluster.isControllerActive || !renewed.isEmpty else { return [] }
+        let edits = NodeAttributeEdits(document: cluster.document)
+        var operations: [CIBOperation] = []
+        for node in cluster.members.map(\.node) {
+            for (name, value, set) in store.recordedValues(of: node) {
+                let current = renewed.contains(node) ? nil : cluster.document.transientAttribute(name, of: node)
+                if current != value.text { operations += edits.transient(name, value.text, of: node, inSet: set) }
+            }
+        }
+        for node in renewed {
+            // Attributes may have been set for a node before it first joined.
+            for note in notes.of(cluster.name(of: node)) where note.value != nil {
+                operations += edits.transient(note.name, note.value, of: node, inSet: nil)
+            }
+        }
+        guard !operations.isEmpty else { return [] }
+        return [.change(operations, for: .controller), .abortTransition("node attributes have changed")]
+    }
+
+    // MARK: - Queries
+
+    /// Returns all transient attributes as `node_state` elements: those in the CIB, those in the store, and the notes.
+    func elements(in document: CIBDocument) -> [XMLElement] {
+        let known = document.status.children("node_state")
+        let unknown = Set(notes.all.map(\.node)).subtracting(known.compactMap(\.id)).sorted()
+        return known.map { attributes(in: $0) }
+            + unknown.map { name in
+                let attributes = notes.of(name).map { TransientAttributes.element($0.name, $0.value, ofNode: name) }
+                return XMLElement("node_state", ["uname": name], children: attributes)
+            }
+    }
+
+    private func attributes(in state: XMLElement) -> XMLElement {
+        var result = XMLElement("node_state", ["id": state.id, "uname": state["uname"]])
+        result.children = state.children("transient_attributes")
+        let present = Set(result.children.flatMap(\.children).flatMap(\.children).compactMap { $0["name"] })
+        for note in notes.of(state.id ?? "") where note.value == nil && !present.contains(note.name) {
+            result.children.append(TransientAttributes.element(note.name, nil, ofNode: state.id ?? ""))
+        }
+        guard let id = state.id.flatMap({ UInt32($0) }) else { return result }
+        for (name, value) in store.values(of: NodeID(id)) {
+            // Utilization attributes are never in the store, but may have the name of an attribute that was.
+            let sets = result.children.flatMap(\.children).filter { $0.name == "utilization" }
+            let isUtilization = sets.contains { $0.children.contains { $0["name"] == name } }
+            if isUtilization, value == .removed { continue }
+            for place in result.children.indices {
+                for set in result.children[place].children.indices
+                where result.children[place].children[set].name != "utilization" {
+                    result.children[place].children[set].children.removeAll { $0["name"] == name }
+                }
+            }
+            result.children.append(TransientAttributes.element(name, value.text, ofNode: String(id)))
+        }
+        return result
+    }
+}
+
+extension NodeAttributeChange {
+    /// Whether the change deletes a transient attribute. All members then remember its name, even if it never existed.
+    var isRemoval: Bool { value == nil && lifetime == .reboot && !isUtilization }
+
+    /// Whether the change is for a node that has never joined, and the client allows that.
+    func isForUnknownNode(in cluster: ClusterView) -> Bool {
+        guard mayBeForStranger, lifetime == .reboot, !name.isEmpty else { return false }
+        return cluster.stateOwner(named: node).flatMap { cluster.document.nodeState(of: $0) } == nil
+    }
+}

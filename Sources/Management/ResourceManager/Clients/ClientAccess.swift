@@ -1,0 +1,201 @@
+import CIB
+import ClusterTypes
+import Fencing
+import XMLTree
+
+/// Applies the ACLs to one client's request. It changes nothing.
+///
+/// CIB changes get a dry run here. Every member checks them again at the same point in the agreed order.
+struct ClientAccess {
+    let client: ClientIdentity
+    let cluster: ClusterView
+    /// The client's ACLs, or `nil` if it is unrestricted.
+    let rules: AccessRules?
+    /// The user whose ACLs a change must obey. Without ACLs the members need not know the user, but a joining node may
+    /// still receive a CIB that has some.
+    private let subject: AccessSubject?
+    /// Whether a change submitted now would be applied to this node's current CIB.
+    private let isCIBCurrent: Bool
+
+    init(client: ClientIdentity, cluster: ClusterView, isSynchronised: Bool, hasPendingChanges: Bool) {
+        self.client = client
+        self.cluster = cluster
+        rules = client.subject.flatMap { AccessRules(in: cluster.document, for: $0) }
+        subject = client.subject.flatMap { cluster.document.restrictsAccess || !isSynchronised ? $0 : nil }
+        isCIBCurrent = isSynchronised && !hasPendingChanges
+    }
+
+    /// Rejects a request that the ACLs do not permit.
+    ///
+    /// Write access to a node's state permits fencing and stopping that node. Following events requires read access
+    /// to all nodes and resources in the status section, because any event may name any of them.
+    func permit(_ request: ClientRequest, attributes: NodeAttributes) throws(ClientFailure) {
+        guard let rules else { return }
+        do { try rules.require(request.leastAccess) } catch { throw ClientFailure(error) }
+        let permission: Bool
+        switch request {
+        case .checkSize(let bytes):
+            guard bytes > RequestLimits.smallRequest else { return }
+            do { try rules.require(.write) } catch { throw ClientFailure(error) }
+            return try RequestLimits.check(
+                "a request from a user restricted by ACLs", bytes: bytes, limit: RequestLimits.restrictedRequest)
+        case .queryCIB, .awaitCIB, .changeCIB, .setSecret, .shareSecrets, .changeFiles, .fencingConfiguration,
+            .registerFencing:
+            return
+        case .setAttribute(let change):
+            try RequestLimits.check(request)
+            let isForUnknownNode = change.isForUnknownNode(in: cluster)
+            // An attribute that is kept outside the CIB has no element there for the ACLs to match.
+            guard attributes.isStored(change, in: cluster.document) || isForUnknownNode else {
+                // All members remember a deletion, even of an attribute that does not exist.
+                if change.isRemoval, change.part != .refresh { try dryRunRemoval(change) }
+                return
+            }
+            let states = try states(rules)
+            permission = isForUnknownNode ? states.section == .write : states[change.node] == .write
+            if permission { try dryRun(change) }
+        case .status, .attributes, .fencingHistory, .cleanup, .refresh:
+            _ = try states(rules)
+            return
+        case .followEvents: permission = try states(rules).hidesNothing
+        case .reportFailure(let resource, let node):
+            let states = try states(rules)
+            permission = states[node] == .write && !states.hiddenResources.contains(resource)
+        case .fence(let node, _, _, _, _), .confirmFenced(let node), .checkDevice(_, let node, _):
+            permission = try states(rules)[node] == .write
+        case .forgetFencing(let node):
+            let states = try states(rules)
+            permission = node.map { states[$0] } ?? states.section == .write
+        case .shutDown: permission = try states(rules)[cluster.settings.nodeName] == .write
+        }
+        if permission { return }
+        throw ClientFailure(
+            .forbidden,
+            "the access rules do not permit user \"\(client.user)\" to do this: it needs "
+                + (request == .followEvents
+                    ? "kind=\"read\" for all nodes and resources in the status section"
+                    : "kind=\"write\" for the node's node_state"))
+    }
+
+    /// - Parameter action: Completes the sentence "only root and hacluster may…".
+    func requirePrivilege(to action: String) throws(ClientFailure) {
+        guard client.subject != nil else { return }
+        throw ClientFailure(.forbidden, "only root and hacluster may \(action), not user \"\(client.user)\"")
+    }
+
+    // MARK: - Reading
+
+    /// Returns the client's access to each node's state, or `nil` if it is unrestricted.
+    func nodeStates() throws(ClientFailure) -> NodeStateAccess? {
+        guard let rules else { return nil }
+        return try states(rules)
+    }
+
+    private func states(_ rules: AccessRules) throws(ClientFailure) -> NodeStateAccess {
+        do { return try rules.accessToStates(in: cluster.document) } catch { throw ClientFailure(error) }
+    }
+
+    /// Returns the part of the CIB that the client may read.
+    func visibleCIB() throws(ClientFailure) -> XMLElement {
+        let root = cluster.document.root
+        do throws(CIBFailure) { return try rules?.visiblePart(of: root) ?? root } catch { throw ClientFailure(error) }
+    }
+
+    /// Returns the visible elements that an XPath expression selects, or the visible CIB if there is no expression.
+    func elements(at xpath: String?) throws(ClientFailure) -> [XMLElement] {
+        let root = try visibleCIB()
+        guard let xpath else { return [root] }
+        do throws(CIBFailure) {
+            let budget = rules == nil ? .unlimited : WorkBudget(forRequestOn: root, isRestricted: true)
+            let matches = try root.query(xpath: xpath, budget: budget)
+            if rules != nil { try CIBLimits.checkAnswer(matches, from: root) }
+            return matches
+        } catch { throw ClientFailure(error) }
+    }
+
+    func visible(_ history: [FencingOutcome]) throws(ClientFailure) -> [FencingOutcome] {
+        guard let states = try nodeStates() else { return history }
+        return history.filter { states[$0.target] > .none }
+    }
+
+    func visible(nodeStates: [XMLElement]) throws(ClientFailure) -> [XMLElement] {
+        guard let rules else { return nodeStates }
+        var root = cluster.document.root
+        root.withChild("status") { $0.children = nodeStates }
+        do { return try rules.visiblePart(of: root).child("status")?.children ?? [] } catch {
+            throw ClientFailure(error)
+        }
+    }
+
+    // MARK: - Writing
+
+    /// Returns a CIB change on behalf of the client.
+    func change(_ operations: [CIBOperation], expecting version: CIBVersion? = nil, isFromClient: Bool = false)
+        -> CIBChange
+    {
+        let program = String(decoding: client.client.utf8.prefix(RequestLimits.clientName), as: UTF8.self)
+        let origin = CIBOrigin(
+            node: cluster.settings.nodeName, client: program.isEmpty ? "client" : program, user: client.user,
+            seconds: cluster.wallTime.seconds)
+        return CIBChange(
+            operations, expectedVersion: version, isFromClient: isFromClient, subject: subject, origin: origin)
+    }
+
+    /// Checks an attribute that is kept outside the CIB against the ACLs for the element that it would have there.
+    private func dryRun(_ attribute: NodeAttributeChange) throws(ClientFailure) {
+        let wanted = attribute.value ?? ""
+        // Writing an unchanged value needs no permission but may still change the store, so a second value is tried.
+        for value in [wanted, wanted + "0"] {
+            let edits = NodeAttributeEdits(document: cluster.document)
+            let operations =
+                cluster.stateOwner(named: attribute.node).map {
+                    edits.transient(attribute.name, value, of: $0, inSet: attribute.set)
+                } ?? [.transientAttribute(attribute.name, value, ofNode: attribute.node)]
+            try dryRun(change(operations))
+        }
+    }
+
+    /// Deleting an attribute that is not in the CIB changes nothing there, so it requires permission to set it.
+    private func dryRunRemoval(_ change: NodeAttributeChange) throws(ClientFailure) {
+        guard let owner = cluster.stateOwner(named: change.node), let state = cluster.document.nodeState(of: owner)
+        else { return }
+        var isPresent = false
+        state.child("transient_attributes")?.forEachDescendant { if $0["name"] == change.name { isPresent = true } }
+        if !isPresent { try dryRun(change) }
+    }
+
+    /// Checks that a change would be accepted, before the request has side effects outside the CIB.
+    @discardableResult
+    func dryRun(_ change: CIBChange) throws(ClientFailure) -> CIBDocument {
+        do { return try cluster.document.rehearse(change) } catch { throw ClientFailure(error) }
+    }
+
+    /// Keeps a change that would be rejected from reaching the other members.
+    ///
+    /// While this node is joining or has changes pending, a change may be valid for the CIB that it will be applied to
+    /// but not for the current one. An unrestricted client's change is then sent anyway, unless it exceeds a limit.
+    ///
+    /// - Returns: The CIB with the change applied, or `nil` if the decision is left to the members.
+    @discardableResult
+    func dryRunBeforeSending(_ change: CIBChange) throws(ClientFailure) -> CIBDocument? {
+        do { return try dryRun(change) } catch {
+            let isRestricted = change.subject != nil && cluster.document.restrictsAccess
+            if isCIBCurrent || isRestricted || error.cause == .malformed { throw error }
+            return nil
+        }
+    }
+}
+
+extension ClientRequest {
+    /// The access that at least one of the user's ACLs must grant before the request is examined further.
+    fileprivate var leastAccess: AccessLevel {
+        switch self {
+        case .status, .followEvents, .checkSize, .fencingHistory, .queryCIB, .fencingConfiguration, .awaitCIB,
+            .attributes:
+            .read
+        case .registerFencing, .changeCIB, .cleanup, .refresh, .reportFailure, .setAttribute, .setSecret, .shareSecrets,
+            .changeFiles, .fence, .checkDevice, .forgetFencing, .confirmFenced, .shutDown:
+            .write
+        }
+    }
+}

@@ -1,0 +1,300 @@
+import Agents
+import CIB
+import ClusterTypes
+import Fencing
+import XMLTree
+
+/// Serves the requests of this node's clients, and tracks those that are still waiting for an answer.
+struct ClientRequests: Sendable {
+    /// A client that is waiting for the CIB to differ from a version.
+    struct Watch: Sendable {
+        var id: RequestID
+        var client: ClientIdentity
+        var version: CIBVersion
+    }
+
+    private var watches: [Watch] = []
+    /// The requests that are answered when a message to all members has been delivered, by message number.
+    private var messages: [UInt64: RequestID] = [:]
+    private var lastMessage: UInt64 = 0
+    private var fencings: [(id: FencingRequest.ID, client: RequestID)] = []
+    private var lastFencing: UInt64 = 0
+
+    // MARK: - New requests
+
+    mutating func serve(
+        _ request: ClientRequest, id: RequestID, access: ClientAccess, attributes: NodeAttributes,
+        fencing: ClusterFencing
+    ) -> [ComponentEffect] {
+        if access.rules != nil, !access.client.hasGroups { return [.respond(id, .groupsWanted)] }
+        let request = request.spellingNodeNames(as: access.cluster.configuredName)
+        do {
+            try access.permit(request, attributes: attributes)
+            try RequestLimits.check(request)
+            return try execute(request, id: id, access: access, attributes: attributes, fencing: fencing)
+        } catch {
+            return [.respond(id, .refused(error))]
+        }
+    }
+
+    private mutating func execute(
+        _ request: ClientRequest, id: RequestID, access: ClientAccess, attributes: NodeAttributes,
+        fencing: ClusterFencing
+    ) throws(ClientFailure) -> [ComponentEffect] {
+        let cluster = access.cluster
+        let done = ComponentEffect.respond(id, .done)
+        switch request {
+        case .status: return [.respondWithStatus(id, try access.nodeStates())]
+        case .followEvents, .checkSize: return [done]
+        case .queryCIB(let xpath): return [.respond(id, .elements(try access.elements(at: xpath)))]
+        case .awaitCIB(let version):
+            let current = cluster.document.version
+            if version != current { return [.respond(id, .document(try access.visibleCIB(), current))] }
+            watches.append(Watch(id: id, client: access.client, version: version))
+            return []
+        case .changeCIB(let operations, let version):
+            try cluster.requireRunning()
+            let change = access.change(operations, expecting: version, isFromClient: true)
+            if let changed = try access.dryRunBeforeSending(change) {
+                try WatchdogFencingTimeout.check(changed, in: cluster)
+            }
+            return [.changeForClient(change, id, request)]
+        case .cleanup(let resource, let node):
+            return try cleanUp(resource, on: node, onlyFailed: true, request, id: id, access: access)
+        case .refresh(let resource, let node):
+            return try cleanUp(resource, on: node, onlyFailed: false, request, id: id, access: access)
+        case .reportFailure(let resource, let node):
+            try cluster.requireMembership()
+            return try InjectedFailure.effects(for: resource, on: node, in: cluster) + [done]
+        case .attributes:
+            return [.respond(id, .elements(try access.visible(nodeStates: attributes.elements(in: cluster.document))))]
+        case .setAttribute(let change): return try setAttribute(change, id: id, access: access, attributes: attributes)
+        case .setSecret(let resource, let parameter, let value):
+            try access.requirePrivilege(to: "manage secrets")
+            try cluster.requireMembership()
+            let secret = Secret(resource: resource, parameter: parameter, value: value, changed: cluster.wallTime)
+            guard secret.isWellFormed else {
+                throw ClientFailure(.invalid, "cannot store \(secret): resource and parameter must be valid file names")
+            }
+            return [.send(.secret(secret, number: awaitMessage(for: id)))]
+        case .shareSecrets:
+            try access.requirePrivilege(to: "manage secrets")
+            try cluster.requireMembership()
+            return [.emit(.readSecrets), done]
+        case .changeFiles(let change):
+            try access.requirePrivilege(to: "change corosync.conf or the key")
+            try cluster.requireMembership()
+            return [.changeFiles(change, id)]
+        case .fencingConfiguration:
+            var root = try access.visibleCIB()
+            if access.rules == nil { root.withChild("configuration") { $0 = fencing.registered.added(to: $0) } }
+            return [.respond(id, .elements([root]))]
+        case .registerFencing(let element):
+            try access.requirePrivilege(to: "register fence devices")
+            try cluster.requireMembership()
+            guard RegisteredFencing.accepts(element) else {
+                throw ClientFailure(
+                    .invalid, "expected a fence device with an id, or a level with a target and an index of 1 to 9")
+            }
+            guard fencing.registered.hasRoom(for: element) else {
+                throw ClientFailure(
+                    .invalid, "registered fence devices and levels would exceed \(RegisteredFencing.limits)")
+            }
+            return [.send(.fencingRegistered(element, number: awaitMessage(for: id)))]
+        case .fence(let node, let action, let isTrial, let timeout, let delay):
+            try cluster.requireMembership()
+            // A device may be able to fence a host that is not a cluster node.
+            if fencing.fencer.devices(thatCanFence: node).isEmpty { try cluster.requireNode(node) }
+            let request = awaitFencing(
+                of: node, action, purpose: isTrial ? .trial : .order, timeout: timeout, delay: delay, id, access)
+            return [.send(fencing.message(requesting: request, in: cluster))]
+        case .confirmFenced(let node):
+            try cluster.requireMembership()
+            try cluster.requireNode(node)
+            guard !cluster.isMember(named: node) else {
+                throw ClientFailure(.invalid, "node \"\(node)\" is a member of the cluster: it is not down")
+            }
+            let request = awaitFencing(of: node, .off, purpose: .order, timeout: nil, delay: nil, id, access)
+            return [.send(fencing.message(requesting: request, isConfirmation: true, in: cluster))]
+        case .checkDevice(let device, let target, let member):
+            try cluster.requireMembership()
+            try cluster.requireNode(target)
+            guard cluster.isMember(named: member) else {
+                throw ClientFailure(.notFound, "node \"\(member)\" is not a member of the cluster")
+            }
+            let check = DeviceCheck(
+                device: device, target: target, executor: member, origin: cluster.settings.nodeName,
+                number: awaitMessage(for: id))
+            return [.send(.deviceCheckWanted(check))]
+        case .fencingHistory:
+            return [.respond(id, .fencingHistory(try access.visible(fencing.fencer.history.filter { !$0.isForegone })))]
+        case .forgetFencing(let node):
+            try cluster.requireMembership()
+            return [.send(.fencingForgotten(target: node)), done]
+        case .shutDown: return [done, .beginShutdown]
+        }
+    }
+
+    private mutating func setAttribute(
+        _ change: NodeAttributeChange, id: RequestID, access: ClientAccess, attributes: NodeAttributes
+    ) throws(ClientFailure) -> [ComponentEffect] {
+        let cluster = access.cluster
+        let isStored = attributes.isStored(change, in: cluster.document)
+        if change.part == .refresh {
+            guard isStored else { return [.respond(id, .done)] }
+            try cluster.requireRunning()
+            let order = AttributeOrder(node: cluster.settings.node, change: change, number: awaitMessage(for: id))
+            return [.send(.attribute(order))]
+        }
+        if change.isForUnknownNode(in: cluster) {
+            try cluster.requireRunning()
+            let note = AttributeNotes.Note(node: change.node, name: change.name, value: change.value)
+            guard attributes.notes.hasRoom(for: note) else {
+                throw ClientFailure(.invalid, "attributes of unknown nodes would exceed \(AttributeNotes.limits)")
+            }
+            return [.send(.attributeNoted(note, number: awaitMessage(for: id)))]
+        }
+        let owner = try cluster.requireNode(change.node)
+        let edits = NodeAttributeEdits(document: cluster.document)
+        // A remote node's attributes always go straight to the CIB, because no member announces them in its `Hello`.
+        if isStored, let node = cluster.node(named: change.node) {
+            try edits.check(change, node: node)
+            try attributes.store.checkRoom(for: change, node: node)
+            try cluster.requireRunning()
+            return [.send(.attribute(AttributeOrder(node: node, change: change, number: awaitMessage(for: id))))]
+        }
+        let update = access.change(try edits.operations(for: change, node: owner))
+        try cluster.requireRunning()
+        // Agents set transient attributes all the time, and the checks above are all that those need.
+        if update.subject != nil || change.lifetime == .forever { try access.dryRunBeforeSending(update) }
+        let submit = ComponentEffect.changeForClient(update, id, .setAttribute(change))
+        guard change.isRemoval else { return [submit] }
+        return [.send(.attributeNoted(.init(node: owner.stateID, name: change.name, value: nil), number: 0)), submit]
+    }
+
+    private func cleanUp(
+        _ resource: String?, on node: String?, onlyFailed: Bool, _ request: ClientRequest, id: RequestID,
+        access: ClientAccess
+    ) throws(ClientFailure) -> [ComponentEffect] {
+        try access.cluster.requireMembership()
+        let cleanup = ForgettingHistory(
+            document: access.cluster.document, onlyFailed: onlyFailed,
+            isLookedFor: access.cluster.options.looksForServices)
+        let places = try cleanup.places(resource: resource, node: node)
+        guard !places.isEmpty else { return [.respond(id, .done)] }
+        let change = access.change(places.flatMap { cleanup.changes(for: $0) })
+        // The executors must not drop their state if the ACLs then keep the history in the CIB.
+        if change.subject != nil { try access.dryRun(change) }
+        return [.changeForClient(change, id, request)]
+            + places.map { .send(.forget(resource: $0.resource, node: $0.node)) }
+    }
+
+    // MARK: - Waiting requests
+
+    var hasWatches: Bool { !watches.isEmpty }
+
+    /// Removes and returns the watches that the CIB's current version satisfies.
+    mutating func removeWatches(ifNot version: CIBVersion) -> [Watch] {
+        let due = watches.filter { $0.version != version }
+        if !due.isEmpty { watches.removeAll { $0.version != version } }
+        return due
+    }
+
+    /// Returns the number for a message whose delivery answers a client.
+    private mutating func awaitMessage(for client: RequestID) -> UInt64 {
+        lastMessage += 1
+        messages[lastMessage] = client
+        return lastMessage
+    }
+
+    mutating func removeClient(awaiting number: UInt64) -> RequestID? { messages.removeValue(forKey: number) }
+
+    /// Answers the client, if any, that is waiting for a message.
+    mutating func complete(_ number: UInt64, failure: String? = nil) -> [ComponentEffect] {
+        guard let client = removeClient(awaiting: number) else { return [] }
+        return [.respond(client, failure.map { .refused(ClientFailure(.failed, $0)) } ?? .done)]
+    }
+
+    /// Returns a fencing request whose result answers a client.
+    private mutating func awaitFencing(
+        of target: String, _ action: FencingAction, purpose: FencingRequest.Purpose, timeout: Duration?,
+        delay: Duration?, _ client: RequestID, _ access: ClientAccess
+    ) -> FencingRequest {
+        let cluster = access.cluster
+        lastFencing += 1
+        let id = FencingRequest.ID("\(cluster.settings.nodeName).\(cluster.incarnation).\(lastFencing)")
+        fencings.append((id, client))
+        return FencingRequest(
+            id: id, target: target, purpose: purpose, action: action,
+            timeout: timeout ?? cluster.options.fencingTimeout,
+            delay: delay, origin: cluster.settings.nodeName, client: access.client.user)
+    }
+
+    mutating func fencingConcluded(_ outcome: FencingOutcome) -> [ComponentEffect] {
+        let clients = fencings.filter { outcome.requests.contains($0.id) }.map(\.client)
+        fencings.removeAll { outcome.requests.contains($0.id) }
+        let failure = ClientFailure(
+            outcome.result == .noDevice || outcome.lackedDevice ? .notFound : .failed,
+            "fencing of \(outcome.target) failed: \(outcome.result)")
+        return clients.map { .respond($0, outcome.result == .succeeded ? .done : .refused(failure)) }
+    }
+
+    /// Answers a client whose CIB change has been rejected, or applied and (where required) written to disk.
+    static func answer(
+        _ id: RequestID, _ request: ClientRequest, _ outcome: CIBOutcome, diskFailures: [DiskFailure]
+    ) -> [ComponentEffect] {
+        switch outcome {
+        case .refused(let failure): return [.respond(id, .refused(ClientFailure(failure)))]
+        case .done(let summary, let isLasting):
+            let isStatusOnly = summary.changedStatus && !summary.changedConfiguration
+            let failures = isStatusOnly ? [] : diskFailures
+            let changed = ClientResponse.changed(summary.version, isLasting: isLasting, diskFailures: failures)
+            let response: ClientResponse =
+                switch request {
+                case .changeCIB: changed
+                case .setAttribute(let change) where change.lifetime == .forever && !failures.isEmpty: changed
+                default: .done
+                }
+            // The controller notices configuration changes by itself.
+            guard isStatusOnly else { return [.respond(id, response)] }
+            return [.send(.reconsider(reason: "a client changed the status")), .respond(id, response)]
+        }
+    }
+}
+
+extension ClusterView {
+    /// A change requested while the node is still joining is applied and answered once it has joined.
+    fileprivate func requireRunning() throws(ClientFailure) {
+        guard phase == .running || phase == .leaving else {
+            throw ClientFailure(.unavailable, "this node has not started yet, or is leaving the cluster")
+        }
+    }
+
+    fileprivate func requireMembership() throws(ClientFailure) {
+        try requireRunning()
+        guard !groupMembers.isEmpty else {
+            throw ClientFailure(.unavailable, "this node is not in the cluster yet, or is leaving it; try again later")
+        }
+    }
+
+    @discardableResult
+    fileprivate func requireNode(_ name: String) throws(ClientFailure) -> NodeStateID {
+        if let owner = stateOwner(named: name) { return owner }
+        throw ClientFailure(.notFound, "there is no node \"\(name)\" in the cluster")
+    }
+}
+
+extension ClientFailure {
+    init(_ failure: CIBFailure) {
+        let code: Code =
+            switch failure.code {
+            case .versionConflict, .olderVersion: .versionConflict
+            case .notFound: .notFound
+            case .forbidden: .forbidden
+            case .superseded: .failed
+            case .alreadyExists: .exists
+            case .badRequest, .malformed, .schemaViolation, .patchMismatch, .unknownSchema: .invalid
+            }
+        self.init(code, failure.description, cause: failure.code)
+    }
+}

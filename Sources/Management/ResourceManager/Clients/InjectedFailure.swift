@@ -1,0 +1,37 @@
+import Agents
+import CIB
+import ClusterTypes
+import Executor
+import XMLTree
+
+/// A failure that an administrator injects to make the cluster recover a resource that may be healthy.
+enum InjectedFailure {
+    /// Pacemaker's operation name for a failure that no operation detected.
+    static let operation = "asyncmon"
+
+    /// Records a failure in a resource's history and reports it, as if the node had detected it.
+    ///
+    /// - Throws: `.notFound` if the node is not a member or has no history of the resource.
+    static func effects(
+        for resource: String, on name: String, in cluster: ClusterView
+    ) throws(ClientFailure) -> [ComponentEffect] {
+        guard let node = cluster.node(named: name), cluster.isMember(node) else {
+            throw ClientFailure(.notFound, "node \"\(name)\" is not a member of the cluster")
+        }
+        guard let history = cluster.document.history(of: resource, on: node),
+            let agent = AgentReference(recordedIn: history)
+        else { throw ClientFailure(.notFound, "resource \"\(resource)\" has no operation history on \(name)") }
+        let lastCall = history.children.compactMap { $0["call-id"].flatMap { Int32($0) } }.max() ?? 0
+        let request = OperationRequest(
+            resource: resource, agent: agent, operation: operation, attributes: [],
+            transitionKey: "\(lastCall):-1:0:00000000-0000-0000-0000-000000000000")
+        let result = OperationResult(
+            request: request, callID: lastCall < .max ? lastCall + 1 : lastCall, status: .done, code: .genericError,
+            exitReason: "Simulated failure", lastRun: cluster.wallTime, lastChange: cluster.wallTime,
+            digests: OperationDigests(request, metadata: nil))
+        return [
+            .change(HistoryChanges.record(result, node: node, nodeName: name)),
+            .send(.reported(ActionReport(result, at: OperationPlace(member: node)))),
+        ]
+    }
+}

@@ -1,0 +1,86 @@
+import ClusterTypes
+
+/// Coordinates changes to the files that all nodes share: the node list, addresses, cluster name and key.
+struct ClusterFileChanges: Sendable {
+    /// How long a node that was just added is expected to join at any moment.
+    private static let joinTimeout = Duration.seconds(30)
+
+    /// The change that a client of this node has requested, while it is in progress.
+    private var vote: ClusterFileVote?
+    private var lastNumber: UInt64 = 0
+    /// The most recently added node, until it joins.
+    private var added: (node: NodeID, at: Instant)?
+
+    /// Asks all members to check whether they can make a change.
+    mutating func propose(
+        _ change: ClusterFileChange, for client: RequestID, in cluster: ClusterView
+    ) -> [ComponentEffect] {
+        if let failure = objection(to: change, in: cluster) { return [.respond(client, .refused(failure))] }
+        lastNumber += 1
+        let order = ClusterFileOrder(
+            change: change, asker: cluster.settings.node, number: lastNumber, isRehearsal: true)
+        vote = ClusterFileVote(order, for: client)
+        return [.send(.changeFiles(order))]
+    }
+
+    /// All nodes must be online. One that returned with an old node list or key would disturb the ring or never find it.
+    private func objection(to change: ClusterFileChange, in cluster: ClusterView) -> ClientFailure? {
+        guard cluster.isQuorate else {
+            return ClientFailure(.unavailable, "cannot change corosync.conf or the key while the cluster has no quorum")
+        }
+        let missing = cluster.settings.nodes.filter { $0.id != change.node?.id && !cluster.isMember($0.id) }
+        if let added, missing.map(\.id) == [added.node], cluster.now - added.at < Self.joinTimeout {
+            return ClientFailure(.versionConflict, "\(missing[0].name) is about to join: try again when it has joined")
+        }
+        if let first = missing.first {
+            return ClientFailure(
+                .unavailable,
+                "\(missing.map(\.name).joined(separator: ", ")) \(missing.count == 1 ? "is" : "are") offline and would "
+                    + "miss the change. Start all nodes first, or remove \(first.name) permanently with: "
+                    + "crm cluster remove \(first.name)")
+        }
+        if case .remove(let node) = change.step, cluster.isMember(node.id) {
+            return ClientFailure(.invalid, "node \(node.name) is running: stop it before removing it")
+        }
+        guard vote != nil else { return nil }
+        return ClientFailure(.versionConflict, "another change to corosync.conf or the key is in progress: try again")
+    }
+
+    /// Handles a request that all members have received at the same point in the agreed order.
+    mutating func delivered(_ order: ClusterFileOrder, in cluster: ClusterView) -> [ComponentEffect] {
+        if order == vote?.order { vote?.delivered(to: cluster.members.map(\.node)) }
+        guard case .add(let node, _) = order.change.step, !order.isRehearsal else {
+            return [.emit(.changeFiles(order))]
+        }
+        added = (node.id, cluster.now)
+        // A new node cannot be running resources, so it must not be fenced for never having been seen.
+        return [.change(cluster.isSettledController ? NodeStates.departed(node) : []), .emit(.changeFiles(order))]
+    }
+
+    mutating func answered(_ order: ClusterFileOrder, refusal: String?, by node: NamedNode) -> [ComponentEffect] {
+        guard order == vote?.order else { return [] }
+        let next = vote?.answered(refusal, by: node.id, named: node.name)
+        return advance(to: next)
+    }
+
+    mutating func membershipEstablished(_ change: Roster.Establishment) -> [ComponentEffect] {
+        if let node = added?.node, change.joined.contains(node) { added = nil }
+        return change.lost.flatMap { node in
+            let next = vote?.lost(node)
+            return advance(to: next)
+        }
+    }
+
+    private mutating func advance(to next: ClusterFileVote.Next?) -> [ComponentEffect] {
+        guard let next, let client = vote?.client else { return [] }
+        let response: ClientResponse
+        switch next {
+        case .waits: return []
+        case .goOn(let order): return [.send(.changeFiles(order))]
+        case .done: response = .done
+        case .refused(let reason): response = .refused(ClientFailure(.failed, reason))
+        }
+        vote = nil
+        return [.respond(client, response)]
+    }
+}

@@ -1,0 +1,116 @@
+import CIB
+import ClusterTypes
+import Fencing
+import XMLTree
+
+/// The configuration that is in effect on this node, from corosync.conf and from the CIB.
+struct ActiveConfiguration: Sendable {
+    private(set) var settings: ManagerSettings
+    private(set) var running = RunningConfiguration(CIBDocument())
+    private(set) var options = ClusterOptions()
+    private(set) var dependencies = ResourceDependencies()
+    /// Whether rules can affect the cluster options, the alerts or the placement of fence devices.
+    private(set) var hasRules = false
+    private var remarks = ConfigurationRemarks()
+
+    init(settings: ManagerSettings) { self.settings = settings }
+
+    var watchdog: WatchdogFencingTimeout? { WatchdogFencingTimeout(settings, options) }
+
+    // MARK: - The CIB
+
+    /// Reads a new configuration section. `readOptions` must follow.
+    mutating func load(_ document: CIBDocument) -> [ComponentEffect] {
+        let effects = recallNames(from: document)
+        let previous = running.document.configuration
+        running = RunningConfiguration(document, after: running)
+        let current = running.document.configuration
+        if ResourceDependencies.sections.contains(where: { current.child($0) != previous.child($0) }) {
+            dependencies = ResourceDependencies(configuration: current)
+        }
+        return effects
+    }
+
+    /// - Parameter isInEffect: Whether a rule is satisfied now.
+    mutating func readOptions(isInEffect: (XMLElement) -> Bool) -> [ComponentEffect] {
+        let plain = running.plain
+        hasRules = false
+        for section in ["crm_config", "constraints", "alerts"] {
+            plain.configuration.child(section)?.forEachDescendant { if $0.name == "rule" { hasRules = true } }
+        }
+        let previousWait = options.watchdogWait
+        options = ClusterOptions(of: plain, isInEffect: isInEffect)
+        return options.watchdogWait == previousWait ? [] : watchdog?.logEntry ?? []
+    }
+
+    /// Logs the parts of the configuration that have no effect, unless they have been logged before.
+    mutating func newWarnings(in document: CIBDocument) -> [ComponentEffect] {
+        remarks.news(in: document.root).map { .log(.warning, "the configuration: \($0)") }
+    }
+
+    // MARK: - corosync.conf
+
+    mutating func setUTCOffset(_ offset: Int64) { settings.utcOffset = offset }
+
+    /// Stops requesting a standby state on joining, because a DC has applied it.
+    mutating func clearStartState() { settings.startsInStandby = nil }
+
+    /// Applies reloaded watchdog timeouts and returns whether they changed.
+    ///
+    /// The wait never shrinks while the daemon runs, because a lost node may still use the old timeouts.
+    mutating func setWatchdogLimits(_ limits: WatchdogLimits) -> Bool {
+        guard let previous = settings.watchdog else { return false }
+        settings.watchdog = limits
+        settings.watchdog?.shortestWait = max(limits.shortestWait, previous.shortestWait)
+        return settings.watchdog != previous
+    }
+
+    mutating func setNodes(_ nodes: [NamedNode], document: CIBDocument) -> [ComponentEffect] {
+        settings.nodes = nodes
+        return recallNames(from: document)
+    }
+
+    func logNodeListChange(from previous: [NamedNode], document: CIBDocument) -> [ComponentEffect] {
+        let removed = previous.filter { settings.name(of: $0.id) == nil && document.nodeEntry(of: $0.id) != nil }
+        return [.log(.info, "the node list has changed: \(settings.nodes.map(\.name).joined(separator: ", "))")]
+            + removed.map {
+                .log(
+                    .info,
+                    "node \($0.name) is no longer in corosync.conf. To remove it from the CIB, run: "
+                        + "crm node delete \($0.name)")
+            }
+    }
+
+    // MARK: - Node names
+
+    // A node without a name in corosync.conf is known only by its address until it has joined once.
+
+    /// Adopts the name that a node reports for itself.
+    mutating func learnName(_ name: String, of node: NodeID) -> [ComponentEffect] {
+        guard !name.isEmpty, let index = settings.nodes.firstIndex(where: { $0.id == node }),
+            settings.nodes[index].name != name
+        else { return [] }
+        if let other = settings.nodes.first(where: { $0.id != node && NodeName(name).matches($0.name) }) {
+            let text =
+                "nodes \(other.id) and \(node) are both called \(name): give each a unique 'name' in corosync.conf"
+            return [.log(.error, text)]
+        }
+        settings.nodes[index].name = name
+        return []
+    }
+
+    /// Takes the names of absent nodes from the CIB.
+    private mutating func recallNames(from document: CIBDocument) -> [ComponentEffect] {
+        var effects: [ComponentEffect] = []
+        for node in settings.nodes where Self.isAddress(node.name) && node.id != settings.node {
+            guard let name = document.nodeEntry(of: node.id)?["uname"], !Self.isAddress(name) else { continue }
+            if settings.node(named: name) == nil { effects += learnName(name, of: node.id) }
+        }
+        return effects
+    }
+
+    /// Whether a name is an IP address rather than a host name.
+    private static func isAddress(_ name: String) -> Bool {
+        name.contains(":") || name.utf8.allSatisfy { (0x30...0x39).contains($0) || $0 == UInt8(ascii: ".") }
+    }
+}

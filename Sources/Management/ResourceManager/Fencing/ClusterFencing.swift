@@ -1,0 +1,221 @@
+import CIB
+import ClusterTypes
+import Executor
+import Fencing
+import Scheduler
+import XMLTree
+
+/// Connects this node's `Fencer` to the cluster: it passes on fencing messages, and reports and records the results.
+///
+/// The fencers of all members follow every request. One of them coordinates, and all learn the result at the same
+/// point in the agreed order.
+struct ClusterFencing: Sendable {
+    private(set) var fencer: Fencer
+    /// The devices and levels that clients have registered outside the CIB.
+    private(set) var registered = RegisteredFencing()
+    private var unsettled = UnsettledFencing()
+
+    init(settings: ManagerSettings) {
+        fencer = Fencer(
+            settings: settings.fencer, generator: SeededGenerator(seed: settings.seed), relapse: settings.relapse)
+    }
+
+    mutating func tellFencer(_ event: Fencer.Event, at now: Instant, wallTime: WallTime) -> [ComponentEffect] {
+        fencer.receive(event, at: now, wallTime: wallTime).map { effect -> ComponentEffect in
+            switch effect {
+            case .run(let id, let invocation): .emit(.runAgent(.fencer(id), invocation))
+            case .terminate(let id): .emit(.terminateAgent(.fencer(id)))
+            case .arm(let timer, let delay): .emit(.arm(.fencer(timer), after: delay))
+            case .cancel(let timer): .emit(.cancel(.fencer(timer)))
+            case .requestStep(let step, let executor): .send(.fencingStepRequested(step, executor: executor))
+            case .reportStep(let id, let result): .send(.fencingStepFinished(id, result))
+            case .announce(let outcome): .send(.fencingFinished(outcome))
+            case .concluded(let outcome): .fencingConcluded(outcome)
+            case .reportCheck(let check, let complaint): .send(.deviceChecked(check, complaint: complaint))
+            case .deviceOperationFinished(let id, let outcome): .executor(.deviceOperationFinished(id, outcome))
+            }
+        }
+    }
+
+    // MARK: - Configuration
+
+    /// Registers or unregisters devices and levels, and returns whether anything changed.
+    mutating func register(_ elements: [XMLElement]) -> Bool {
+        let previous = registered
+        for element in elements { registered.take(element) }
+        return registered != previous
+    }
+
+    /// Returns the configured and the registered devices and levels.
+    func configuration(in cluster: ClusterView) -> FencingConfiguration {
+        let section = registered.added(to: cluster.configuration.plain.configuration)
+        var configuration = FencingConfiguration(configuration: section) { Self.bannedNodes(of: $0, in: cluster) }
+        configuration.resetWait = WatchdogFencingTimeout(cluster.settings, cluster.options)?.wait
+        return configuration
+    }
+
+    /// Returns the nodes that location constraints ban each device from. Most clusters have no such constraints, and
+    /// then the scheduler is not consulted.
+    private static func bannedNodes(of devices: [String], in cluster: ClusterView) -> [String: [String]] {
+        let configuration = cluster.configuration.plain.configuration
+        var names = Set(devices + (configuration.child("tags")?.children.compactMap(\.id) ?? []))
+        for resource in configuration.child("resources")?.children ?? [] {
+            guard let id = resource.id else { continue }
+            if resource.name == "template" || devices.contains(where: { resource.firstDescendant(id: $0) != nil }) {
+                names.insert(id)
+            }
+        }
+        let isConstrained = configuration.child("constraints")?.children("rsc_location").contains { constraint in
+            constraint["rsc"].map(names.contains) ?? true
+        }
+        guard !devices.isEmpty, isConstrained ?? false || !cluster.options.isSymmetric else { return [:] }
+        return avoidedNodes(of: devices, cluster.schedulerInput)
+    }
+
+    /// Shortens the backoff after failed fencing if the resource is a fence device that works or was cleaned up.
+    func resourceMayHaveRecovered(_ resource: String) -> [ComponentEffect] {
+        guard !fencer.pace.failures.isEmpty, fencer.isDevice(resource) else { return [] }
+        let reason = "fence device \(resource) may be working again"
+        return [.fencer(.prospectsImproved), .controller(.reconsider(reason: reason, isUrgent: false))]
+    }
+
+    // MARK: - Membership
+
+    mutating func addState(to hello: inout Hello, in cluster: ClusterView) {
+        let present = Set(cluster.groupMembers.map { cluster.name(of: $0.node) })
+        hello.registered = registered.elements
+        hello.fencing = unsettled.tell(fencer.operations, absent: fencer.absent(except: present))
+    }
+
+    mutating func membershipEstablished(_ accounts: [(name: String, said: UnsettledFencing.Account)]) {
+        unsettled.learn(accounts)
+    }
+
+    /// Returns the effects that inform the fencer of the new membership, and the messages to receive after them.
+    mutating func membershipSettled(
+        controller: NodeID, in cluster: ClusterView
+    ) -> (effects: [ComponentEffect], deferred: [ManagerMessage]) {
+        let (known, messages) = unsettled.settle()
+        let members = cluster.members.map { FencingMember(cluster.name(of: $0.node), life: $0.incarnation) }
+        var effects: [ComponentEffect] = known.map { [.fencer(.operationsTold($0))] } ?? []
+        effects.append(
+            .fencer(.membersChanged(members, controller: cluster.name(of: controller), isQuorate: cluster.isQuorate)))
+        return (effects, messages)
+    }
+
+    // MARK: - Requests
+
+    /// Returns the message that requests fencing of the target's current or most recent incarnation.
+    func message(
+        requesting request: FencingRequest, isConfirmation: Bool = false, in cluster: ClusterView
+    ) -> ManagerMessage {
+        var request = request
+        if cluster.node(named: request.target) != nil { request.life = fencer.life(of: request.target) }
+        return .fencingWanted(request, isConfirmation: isConfirmation)
+    }
+
+    /// Handles a fencing message, or defers it until the membership has settled.
+    mutating func receive(_ message: ManagerMessage, in cluster: ClusterView) -> [ComponentEffect] {
+        guard cluster.isSettled else {
+            unsettled.hold(message)
+            return []
+        }
+        switch message {
+        case .fencingWanted(let request, let isConfirmation):
+            let effects: [ComponentEffect] = [
+                .reevaluateRules, .fencer(.devicesStarted(Self.startedDevices(in: cluster.document))),
+                .fencer(isConfirmation ? .confirmedManually(request) : .fencingRequested(request)),
+            ]
+            if fencer.isFencing(request.target) { return effects }
+            let reason =
+                request.purpose == .safety
+                ? "scheduled" : "\(isConfirmation ? "confirmed" : "asked") by \(request.client)"
+            let event = ClusterEvent.Kind.fencingRequested(
+                target: request.target, action: request.action.rawValue, reason: reason)
+            return [.publish(event)] + effects
+        case .fencingStepRequested(let step, let executor):
+            let started = ComponentEffect.publish(
+                .fencingStarted(target: step.target, action: step.action.rawValue, device: step.device, by: executor))
+            if step.device == FencingConfiguration.watchdog, step.target == cluster.settings.nodeName,
+                step.life.incarnation == cluster.incarnation
+            {
+                // The other nodes rely on this node resetting itself.
+                return [started, .exit(.fenced(by: executor, resetsMachine: true))]
+            }
+            return [started, .fencer(.stepRequested(step, executor: executor))]
+        case .fencingStepFinished(let id, let result): return [.fencer(.stepFinished(id, result))]
+        case .fencingFinished(let outcome): return [.fencer(.outcomeAnnounced(outcome))]
+        case .fencingForgotten(let target):
+            fencer.forgetHistory(of: target)
+            return []
+        default: return []
+        }
+    }
+
+    /// Returns, for each fence device, the nodes on which the operation history shows it as started.
+    private static func startedDevices(in document: CIBDocument) -> [String: [String]] {
+        var result: [String: [String]] = [:]
+        for state in document.status.children("node_state") where state["in_ccm"] == "true" {
+            for resource in state.child("lrm")?.child("lrm_resources")?.children ?? []
+            where resource["class"] == "stonith" {
+                guard let id = resource.id, let name = state["uname"],
+                    let last = resource.children.first(where: { $0.id == "\(id)_last_0" }),
+                    last["rc-code"] == "0", last["operation"] != "stop"
+                else { continue }
+                result[id, default: []].append(name)
+            }
+        }
+        return result
+    }
+
+    // MARK: - Results
+
+    /// Publishes and logs a result. Exits if this node itself was fenced, and otherwise sends alerts.
+    func announce(_ outcome: FencingOutcome, in cluster: ClusterView) -> [ComponentEffect] {
+        let effects = outcome.isForegone ? [] : publish(outcome, in: cluster)
+        // A fenced node is still running if the device only cuts it off from storage or the network. A result for an
+        // earlier incarnation does not apply to this one.
+        if outcome.target == cluster.settings.nodeName, outcome.result == .succeeded, outcome.action != .on,
+            outcome.life.incarnation == cluster.incarnation
+        {
+            let peer = outcome.executor ?? outcome.origin
+            return effects + [.exit(.fenced(by: peer, resetsMachine: cluster.options.panicsWhenFenced))]
+        }
+        return outcome.isForegone || outcome.result == .spared ? effects : effects + [.alert(.fencing(outcome))]
+    }
+
+    private func publish(_ outcome: FencingOutcome, in cluster: ClusterView) -> [ComponentEffect] {
+        let (target, action) = (outcome.target, outcome.action.rawValue)
+        if outcome.result == .succeeded {
+            let (peer, isUnfencing) = (outcome.executor ?? outcome.client, outcome.action == .on)
+            return [
+                .publish(.fencingSucceeded(target: target, action: action, by: peer)),
+                .log(isUnfencing ? .info : .warning, "\(target) was \(isUnfencing ? "unfenced" : "fenced") by \(peer)"),
+            ]
+        }
+        let failed = ComponentEffect.publish(
+            .fencingFailed(target: target, action: action, reason: outcome.result.description))
+        if outcome.result == .spared { return [failed, .log(.info, "\(target) was not fenced: \(outcome.result)")] }
+        let wait = fencer.pace.wait(
+            for: target, outcome.action, limit: cluster.options.fencingMaxAttempts, at: cluster.now)
+        let retry = outcome.isSingleOrder ? "" : "; retrying in \(wait)"
+        return [failed, .log(.error, "fencing of \(target) failed: \(outcome.result)\(retry)")]
+    }
+
+    /// Returns the DC's CIB changes for a successful fencing test or a fenced remote node.
+    func record(_ outcome: FencingOutcome, in cluster: ClusterView) -> [ComponentEffect] {
+        guard let node = cluster.node(named: outcome.target) else {
+            let isDown = outcome.result == .succeeded && outcome.action != .on
+            return isDown ? [.change(NodeStates.remoteFenced(outcome.target), for: .controller)] : []
+        }
+        // The DC records the test because the node that requested it may be the one that was powered off. The target
+        // may also be back before its device has answered.
+        guard outcome.isProof else { return [] }
+        let devices = FencingConfiguration(
+            configuration: registered.added(to: cluster.configuration.plain.configuration))
+        let proof = FencingProof(time: cluster.wallTime.seconds, devices: devices.devicesDigest(of: outcome.target))
+        let attribute = NodeAttributeChange(
+            node: outcome.target, name: FencingProof.attribute, value: proof.text, lifetime: .forever)
+        return [.change([NodeAttributeEdits(document: cluster.document).permanent(attribute, id: node.description)])]
+    }
+}

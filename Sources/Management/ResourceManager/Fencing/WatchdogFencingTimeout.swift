@@ -1,0 +1,60 @@
+import CIB
+import ClusterTypes
+import Fencing
+import XMLTree
+
+/// The cluster option `stonith-watchdog-timeout`, checked against the timeouts in corosync.conf.
+struct WatchdogFencingTimeout {
+    private let limits: WatchdogLimits
+    private let configured: Duration
+
+    /// Returns `nil` if the cluster does not rely on watchdog fencing.
+    init?(_ settings: ManagerSettings, _ options: ClusterOptions) {
+        guard let limits = settings.watchdog, let configured = options.watchdogWait else { return nil }
+        self.limits = limits
+        self.configured = configured
+    }
+
+    /// The time after which a lost node counts as fenced by its watchdog.
+    var wait: Duration { max(configured, limits.shortestWait) }
+
+    /// Logs the wait that is in effect, with a warning if the configured one is unsafe.
+    var logEntry: [ComponentEffect] {
+        let effect = "a lost node counts as fenced by its watchdog after \(wait.timeText)"
+        guard configured > .zero, configured < limits.shortestSetting else { return [.log(.info, effect)] }
+        let problem = "stonith-watchdog-timeout=\(configured.timeText) is too short and is not used"
+        return [.log(.warning, "\(problem): \(effect). \(limits.advice)")]
+    }
+
+    /// Rejects a change that sets a timeout after which a lost node may still be running.
+    ///
+    /// A value that is already in the CIB does not block other changes; the longer wait applies to it.
+    static func check(_ changed: CIBDocument, in cluster: ClusterView) throws(ClientFailure) {
+        guard let limits = cluster.settings.watchdog else { return }
+        let known = limits.unsafeSettings(in: cluster.document)
+        guard let setting = limits.unsafeSettings(in: changed).first(where: { !known.contains($0) }) else { return }
+        throw ClientFailure(
+            .invalid, "\(setting) is too short: a lost node may still be running after that time. \(limits.advice)")
+    }
+}
+
+extension WatchdogLimits {
+    /// Returns the unsafe timeouts as `name=value`, from all sets of cluster options regardless of their rules.
+    fileprivate func unsafeSettings(in document: CIBDocument) -> [String] {
+        let sets = document.section(.clusterOptions)?.children("cluster_property_set") ?? []
+        return sets.flatMap { $0.children("nvpair") }.compactMap { pair in
+            guard let name = pair["name"], ["stonith-watchdog-timeout", "fencing-watchdog-timeout"].contains(name),
+                let value = pair["value"], !value.hasPrefix("-"), let wait = Duration(intervalText: value),
+                wait > .zero, wait < shortestSetting
+            else { return nil }
+            return "\(name)=\(value)"
+        }
+    }
+
+    fileprivate var advice: String {
+        let device =
+            shortestSetting > timeout * 2 ? ", plus the quorum device's sync_timeout and 2.6 times its timeout" : ""
+        return "The minimum is \(shortestSetting.timeText) (twice watchdog_timeout\(device)). "
+            + "To let the cluster derive it, run: crm configure property stonith-watchdog-timeout=-1"
+    }
+}

@@ -1,0 +1,39 @@
+import ClusterTypes
+
+/// Tracks the differences between the members' clocks. The cluster does not need synchronised clocks, but logs, the
+/// timeline and time-based rules do.
+///
+/// Each member reports its time once, and again only after its clock has been set.
+struct MemberClocks: Sendable {
+    /// The largest difference, in seconds, that is ignored because message delay could explain it.
+    static let tolerance: Int64 = 10
+
+    /// The offset of each member's wall clock from this node's monotonic clock, in seconds.
+    private var leads: [NodeID: Int64] = [:]
+    private var saidLead: Int64?
+
+    /// Discards all reports. Every member reports again, because a new member has received none.
+    mutating func groupChanged() {
+        leads = [:]
+        saidLead = nil
+    }
+
+    /// Returns whether this node must report its time to the other members.
+    mutating func read(_ time: WallTime, at now: Instant) -> Bool {
+        let lead = Self.lead(time, now)
+        if let saidLead, abs(lead - saidLead) < Self.tolerance / 2 { return false }
+        saidLead = lead
+        return true
+    }
+
+    mutating func told(_ time: WallTime, of node: NodeID, at now: Instant) { leads[node] = Self.lead(time, now) }
+
+    /// Returns how many seconds each member's clock is ahead of this node's, if the difference exceeds the tolerance.
+    func differences(from time: WallTime, at now: Instant) -> [NodeID: Int64] {
+        leads.mapValues { $0 - Self.lead(time, now) }.filter { abs($0.value) > Self.tolerance }
+    }
+
+    private static func lead(_ time: WallTime, _ now: Instant) -> Int64 {
+        time.seconds - now.nanoseconds / 1_000_000_000
+    }
+}

@@ -1,0 +1,45 @@
+import ClusterTypes
+
+/// The load and clock of each member, and the nodes whose packets cannot be authenticated.
+struct MemberHealth: Sendable {
+    private(set) var loads = MachineLoads()
+    private var clocks = MemberClocks()
+    /// When packets last arrived from each node that uses a different key.
+    private var unreadable: [NodeID: Instant] = [:]
+
+    mutating func groupChanged() {
+        loads.groupChanged()
+        clocks.groupChanged()
+    }
+
+    mutating func setProcessors(_ count: Int, of node: String) { loads.processors[node] = count }
+
+    mutating func setLoad(_ level: LoadLevel, of node: String) { loads.levels[node] = level }
+
+    mutating func setClock(_ time: WallTime, of node: NodeID, at now: Instant) { clocks.told(time, of: node, at: now) }
+
+    mutating func packetsWereUnreadable(from node: NodeID, at now: Instant) { unreadable[node] = now }
+
+    /// Reports this node's load and clock to the other members if they have changed.
+    mutating func loadMeasured(_ average: Double, in cluster: ClusterView) -> [ComponentEffect] {
+        let level = cluster.options.loadThreshold.map {
+            LoadLevel(average: average, processors: cluster.settings.processors, threshold: $0)
+        }
+        var effects: [ComponentEffect] = loads.measured(level ?? .negligible).map { [.send(.load($0))] } ?? []
+        // An idle node has no other opportunity to notice that its clock was set.
+        if clocks.read(cluster.wallTime, at: cluster.now) { effects.append(.send(.clock(cluster.wallTime))) }
+        return effects
+    }
+
+    /// Returns by how many seconds the members' clocks are ahead of this node's, if the difference is significant.
+    func clockDifferences(in cluster: ClusterView) -> [String: Int64] {
+        let differences = clocks.differences(from: cluster.wallTime, at: cluster.now)
+        return Dictionary(differences.map { (cluster.name(of: $0.key), $0.value) }) { $1 }
+    }
+
+    /// Returns the nodes that use a different key. The messaging layer reports each of them once a minute.
+    func unreadableNodes(in cluster: ClusterView) -> [String] {
+        let recent = unreadable.filter { cluster.now - $0.value < .seconds(90) }.keys.sorted()
+        return recent.filter { !cluster.isMember($0) }.map { cluster.name(of: $0) }
+    }
+}

@@ -1,0 +1,137 @@
+import CIB
+import ClusterTypes
+import XMLTree
+
+/// Builds the CIB operations that write `node_state` elements, in the format of Pacemaker 2.1.5.
+enum NodeStates {
+    /// Records a node as a member. Resources without history on the node will be probed.
+    ///
+    /// - Parameters:
+    ///   - told: The history and attributes that the node reported (see `OwnHistory`).
+    ///   - reserved: The `lrm_resource` elements that `shutdown-lock` kept for the node while it was down.
+    static func member(
+        _ node: NamedNode, told: [XMLElement] = [], reserved: [XMLElement] = [], origin: String
+    ) -> [CIBOperation] {
+        let attributes = told.filter { $0.name == "transient_attributes" }
+        var history = told.filter { $0.name == "lrm_resource" }
+        history += reserved.filter { entry in !history.contains { $0.id == entry.id } }
+        var state = element(
+            node, inMembership: true, isOnline: true, join: "member", expected: "member", origin: origin)
+        let id = String(node.id.rawValue)
+        state.children = [XMLElement("lrm", ["id": id], children: [XMLElement("lrm_resources", children: history)])]
+        state.children.append(
+            TransientAttributes.element("#feature-set", CIBDocument.featureSet, ofNode: id))
+        return [.replace(state, in: .section(.status), allowsCreation: true)]
+            + attributes.map {
+                .modify(XMLElement("node_state", ["id": id], children: [$0]), in: .section(.status))
+            }
+    }
+
+    /// Records a node that left without the DC's permission or with unfinished actions. It is still expected to be a
+    /// member, and is therefore unclean. Its transient attributes are deleted, because a node that was lost while
+    /// shutting down has not shut down cleanly.
+    static func lost(_ node: NamedNode) -> [CIBOperation] {
+        let state = element(
+            node, inMembership: false, isOnline: false, join: "down", expected: "member", origin: "node_lost")
+        let id = String(node.id.rawValue)
+        return [
+            .modify(state, in: .section(.status), allowsCreation: true),
+            .delete(XMLElement("transient_attributes", ["id": id]), in: .section(.status)),
+        ]
+    }
+
+    /// Records a node that shut down cleanly after stopping its resources.
+    static func departed(_ node: NamedNode) -> [CIBOperation] {
+        let id = String(node.id.rawValue)
+        let state = element(
+            node, inMembership: false, isOnline: false, join: "down", expected: "down", origin: "node_left")
+        return [
+            .modify(state, in: .section(.status), allowsCreation: true),
+            .delete(XMLElement("transient_attributes", ["id": id]), in: .section(.status)),
+        ]
+    }
+
+    /// Records a node that is confirmed to be down, and erases its history and attributes.
+    static func fenced(_ node: NamedNode) -> [CIBOperation] {
+        let state = element(
+            node, inMembership: false, isOnline: false, join: "down", expected: "down", origin: "fencing_confirmed")
+        return [.replace(state, in: .section(.status), allowsCreation: true)]
+    }
+
+    /// Records that a node is about to shut down, so that its departure is not treated as a failure.
+    static func expectedDown(_ node: NamedNode) -> [CIBOperation] {
+        let state = XMLElement(
+            "node_state", ["id": String(node.id.rawValue), "crm-debug-origin": "do_shutdown", "expected": "down"])
+        return [.modify(state, in: .section(.status))]
+    }
+
+    private static func element(
+        _ node: NamedNode, inMembership: Bool, isOnline: Bool, join: String, expected: String,
+        origin: String
+    ) -> XMLElement {
+        XMLElement(
+            "node_state",
+            [
+                "id": String(node.id.rawValue), "uname": node.name, "in_ccm": inMembership ? "true" : "false",
+                "crmd": isOnline ? "online" : "offline", "crm-debug-origin": origin, "join": join,
+                "expected": expected,
+            ])
+    }
+}
+
+// MARK: - Transient attributes
+
+extension NodeStates {
+    static func setAttribute(_ name: String, to value: String, of node: some NodeStateOwner) -> CIBOperation {
+        .transientAttribute(name, value, ofNode: node.stateID)
+    }
+
+    static func removeAttribute(_ name: String, of node: some NodeStateOwner) -> CIBOperation {
+        .transientAttribute(name, nil, ofNode: node.stateID)
+    }
+}
+
+// MARK: - Reading
+
+extension CIBDocument {
+    /// Returns a cluster node's entry in the `nodes` section.
+    func nodeEntry(of node: NodeID) -> XMLElement? { section(.nodes)?.children.first { $0.id == node.description } }
+
+    /// Returns a node's `node_state` from the status section.
+    func nodeState(of node: some NodeStateOwner) -> XMLElement? {
+        let id = node.stateID
+        guard let status = root.child("status") else { return nil }
+        for state in status.children where state.name == "node_state" && state.id == id { return state }
+        return nil
+    }
+
+    /// Returns a node's operation history: its `lrm_resources` element.
+    func histories(of node: some NodeStateOwner) -> XMLElement? {
+        nodeState(of: node)?.child("lrm")?.child("lrm_resources")
+    }
+
+    /// Returns one resource's history on a node: its `lrm_resource` element.
+    func history(of resource: String, on node: some NodeStateOwner) -> XMLElement? {
+        element(along: [
+            ("status", nil), ("node_state", node.stateID), ("lrm", nil), ("lrm_resources", nil),
+            ("lrm_resource", resource),
+        ])
+    }
+
+    /// Returns the `lrm_resource` elements that `shutdown-lock` keeps for a node, without their history entries.
+    func reservedResources(of node: some NodeStateOwner) -> [XMLElement] {
+        let reserved = histories(of: node)?.children.filter { $0["shutdown-lock"] ?? "0" != "0" } ?? []
+        return reserved.map { resource in
+            var resource = resource
+            resource.children = []
+            return resource
+        }
+    }
+
+    func transientAttribute(_ name: String, of node: some NodeStateOwner) -> String? {
+        for set in nodeState(of: node)?.child("transient_attributes")?.children ?? [] {
+            for pair in set.children where pair["name"] == name { return pair["value"] }
+        }
+        return nil
+    }
+}

@@ -1,0 +1,60 @@
+import ClusterTypes
+import Fencing
+import XMLTree
+
+/// The nodes of the ring that run Pacemaker, for example during a node-by-node migration.
+///
+/// Such a node looks unclean to the scheduler, but it is healthy and may be running resources. So while there is one, no node is fenced
+/// and no resource is started. Pacemaker is just as careful with a ring member that does not join its controllers.
+struct PacemakerPresence: Sendable {
+    /// How long a node still counts after Pacemaker has stopped on it. This covers a restart of Pacemaker, and the moment between
+    /// stopping Pacemaker and stopping Corosync.
+    private static let grace = Duration.seconds(10)
+
+    private var running: Set<NodeID> = []
+    /// The nodes that are running Pacemaker or are in their grace period, in ascending order.
+    private(set) var nodes: [NodeID] = []
+
+    mutating func runs(on current: [NodeID], in cluster: ClusterView) -> [ComponentEffect] {
+        let hasStopped = !running.isSubset(of: current)
+        running = Set(current)
+        let effects = update(running.union(nodes).sorted(), in: cluster)
+        return hasStopped ? [.emit(.arm(.pacemakerGrace, after: Self.grace))] + effects : effects
+    }
+
+    mutating func graceEnded(in cluster: ClusterView) -> [ComponentEffect] { update(running.sorted(), in: cluster) }
+
+    private mutating func update(_ new: [NodeID], in cluster: ClusterView) -> [ComponentEffect] {
+        guard new != nodes else { return [] }
+        var effects: [ComponentEffect] = new.filter { !nodes.contains($0) }.map { node in
+            let consequence = "no node is fenced and no resource is started until it stops"
+            return .log(.error, "\(cluster.name(of: node)) is running Pacemaker: \(consequence)")
+        }
+        if new.isEmpty {
+            effects = [.log(.info, "Pacemaker is no longer running on any node: fencing and resource starts resume")]
+        }
+        nodes = new
+        return effects + [
+            .fencer(.pacemakerNodesChanged(new.map { cluster.name(of: $0) })),
+            .abortTransition("the nodes that run Pacemaker changed"),
+        ]
+    }
+
+    /// Makes the scheduler act as it does without quorum under `no-quorum-policy=freeze`: it keeps what is running, and can still stop
+    /// resources and shut nodes down. The controller withholds the few starts that this policy allows.
+    func restrain(_ snapshot: inout XMLElement) {
+        guard !nodes.isEmpty else { return }
+        snapshot["have-quorum"] = "0"
+        snapshot["no-quorum-panic"] = nil
+        let policy = XMLElement("nvpair", ["id": "beside-pacemaker", "name": "no-quorum-policy", "value": "freeze"])
+        snapshot.withChild("configuration") { configuration in
+            configuration.withChild("crm_config") { options in
+                for set in options.children.indices {
+                    options.children[set].children.removeAll { $0["name"] == "no-quorum-policy" }
+                }
+                options.children.append(
+                    XMLElement("cluster_property_set", ["id": "beside-pacemaker-options"], children: [policy]))
+            }
+        }
+    }
+}

@@ -1,0 +1,67 @@
+import ClusterTypes
+import XMLTree
+
+/// The quorum that applies to this node. It is the ring's quorum, except while `Acquaintance` makes the node wait.
+struct QuorumTracker: Sendable {
+    private(set) var view: QuorumView?
+    private var ringView: QuorumView?
+    private var initialSync = Acquaintance()
+    /// Whether this node has had quorum at any time since it started.
+    private var hasHadQuorum = false
+
+    var isQuorate: Bool { view?.isQuorate ?? false }
+
+    mutating func ringChanged(_ view: QuorumView) { ringView = view }
+
+    /// Notes that the members have compared their CIBs, or that all absent nodes are known to be down.
+    mutating func endInitialWait() { initialSync.make() }
+
+    /// Recomputes `view` from the ring's quorum and the members of the process group.
+    mutating func update(in cluster: ClusterView) -> [ComponentEffect] {
+        initialSync.learn(ringView, cluster.groupMembers)
+        guard var current = ringView else { return [] }
+        var effects: [ComponentEffect] = []
+        if initialSync.mustWait(in: current, with: cluster.groupMembers) {
+            current.isQuorate = false
+            current.isWaitingForAll = true
+            if view?.isQuorate != false || view?.ring != current.ring { effects = [Self.warnOfWait(cluster.settings)] }
+        }
+        view = current
+        if current.isQuorate { hasHadQuorum = true }
+        return effects
+    }
+
+    private static func warnOfWait(_ settings: ManagerSettings) -> ComponentEffect {
+        let missing = settings.nodes.filter { $0.id != settings.node }.map(\.name)
+        let names = missing.joined(separator: " and ")
+        return .log(
+            .warning,
+            "\(names) left before the CIBs were compared and may have a newer configuration, so this node will not "
+                + "start resources until then (wait_for_all). If you have confirmed that the absent nodes are powered "
+                + "off, run: " + missing.map { "stonith_admin --confirm=\($0)" }.joined(separator: "; "))
+    }
+
+    /// Returns the effects of gaining or losing quorum.
+    static func announce(_ view: QuorumView, in cluster: ClusterView) -> [ComponentEffect] {
+        var effects: [ComponentEffect] = [
+            .publish(.quorumChanged(isQuorate: view.isQuorate)),
+            .log(view.isQuorate ? .info : .warning, "quorum was \(view.isQuorate ? "acquired" : "lost")"),
+        ]
+        guard cluster.isSettledController, cluster.isControllerActive else { return effects }
+        effects += ControllerOwnedFields.corrections(in: cluster)
+        if view.isQuorate, !view.members.allSatisfy(cluster.isMember) {
+            // The node that brought quorum is not a member yet, so a transition computed now would fence it. The next
+            // transition replaces this timer.
+            return effects + [.emit(.arm(.recheck, after: .seconds(1)))]
+        }
+        return effects + [.abortTransition("quorum changed")]
+    }
+
+    /// Sets the quorum attributes of the scheduler's input. The CIB's own may be outdated, because a change that a
+    /// network partition delayed can overwrite them.
+    func annotate(_ snapshot: inout XMLElement) {
+        snapshot["have-quorum"] = isQuorate ? "1" : "0"
+        // A node fences itself only if it has lost quorum, not if it has just started and never had it.
+        if hasHadQuorum, view?.isQuorate == false { snapshot["no-quorum-panic"] = "1" }
+    }
+}

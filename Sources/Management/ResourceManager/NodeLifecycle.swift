@@ -1,0 +1,94 @@
+import CIB
+import ClusterTypes
+import Executor
+
+/// Tracks this node from startup to exit, and drives a clean shutdown.
+///
+/// In a clean shutdown the node sets its `shutdown` attribute, and the cluster moves its resources away. The DC then
+/// permits the node to leave the process group.
+struct NodeLifecycle: Sendable {
+    enum Phase: Sendable, Equatable {
+        case unstarted
+        /// In the process group, or joining it.
+        case running
+        /// A shutdown was requested, and the cluster is moving resources away.
+        case leaving
+        /// The DC has permitted the shutdown. The node waits for confirmation that it has left the group.
+        case departing
+        /// The daemon must exit. All further events are ignored.
+        case ended
+    }
+
+    /// How long a node that is asked to shut down while it is still joining waits to become a member.
+    private static let joinTimeout = Duration.seconds(10)
+
+    private(set) var phase = Phase.unstarted
+    /// Differs at every start of the daemon.
+    private(set) var incarnation: UInt64 = 0
+    /// Whether the DC has permitted the shutdown, but this node is still running a fence agent.
+    private(set) var awaitsFenceAgent = false
+    /// Whether the CIB had this node's `shutdown` attribute after the last change.
+    private var hadShutdownAttribute = false
+
+    mutating func start(incarnation: UInt64) {
+        phase = .running
+        self.incarnation = incarnation
+    }
+
+    mutating func end() { phase = .ended }
+
+    /// - Parameter isMember: Whether all members of the current group have exchanged their `Hello` messages.
+    mutating func beginShutdown(isMember: Bool, in cluster: ClusterView) -> [ComponentEffect] {
+        if phase == .unstarted { return [.exit(.shutDown)] }
+        guard phase == .running else { return [] }
+        phase = .leaving
+        let effects: [ComponentEffect] = [
+            .publish(.shutdownRequested(node: cluster.settings.nodeName)),
+            .emit(.arm(.shutdownEscalation, after: cluster.options.shutdownEscalation)),
+        ]
+        if isMember {
+            return effects + [.log(.info, "shutting down: moving resources off this node first")]
+                + setShutdownAttribute(in: cluster)
+        }
+        // Resources may still be running after a crash of the daemon. Only the members know, and they would fence a
+        // node that simply disappeared.
+        return effects + [
+            .log(.info, "shutting down: waiting to join the cluster so that resources can move off this node first"),
+            .emit(.arm(.departure, after: Self.joinTimeout)),
+        ]
+    }
+
+    /// Sets the `shutdown` attribute if this node is shutting down and the CIB does not have it yet.
+    func setShutdownAttribute(in cluster: ClusterView) -> [ComponentEffect] {
+        guard phase == .leaving else { return [] }
+        let node = cluster.settings.node
+        if cluster.document.transientAttribute("shutdown", of: node) != nil { return [.emit(.cancel(.departure))] }
+        return [
+            .emit(.cancel(.departure)),
+            .change([NodeStates.setAttribute("shutdown", to: String(cluster.wallTime.seconds), of: node)]),
+            .send(.reconsider(reason: "\(cluster.settings.nodeName) shuts down")),
+        ]
+    }
+
+    /// Restores the `shutdown` attribute if a change has erased it, as the DC does when it records that a node joined.
+    mutating func cibChanged(in cluster: ClusterView) -> [ComponentEffect] {
+        guard phase == .leaving else { return [] }
+        let hasAttribute = cluster.document.transientAttribute("shutdown", of: cluster.settings.node) != nil
+        defer { hadShutdownAttribute = hasAttribute }
+        return hadShutdownAttribute && !hasAttribute ? setShutdownAttribute(in: cluster) : []
+    }
+
+    /// Leaves the process group, once the DC has permitted it.
+    ///
+    /// - Parameter isFencing: Whether a fence agent is running here. If so, the node stays. Otherwise another node
+    ///   would take over the request while the device still acts, and the target would be fenced twice.
+    mutating func depart(isFencing: Bool) -> [ComponentEffect] {
+        awaitsFenceAgent = isFencing
+        if isFencing { return [] }
+        phase = .departing
+        return [
+            .controller(.deactivated), .executor(.stopped), .emit(.cancel(.shutdownEscalation)),
+            .emit(.messaging(.leave(.resourceManager))), .emit(.arm(.departure, after: .seconds(1))),
+        ]
+    }
+}

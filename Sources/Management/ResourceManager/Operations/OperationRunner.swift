@@ -1,0 +1,125 @@
+import Agents
+import CIB
+import ClusterTypes
+import Executor
+import Fencing
+import RemoteExecution
+
+/// Runs this node's resource operations. It records their results in the CIB and reports them to all members, and does
+/// the same for the remote nodes that this node is connected to.
+struct OperationRunner: Sendable {
+    private var executor: OperationExecutor
+    private var history = OwnHistory()
+
+    init(settings: ExecutorSettings) { executor = OperationExecutor(settings: settings) }
+
+    func recurringOperations(of resource: String) -> [OperationKey] { executor.recurringOperations(of: resource) }
+
+    mutating func tellExecutor(
+        _ event: OperationExecutor.Event, at now: Instant, wallTime: WallTime
+    ) -> [OperationExecutor.Effect] {
+        executor.receive(event, at: now, wallTime: wallTime)
+    }
+
+    /// Interprets an effect of this node's executor, or of a remote node's.
+    ///
+    /// - Parameter isConnected: Whether the connection to `remote` is open. It is `true` for this node.
+    mutating func handle(
+        _ effect: OperationExecutor.Effect, on remote: String?, isConnected: Bool, hasAlerts: Bool,
+        in cluster: ClusterView
+    ) -> [ComponentEffect] {
+        let place = OperationPlace(member: cluster.settings.node, remote: remote)
+        switch effect {
+        case .run(let id, let invocation): return [.emit(.runAgent(.executor(id), invocation))]
+        case .terminate(let id): return [.emit(.terminateAgent(.executor(id)))]
+        case .operateDevice(let id, let request):
+            let operation = DeviceOperation(
+                device: request.resource, operation: request.operation,
+                isProbe: request.operation == "monitor" && request.interval == .zero, timeout: request.timeout)
+            return [.fencer(.deviceOperationRequested(id, operation))]
+        case .delegate(let id, let request):
+            if let remote { return [.connection(.executionRequested(id, request), remote: remote)] }
+            // An operation on the connection resource itself, which has the name of its remote node.
+            return [.connection(.operationRequested(id, request), remote: request.resource)]
+        case .arm(let timer, let delay): return [.emit(.arm(.executor(timer, remote: remote), after: delay))]
+        case .cancel(let timer): return [.emit(.cancel(.executor(timer, remote: remote)))]
+        case .began(let result): return record(result, at: place, in: cluster)
+        case .finished(let result):
+            return record(result, at: place, in: cluster) + report(result, at: place, in: cluster)
+        case .abandoned(let request):
+            // Without a report, the DC would wait and then treat the action as failed.
+            if cluster.phase == .departing { return [] }
+            let report = ActionReport(
+                node: place.member, remote: remote, transitionKey: request.transitionKey, key: request.key,
+                status: .cancelled, code: .unknown, expectedCode: request.expectedCode, exitReason: "",
+                ignoresFailure: false, isCancellation: false)
+            return [.send(.reported(report))]
+        case .cancelled(let key):
+            // A departing node keeps the history of the resources that it leaves running.
+            guard cluster.phase != .departing, isConnected else { return [] }
+            let alert = hasAlerts ? AlertEvent(cancelled: key, at: place, in: cluster) : nil
+            let effects: [ComponentEffect] = alert.map { [.alert($0)] } ?? []
+            return effects + changeHistory(HistoryChanges.forget(key, node: place), of: key.resource, at: place)
+        }
+    }
+
+    private func report(_ result: OperationResult, at place: OperationPlace, in cluster: ClusterView)
+        -> [ComponentEffect]
+    {
+        let report = ActionReport(result, at: place)
+        var effects: [ComponentEffect] = AgentWords(result: result).lines.map { .log(.info, $0) }
+        effects.append(.send(.reported(report)))
+        // A probe that finds the expected state causes no alert.
+        if !report.judgement.isProbe || report.code != report.expectedCode {
+            effects.append(.alert(.operation(report, took: result.executionTime, node: cluster.name(of: place))))
+        }
+        guard result.needsRestart else { return effects }
+        let text =
+            "\(result.request.agent) advertises a reload action but does not implement it: restarting "
+            + "\(result.request.resource) to apply its changed parameters"
+        return effects + [.log(.warning, text)]
+    }
+
+    // MARK: - Operation history
+
+    private mutating func record(
+        _ result: OperationResult, at place: OperationPlace, in cluster: ClusterView
+    ) -> [ComponentEffect] {
+        let edits = HistoryChanges.record(result, node: place, nodeName: cluster.settings.nodeName)
+        return changeHistory(edits, of: result.request.resource, at: place)
+    }
+
+    private mutating func changeHistory(
+        _ edits: [CIBOperation], of resource: String, at place: OperationPlace
+    ) -> [ComponentEffect] {
+        guard !edits.isEmpty else { return [] }
+        // A remote node's history is not tracked here, because the remote node is probed when it connects.
+        return [.change(edits, for: place.remote == nil ? .ownHistory(history.note(edits, of: resource)) : .unattended)]
+    }
+
+    mutating func historyAcknowledged(_ number: UInt64) { history.settled(number) }
+
+    mutating func addHistory(to hello: inout Hello, in cluster: ClusterView) {
+        hello.history = history.tell(from: cluster.document, node: cluster.settings.node)
+    }
+
+    /// Records again the operations that finished after this node sent its history. The CIB that they were recorded
+    /// in may have been replaced since.
+    mutating func recordLateHistory(nodeName: String) -> [ComponentEffect] {
+        let edits = history.wasWritten()
+        guard !edits.isEmpty else { return [] }
+        return [.change(edits), .send(.reconsider(reason: "\(nodeName) completed what it said about its resources"))]
+    }
+}
+
+extension ActionReport {
+    init(_ result: OperationResult, at place: OperationPlace) {
+        let request = result.request
+        self.init(
+            node: place.member, remote: place.remote, transitionKey: request.transitionKey, key: request.key,
+            // The actions that depend on a reload must not run if the reload did not happen.
+            status: result.needsRestart ? .cancelled : result.status, code: result.code,
+            expectedCode: request.expectedCode, exitReason: result.exitReason,
+            ignoresFailure: request["CRM_meta_on_fail"] == "ignore", isCancellation: false)
+    }
+}

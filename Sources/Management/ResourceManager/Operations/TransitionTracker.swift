@@ -1,0 +1,161 @@
+import Agents
+import CIB
+import ClusterTypes
+import Executor
+
+/// Follows the DC's transitions on every member: the actions in flight, and the activity that the DC last announced.
+struct TransitionTracker: Sendable {
+    private(set) var inFlight = InFlightActions()
+    private var announcement: ActivityAnnouncement?
+    /// The number of `reconsider` messages in the current view. At any point in the agreed order it is the same on all
+    /// members, whatever happened to them before.
+    private var requestCount: UInt64 = 0
+
+    /// Returns the UUID in this node's transition keys. It differs at every start of the daemon.
+    static func uuid(in cluster: ClusterView) -> String {
+        var generator = SeededGenerator(seed: cluster.incarnation ^ UInt64(cluster.settings.node.rawValue) << 32)
+        var digits = [generator.next(), generator.next()].flatMap { number in
+            let text = String(number, radix: 16)
+            return String(repeating: "0", count: 16 - text.count) + text
+        }
+        for position in [20, 16, 12, 8] { digits.insert("-", at: position) }
+        return String(digits)
+    }
+
+    // MARK: - Membership
+
+    mutating func groupChanged() {
+        requestCount = 0
+        inFlight.removeUndelivered()
+    }
+
+    /// - Parameter nodes: The nodes whose actions in flight will never be reported.
+    mutating func membershipEstablished(abandoning nodes: [NodeID]) {
+        for node in nodes { abandonActions(on: node) }
+        announcement = nil
+    }
+
+    mutating func abandonActions(on node: NodeID) { inFlight.removeAll(on: node) }
+
+    // MARK: - The DC's activity
+
+    mutating func transitionRequested(reason: String) -> [ComponentEffect] {
+        requestCount += 1
+        return [.abortTransition(reason)]
+    }
+
+    func message(announcing activity: NodeStatus.Activity, version: CIBVersion) -> ManagerMessage {
+        .activity(ActivityAnnouncement(activity: activity, version: version, considered: requestCount))
+    }
+
+    /// Publishes the start and end of another node's transitions. The DC itself publishes more detailed events.
+    mutating func announced(_ new: ActivityAnnouncement, isOwn: Bool) -> [ComponentEffect] {
+        defer { announcement = new }
+        if isOwn { return [] }
+        switch (new.activity, announcement?.activity) {
+        case (.transition(let id, _, let actions), _):
+            return [.publish(.transitionComputed(id: id, actions: actions, summary: []))]
+        case (.idle, .transition(let id, _, _)): return [.publish(.transitionFinished(id: id))]
+        case (.idle, _), (.computing, _): return []
+        }
+    }
+
+    /// Returns the announced activity. The cluster counts as idle only if the announcement covers this node's
+    /// configuration and every request for a new transition.
+    ///
+    /// - Parameter hasUndeliveredRequest: Whether this node has sent such a request that has not been delivered yet.
+    func activity(at version: CIBVersion, hasUndeliveredRequest: Bool) -> NodeStatus.Activity {
+        guard let announcement else { return .computing }
+        guard announcement.activity == .idle else { return announcement.activity }
+        let isCurrent = announcement.version.sameConfiguration(as: version) && announcement.considered == requestCount
+        return isCurrent && !hasUndeliveredRequest ? .idle : .computing
+    }
+
+    // MARK: - Actions
+
+    /// Sends an action from this node's controller to all members.
+    mutating func sendAction(_ order: ExecutionOrder, from controller: NodeID) -> [ComponentEffect] {
+        inFlight.add(order, from: controller, isDelivered: false)
+        return [.send(.execute(order))]
+    }
+
+    /// Notes an action from the DC, and passes it to the executor if it is for this node.
+    mutating func actionDelivered(
+        _ order: ExecutionOrder, from controller: NodeID, in cluster: ClusterView
+    ) -> [ComponentEffect] {
+        guard cluster.isMember(order.node) else { return [] }
+        inFlight.add(order, from: controller)
+        let started = ComponentEffect.publish(
+            .actionStarted(
+                operation: order.operationKey, resource: order.request.resource, node: cluster.name(of: order.place)))
+        guard order.node == cluster.settings.node else { return [started] }
+        if let key = order.cancels {
+            return [started, .executor(.cancellationRequested(key), remote: order.remote), confirm(order, code: .ok)]
+        }
+        let effects = [started, .executor(.executionRequested(order.request), remote: order.remote)]
+        return order.request.startsLate ? effects + [confirm(order, code: order.request.expectedCode)] : effects
+    }
+
+    /// Reports an action as done when there is no agent result to wait for.
+    private func confirm(_ order: ExecutionOrder, code: ResultCode) -> ComponentEffect {
+        .send(
+            .reported(
+                ActionReport(
+                    node: order.node, remote: order.remote, transitionKey: order.request.transitionKey,
+                    key: order.cancels ?? order.request.key, status: .done, code: code, expectedCode: code,
+                    exitReason: "", ignoresFailure: false, isCancellation: order.cancels != nil)))
+    }
+
+    /// Publishes the result of an operation. The DC also updates the fail count.
+    mutating func actionReported(_ report: ActionReport, in cluster: ClusterView) -> [ComponentEffect] {
+        let entry = inFlight.remove(node: report.node, transitionKey: report.transitionKey)
+        var effects = Self.publish(report, wasRequested: entry != nil, on: cluster.name(of: report.place))
+        if let entry { announcement?.countEnd(of: entry) }
+        if cluster.isControllerActive {
+            // `on-fail=ignore` exempts only actions that a transition waits for. A later monitor failure is counted,
+            // although it causes no recovery.
+            var counted = report
+            counted.ignoresFailure = report.ignoresFailure && entry != nil
+            let changes = FailCounts.changes(
+                for: counted, in: cluster.document, startFailureIsFatal: cluster.options.startFailureIsFatal,
+                wallTime: cluster.wallTime)
+            effects.append(.change(changes, for: .controller))
+        }
+        return effects + [.controller(.reported(report, entry: entry))]
+    }
+
+    private static func publish(_ report: ActionReport, wasRequested: Bool, on node: String) -> [ComponentEffect] {
+        let (key, code, judgement) = (report.key, Int(report.code.rawValue), report.judgement)
+        var effects: [ComponentEffect] = []
+        if wasRequested {
+            let event = ClusterEvent.Kind.actionFinished(
+                operation: key.description, resource: key.resource, node: node, resultCode: code,
+                outcome: report.outcome)
+            effects.append(.publish(event))
+        }
+        if judgement.isDegraded { effects.append(.log(.warning, "\(key) on \(node): \(report.outcome)")) }
+        guard judgement.isFailure, !judgement.isProbe || report.status != .done else { return effects }
+        effects.append(.log(.warning, "\(key) on \(node): \(report.outcome)"))
+        if key.interval > .zero {
+            effects.append(.publish(.resourceFailed(resource: key.resource, node: node, resultCode: code)))
+        }
+        return effects
+    }
+
+    /// On the DC, records a timeout for an action whose node has not reported a result in time.
+    func actionTimedOut(_ transitionKey: String, in cluster: ClusterView) -> [ComponentEffect] {
+        guard cluster.isControllerActive, let entry = inFlight.first(transitionKey: transitionKey) else { return [] }
+        let node = cluster.name(of: entry.node)
+        let result = OperationResult(
+            request: entry.request, callID: -1, status: .timedOut, code: .genericError,
+            exitReason: "the node did not report a result in time", lastRun: cluster.wallTime,
+            lastChange: cluster.wallTime, digests: OperationDigests(entry.request, metadata: nil))
+        var report = ActionReport(result, at: entry.place)
+        report.key = entry.key
+        return [
+            .log(.error, "\(node) did not report a result for \(entry.key); treating the action as timed out"),
+            .change(HistoryChanges.record(result, node: entry.place, nodeName: node), for: .controller),
+            .send(.reported(report)),
+        ]
+    }
+}

@@ -1,0 +1,40 @@
+import CIB
+
+/// The CIB changes that this node has submitted and that have not been acknowledged yet.
+struct PendingCIBChanges: Sendable {
+    enum Requester: Equatable, Sendable {
+        case client(RequestID, ClientRequest)
+        /// This node's controller. Its next scheduler run must see the change.
+        case controller
+        /// Like `controller`, for a change that marks a node as lost, departed or fenced. Other members may know
+        /// better, so the change is dropped when the group changes, and the next DC decides again.
+        case verdict
+        /// A change of this node's operation history, with the number that `OwnHistory` gave it.
+        case ownHistory(UInt64)
+        /// Nothing waits for the change.
+        case unattended
+    }
+
+    private var lastID: UInt64 = 0
+    private var changes: [(id: CIBRequestID, requester: Requester)] = []
+
+    var isEmpty: Bool { changes.isEmpty }
+
+    /// Whether the controller has to wait for its own changes.
+    var blocksController: Bool { changes.contains { $0.requester == .controller || $0.requester == .verdict } }
+
+    func isFromClient(_ id: CIBRequestID) -> Bool {
+        if case .client? = changes.first(where: { $0.id == id })?.requester { true } else { false }
+    }
+
+    mutating func add(for requester: Requester) -> CIBRequestID {
+        lastID += 1
+        let id = CIBRequestID(lastID)
+        changes.append((id, requester))
+        return id
+    }
+
+    mutating func remove(_ id: CIBRequestID) -> Requester? {
+        changes.firstIndex { $0.id == id }.map { changes.remove(at: $0).requester }
+    }
+}

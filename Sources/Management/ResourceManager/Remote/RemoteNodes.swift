@@ -1,0 +1,134 @@
+import Agents
+import CIB
+import ClusterTypes
+import Executor
+import RemoteExecution
+import XMLTree
+
+/// This node's connections to remote nodes.
+///
+/// The member that runs a connection resource talks to the daemon on the remote node and runs its operations.
+struct RemoteNodes: Sendable {
+    private struct RemoteNode: Sendable {
+        var connection: RemoteConnection
+        /// Holds the operations that are running or queued on the remote node.
+        var executor: OperationExecutor
+        /// The request that last started the connection.
+        var start: OperationRequest?
+    }
+
+    /// The port to use if the connection resource does not specify one.
+    private let defaultPort: UInt16
+    /// The remote nodes that this node is connected to, was connected to, or is connecting to, by name.
+    private var nodes: [String: RemoteNode] = [:]
+
+    init(defaultPort: UInt16) { self.defaultPort = defaultPort }
+
+    func contains(_ name: String) -> Bool { nodes[name] != nil }
+
+    func isConnected(to name: String) -> Bool { nodes[name]?.connection.isOpen ?? false }
+
+    mutating func tellExecutor(
+        of name: String, _ event: OperationExecutor.Event, at now: Instant, wallTime: WallTime
+    ) -> [OperationExecutor.Effect] {
+        addIfNew(name)
+        return nodes[name]?.executor.receive(event, at: now, wallTime: wallTime) ?? []
+    }
+
+    mutating func tellConnection(to name: String, _ event: RemoteConnection.Event) -> [RemoteConnection.Effect] {
+        addIfNew(name)
+        if case .operationRequested(_, let request) = event, ["start", "migrate_from"].contains(request.operation) {
+            nodes[name]?.start = request
+        }
+        return nodes[name]?.connection.receive(event) ?? []
+    }
+
+    private mutating func addIfNew(_ name: String) {
+        guard !contains(name) else { return }
+        nodes[name] = RemoteNode(
+            connection: RemoteConnection(node: name, usualPort: defaultPort), executor: Self.executor(of: name))
+    }
+
+    /// - Parameter lastCall: The highest call ID in the remote node's operation history.
+    private static func executor(of name: String, lastCall: Int32 = 0) -> OperationExecutor {
+        var settings = ExecutorSettings(nodeName: name)
+        settings.isRemote = true
+        return OperationExecutor(settings: settings, lastCall: lastCall)
+    }
+
+    /// Interprets an effect of the connection to a remote node.
+    ///
+    /// - Parameter operations: This node's own operations, which include the monitors of the connection resource.
+    mutating func handle(
+        _ effect: RemoteConnection.Effect, of name: String, operations: OperationRunner, in cluster: ClusterView
+    ) -> [ComponentEffect] {
+        switch effect {
+        case .line(let request): return [.emit(.remoteLine(request))]
+        case .arm(let timer, let delay): return [.emit(.arm(.remote(name, timer), after: delay))]
+        case .cancel(let timer): return [.emit(.cancel(.remote(name, timer)))]
+        case .operated(let run, let outcome): return [.executor(.delegatedOperationFinished(run, outcome))]
+        case .executed(let run, let outcome):
+            return [.executor(.delegatedOperationFinished(run, outcome), remote: name)]
+        case .joined(let isTakeover): return joined(name, isTakeover: isTakeover, in: cluster)
+        case .left(let isHandedOver):
+            let isDown = !isHandedOver && cluster.document.knowsRemoteNode(name)
+            return disconnect(name) + [.change(isDown ? NodeStates.remoteLeft(name) : [])]
+        case .settled(let isConnected):
+            // The resources of a lost remote node are recovered only by a transition that takes the loss into account.
+            guard isConnected || cluster.document.knowsRemoteNode(name) else { return [] }
+            return [.send(.reconsider(reason: "the remote node \(name) is \(isConnected ? "connected" : "gone")"))]
+        case .lost(let reason):
+            return [.log(.warning, "the connection to remote node \(name) was lost: \(reason)")] + disconnect(name)
+                + monitorNow(name, recurring: operations.recurringOperations(of: name))
+        case .shutdownWanted:
+            // The remote daemon now waits until its resources have moved away and the connection has been stopped.
+            let reply = XMLElement("lrmd_ipc_proxy", ["lrmd_ipc_op": "shutdown_ack", "lrmd_op": "ipc_fwd"])
+            let time = String(cluster.wallTime.seconds)
+            return [
+                .log(.info, "remote node \(name) is shutting down: moving its resources away first"),
+                .change([NodeStates.setAttribute("shutdown", to: time, of: NodeStateID(name))]),
+                .send(.reconsider(reason: "the remote node \(name) shuts down")),
+                .connection(.answered(reply), remote: name),
+            ]
+        case .programAsked(let message): return [.emit(.remoteProgramSaid(message, of: name))]
+        }
+    }
+
+    private mutating func joined(_ name: String, isTakeover: Bool, in cluster: ClusterView) -> [ComponentEffect] {
+        let node = NodeStateID(name)
+        var effects: [ComponentEffect] = []
+        var lastCall: Int32 = 0
+        if isTakeover {
+            // The recurring monitors ended with the previous connection. The next transition starts them again.
+            for resource in cluster.document.histories(of: node)?.children ?? [] {
+                for entry in resource.children {
+                    lastCall = max(lastCall, entry["call-id"].flatMap { Int32($0) } ?? 0)
+                    let interval = entry["interval"].flatMap { Int64($0) } ?? 0
+                    guard interval > 0, entry.id == entry["operation_key"] else { continue }
+                    let key = OperationKey(
+                        resource: resource.id ?? "", operation: entry["operation"] ?? "",
+                        interval: .milliseconds(min(interval, 4_294_967_295)))
+                    effects.append(.change(HistoryChanges.forget(key, node: node)))
+                }
+            }
+        } else {
+            effects = [.change(NodeStates.remoteJoined(name, reserved: cluster.lockedResources(of: node)))]
+        }
+        nodes[name]?.executor = Self.executor(of: name, lastCall: lastCall)
+        return effects + [.log(.info, "remote node \(name) is connected")]
+    }
+
+    private func disconnect(_ name: String) -> [ComponentEffect] {
+        [.emit(.remoteProgramsEnded(of: name)), .executor(.stopped, remote: name)]
+    }
+
+    /// Monitors a lost connection at once, so that recovery does not wait for the next monitor interval.
+    private func monitorNow(_ name: String, recurring: [OperationKey]) -> [ComponentEffect] {
+        guard recurring.isEmpty, var request = nodes[name]?.start else {
+            return recurring.map { .executor(.timerFired(OperationExecutor.Timer($0))) }
+        }
+        request.operation = "monitor"
+        request.transitionKey = "0:0:0:\(request.transitionKey.split(separator: ":").last ?? "")"
+        return [.executor(.executionRequested(request))]
+    }
+}

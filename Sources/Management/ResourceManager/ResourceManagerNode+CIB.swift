@@ -1,0 +1,119 @@
+import CIB
+import ClusterTypes
+import Fencing
+import Replication
+import Scheduler
+import XMLTree
+
+// Routes the effects of the CIB replica, this node's CIB changes, and configuration updates.
+extension ResourceManagerNode {
+    var diskFailures: [DiskFailure] {
+        replica.diskFailures.map { DiskFailure(node: cluster.name(of: $0.node), reason: $0.reason) }
+    }
+
+    mutating func tellReplica(_ event: CIBReplica.Event) {
+        for effect in replica.receive(event) {
+            switch effect {
+            case .send(let message): perform(channel.send(.replica(message)))
+            case .resend(let messages): channel.resend(messages.map { .replica($0) })
+            case .reject(let sender, let failure): perform(channel.reject(from: sender, failure))
+            case .store(let id, let document, let lineage):
+                emit(.arm(.store, after: CIBReplica.storeTimeout))
+                emit(.store(id, document, lineage))
+            case .applied(let summary, _):
+                perform(alerts.nodeStatesChanged(summary.nodeStates, in: cluster))
+                if summary.changedConfiguration { configurationChanged(to: summary.version) }
+                perform(lifecycle.cibChanged(in: cluster))
+            case .adopted(let version):
+                membership.cibWasReplaced()
+                alerts.cibWasReplaced()
+                loadConfiguration()
+                publish(.configurationAdopted(version: version.description, active: cluster.activeResources))
+            case .synchronised:
+                if cluster.groupMembers.count > 1 { quorum.endInitialWait() }
+                settleMembership()
+            case .awaitingDisks(let id, let summary):
+                // The scheduler waits for this node's own changes, and recovery must not wait for a disk.
+                if !pendingChanges.isFromClient(id) { acknowledged(id, .done(summary, isLasting: false)) }
+            case .acknowledge(let id, let outcome): acknowledged(id, outcome)
+            case .report(let report): self.report(.warning, report.description)
+            }
+        }
+    }
+
+    // MARK: - Changes
+
+    /// Changes the CIB on behalf of this daemon.
+    mutating func change(_ operations: [CIBOperation], for requester: PendingCIBChanges.Requester = .unattended) {
+        guard !operations.isEmpty else { return }
+        let origin = CIBOrigin(node: settings.nodeName, client: "lockstepd", user: "root", seconds: wallTime.seconds)
+        submit(CIBChange(operations, origin: origin), for: requester)
+    }
+
+    mutating func submit(_ change: CIBChange, for requester: PendingCIBChanges.Requester) {
+        let id = pendingChanges.add(for: requester)
+        tellReplica(.changeRequested(id, change, isForPresentGroup: requester == .verdict))
+    }
+
+    private mutating func acknowledged(_ id: CIBRequestID, _ outcome: CIBOutcome) {
+        guard let requester = pendingChanges.remove(id) else { return }
+        switch requester {
+        case .client(let client, let request):
+            perform(ClientRequests.answer(client, request, outcome, diskFailures: diskFailures))
+        case .controller, .verdict:
+            if case .refused(let failure) = outcome {
+                if requester == .verdict, failure.code == .superseded { return }
+                report(.error, "the DC could not update the cluster state in the CIB: \(failure)")
+            } else if !pendingChanges.blocksController {
+                perform(membership.recordLateDepartures(fenced: fencing.fencer.endedNodes, in: cluster))
+            }
+            control(.changesSettled)
+        case .ownHistory, .unattended:
+            if case .ownHistory(let number) = requester { operations.historyAcknowledged(number) }
+            if case .refused(let failure) = outcome {
+                report(.warning, "a CIB update from this node was rejected: \(failure)")
+            }
+        }
+    }
+
+    // MARK: - Configuration
+
+    private mutating func configurationChanged(to version: CIBVersion) {
+        loadConfiguration()
+        let root = document.root
+        publish(
+            .configurationChanged(
+                version: version.description, user: root["update-user"] ?? "", client: root["update-client"] ?? ""))
+        // A CIB imported from another cluster names the software that ran there.
+        if controller.isActive, isSettledController { perform(ControllerOwnedFields.corrections(in: cluster)) }
+        control(.reconsider(reason: "the configuration changed to \(version)", isUrgent: true))
+    }
+
+    mutating func loadConfiguration() {
+        perform(configuration.load(document))
+        evaluateRules()
+        perform(configuration.newWarnings(in: document))
+    }
+
+    /// Reads the parts of the configuration that rules can affect: cluster options, alerts and fence devices.
+    ///
+    /// Rules depend on the time and on node attributes, so this is repeated before each scheduler run and each fencing.
+    mutating func evaluateRules() {
+        let section = configuration.running.plain.configuration
+        let rules = PresentRules(section, clock: cluster.clock)
+        perform(configuration.readOptions { rules.passes($0) })
+        alerts.subscribe(AlertSubscription.all(in: section) { rules.passes($0) }, document: document)
+        tellFencer(.configurationChanged(fencing.configuration(in: cluster)))
+    }
+
+    /// Applies a reloaded node list. New nodes are added to the CIB at once, before they join.
+    mutating func nodeListReloaded(_ nodes: [NamedNode]) {
+        let previous = settings.nodes
+        perform(configuration.setNodes(nodes, document: document))
+        guard settings.nodes != previous else { return }
+        tellReplica(.othersAreOff(membership.othersAreOff(in: cluster)))
+        perform(configuration.logNodeListChange(from: previous, document: document))
+        // A node that becomes the active DC later does this then.
+        if controller.isActive, isSettledController { change(document.corrections(of: settings.nodes)) }
+    }
+}

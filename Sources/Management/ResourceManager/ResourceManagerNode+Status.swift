@@ -1,0 +1,62 @@
+import CIB
+import ClusterTypes
+import Executor
+import Fencing
+import Replication
+
+// Collects the node's status from its components.
+extension ResourceManagerNode {
+    /// The answer to `ClientRequest.status`.
+    package var status: NodeStatus {
+        let cluster = cluster
+        var status = NodeStatus(
+            node: cluster.named(settings.node), phase: statusPhase,
+            members: cluster.members.map { cluster.named($0.node) },
+            isQuorate: quorum.isQuorate, isWaitingForAll: quorum.view?.isWaitingForAll ?? false,
+            unreadableNodes: health.unreadableNodes(in: cluster),
+            controller: membership.isEstablished ? membership.controller.map { cluster.name(of: $0) } : nil,
+            activity: activity,
+            pendingActions: transitions.inFlight.entries.map {
+                NodeStatus.PendingAction(operation: $0.key.description, node: cluster.name(of: $0.place))
+            },
+            fencing: fencing.fencer.progress(limit: cluster.options.fencingMaxAttempts, at: now),
+            documentVersion: document.version)
+        status.protocolVersion = channel.version.map { Int($0) }
+        status.pacemakerNodes = pacemaker.nodes.map { cluster.name(of: $0) }
+        for (node, exclusion) in channel.exclusions {
+            status.excludedNodes[cluster.name(of: node)] = exclusion.explanation(in: cluster)
+        }
+        status.lacksDeviceVotes = quorum.view.map { $0.expectedDeviceVotes > 0 && $0.deviceVotes == 0 } ?? false
+        status.diskFailures = diskFailures
+        status.clockDifferences = health.clockDifferences(in: cluster)
+        return status
+    }
+
+    /// Returns the status without the nodes and resources that a client's ACLs hide.
+    func status(visibleWith access: NodeStateAccess?) -> NodeStatus {
+        var status = status
+        guard let access else { return status }
+        let keys = transitions.inFlight.entries.map(\.key)
+        let hidden = Set(keys.filter { access.hiddenResources.contains($0.resource) }.map(\.description))
+        status.pendingActions.removeAll { access[$0.node] == .none || hidden.contains($0.operation) }
+        status.fencing.removeAll { access[$0.target] == .none }
+        status.diskFailures.removeAll { access[$0.node] == .none }
+        return status
+    }
+
+    private var statusPhase: NodeStatus.Phase {
+        switch lifecycle.phase {
+        case .leaving, .departing, .ended: .leaving
+        case .unstarted, .running: isSettled ? .member : .joining
+        }
+    }
+
+    private var activity: NodeStatus.Activity {
+        if controller.isActive, isSettledController, let own = controller.announced, own != .idle { return own }
+        guard isSettled else { return .computing }
+        let hasUndeliveredRequest = channel.hasUndelivered {
+            if case .manager(.reconsider) = $0 { true } else { false }
+        }
+        return transitions.activity(at: document.version, hasUndeliveredRequest: hasUndeliveredRequest)
+    }
+}
