@@ -116,7 +116,9 @@ import XMLTree
         let cluster = try cluster()
         for _ in 0..<3 { cluster.tell(XMLElement("lrmd_ipc_proxy", ["lrmd_ipc_op": "shutdown_req"]), address) }
         cluster.run(.seconds(3))
-        #expect(Array(cluster.nodes.map(\.reports).joined()).count { $0.contains("is shutting down: moving its resources") } == 1)
+        #expect(
+            Array(cluster.nodes.map(\.reports).joined()).count { $0.contains("is shutting down: moving its resources") }
+                == 1)
         #expect(active(cluster).isEmpty)
         #expect(cluster.nodes.contains { $0.active == ["web"] })
         #expect(cluster.remotes[address]?.lines.isEmpty == true)

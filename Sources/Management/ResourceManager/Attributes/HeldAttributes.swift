@@ -11,7 +11,7 @@ import ClusterTypes
 /// - Source: behaviour of Pacemaker 2.1.5's attribute daemon.
 struct HeldAttributes: Sendable {
     /// How an attribute is stored. It is the same on all nodes.
-    struct Keeping: Sendable, Equatable {
+    struct DampeningPolicy: Sendable, Equatable {
         var delay: Duration = .zero
         var isPrivate = false
         /// The ID of the attribute's set in the CIB, or `nil` for the default set.
@@ -27,7 +27,7 @@ struct HeldAttributes: Sendable {
     /// An attribute in a member's `Hello`: how it is stored, and that member's value.
     struct Entry: Sendable, Equatable {
         var name: String
-        var keeping: Keeping
+        var keeping: DampeningPolicy
         var value: Value?
     }
 
@@ -40,7 +40,7 @@ struct HeldAttributes: Sendable {
     }
 
     private struct Attribute: Sendable {
-        var keeping: Keeping
+        var keeping: DampeningPolicy
         var values: [NodeID: Value] = [:]
     }
 
@@ -85,8 +85,8 @@ struct HeldAttributes: Sendable {
             known
             ?? Attribute(
                 keeping: recorded.isKnown
-                    ? Keeping(set: change.set)
-                    : Keeping(delay: change.delay ?? .zero, isPrivate: change.isPrivate, set: change.set))
+                    ? DampeningPolicy(set: change.set)
+                    : DampeningPolicy(delay: change.delay ?? .zero, isPrivate: change.isPrivate, set: change.set))
         var hasOtherDelay = false
         if change.part != .value, let delay = change.delay, delay != attribute.keeping.delay {
             attribute.keeping.delay = delay

@@ -40,7 +40,7 @@ struct ClusterFileChanges: Sendable {
                     + "crm cluster remove \(first.name)")
         }
         if case .remove(let node) = change.step, cluster.isMember(node.id) {
-            return ClientFailure(.invalid, "node \(node.name) is running: stop it before removing it")
+            return ClientFailure(.invalid, "node \(node.name) is running: it must be stopped before it is removed")
         }
         guard vote != nil else { return nil }
         return ClientFailure(.versionConflict, "another change to corosync.conf or the key is in progress: try again")

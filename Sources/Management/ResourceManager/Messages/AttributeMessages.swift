@@ -47,7 +47,7 @@ extension HeldAttributes.Entry {
 
     init(from reader: inout ByteReader) throws(DecodingFailure) {
         name = try reader.readText()
-        keeping = HeldAttributes.Keeping(delay: try reader.readDuration())
+        keeping = HeldAttributes.DampeningPolicy(delay: try reader.readDuration())
         keeping.isPrivate = try reader.readFlag()
         keeping.set = try reader.readOptionalText()
         let hasValue = try reader.readFlag()
