@@ -66,7 +66,7 @@ struct NodeLifecycle: Sendable {
         return [
             .emit(.cancel(.departure)),
             .change([NodeStates.setAttribute("shutdown", to: String(cluster.wallTime.seconds), of: node)]),
-            .send(.reconsider(reason: "\(cluster.settings.nodeName) shuts down")),
+            .send(.reconsider(reason: "\(cluster.settings.nodeName) is shutting down")),
         ]
     }
 

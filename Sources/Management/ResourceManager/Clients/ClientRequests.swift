@@ -257,7 +257,7 @@ struct ClientRequests: Sendable {
                 }
             // The controller notices configuration changes by itself.
             guard isStatusOnly else { return [.respond(id, response)] }
-            return [.send(.reconsider(reason: "a client changed the status")), .respond(id, response)]
+            return [.send(.reconsider(reason: "a client changed the status section")), .respond(id, response)]
         }
     }
 }

@@ -108,7 +108,7 @@ struct OperationRunner: Sendable {
     mutating func recordLateHistory(nodeName: String) -> [ComponentEffect] {
         let edits = history.wasWritten()
         guard !edits.isEmpty else { return [] }
-        return [.change(edits), .send(.reconsider(reason: "\(nodeName) completed what it said about its resources"))]
+        return [.change(edits), .send(.reconsider(reason: "\(nodeName) updated its operation history"))]
     }
 }
 

@@ -76,7 +76,7 @@ struct RemoteNodes: Sendable {
         case .settled(let isConnected):
             // The resources of a lost remote node are recovered only by a transition that takes the loss into account.
             guard isConnected || cluster.document.knowsRemoteNode(name) else { return [] }
-            return [.send(.reconsider(reason: "the remote node \(name) is \(isConnected ? "connected" : "gone")"))]
+            return [.send(.reconsider(reason: "remote node \(name) \(isConnected ? "connected" : "disconnected")"))]
         case .lost(let reason):
             return [.log(.warning, "the connection to remote node \(name) was lost: \(reason)")] + disconnect(name)
                 + monitorNow(name, recurring: operations.recurringOperations(of: name))
@@ -87,7 +87,7 @@ struct RemoteNodes: Sendable {
             return [
                 .log(.info, "remote node \(name) is shutting down: moving its resources away first"),
                 .change([NodeStates.setAttribute("shutdown", to: time, of: NodeStateID(name))]),
-                .send(.reconsider(reason: "the remote node \(name) shuts down")),
+                .send(.reconsider(reason: "remote node \(name) is shutting down")),
                 .connection(.answered(reply), remote: name),
             ]
         case .programAsked(let message): return [.emit(.remoteProgramSaid(message, of: name))]
