@@ -120,7 +120,7 @@ import XMLTree
         cluster.activities = [NodeStatus(node: "n1", phase: .joining)]
         #expect(try run("status", on: cluster).output == "Attention:\n  * n1 is joining the cluster\n")
         // The document is from before this start: not even the node that answers counts as there.
-        cluster.activities = [NodeStatus(node: "n1", members: ["n1"], work: .member(.computing))]
+        cluster.activities = [NodeStatus(node: "n1", members: ["n1"], work: .computing)]
         #expect(try run("status", on: cluster).output == "Attention:\n  * n1 is joining the cluster\n")
     }
 

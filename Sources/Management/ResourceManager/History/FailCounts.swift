@@ -4,20 +4,20 @@ import ClusterTypes
 import Executor
 import XMLTree
 
-/// Counts failures of operations in transient attributes of the node: `fail-count-RESOURCE#OPERATION_INTERVAL` and
+/// Counts failed operations in the transient node attributes `fail-count-RESOURCE#OPERATION_INTERVAL` and
 /// `last-failure-…`.
 ///
-/// - Source: Pacemaker Explained, "Handling Resource Failure"; what Pacemaker 2.1.5 writes.
+/// - Source: Pacemaker Explained, "Handling Resource Failure"; the attributes that Pacemaker 2.1.5 writes.
 enum FailCounts {
     private enum Increase { case none, one, infinity }
 
-    /// The edits that a failure calls for.
+    /// Returns the CIB operations that count a failure.
     static func changes(
         for report: ActionReport, in document: CIBDocument, startFailureIsFatal: Bool, wallTime: WallTime
     ) -> [CIBOperation] {
         guard report.judgement.isFailure, !report.isCancellation else { return [] }
         var key = report.key
-        // A reload is recorded as the start that it renews.
+        // A reload is recorded as the start that it replaces.
         if ["reload", "reload-agent"].contains(key.operation) { key.operation = "start" }
         let increase = increase(for: key, startFailureIsFatal: startFailureIsFatal)
         if increase == .none { return [] }
@@ -37,7 +37,7 @@ enum FailCounts {
         switch key.operation {
         case "start": return startFailureIsFatal ? .infinity : .one
         case "stop": return .infinity
-        case "promote", "demote", PretendedFailure.operation: return .one
+        case "promote", "demote", InjectedFailure.operation: return .one
         default: return .none
         }
     }
@@ -51,7 +51,7 @@ enum FailCounts {
         return names
     }
 
-    /// Also the names without an operation, which older versions wrote.
+    /// Also matches the names without an operation that older Pacemaker versions wrote.
     private static func concerns(_ attribute: String, _ resource: String) -> Bool {
         FailureAttribute.allCases.contains { $0.matches(attribute, resource: resource) }
     }

@@ -1,7 +1,7 @@
 internal import APIMessages
 import ClusterTypes
 
-// How changes of held attributes, and the attributes themselves, travel.
+// The wire format of private and dampened node attributes, and of changes to them.
 
 extension AttributeOrder {
     func write(to writer: inout ByteWriter) {
@@ -25,7 +25,7 @@ extension AttributeOrder {
             node: name, name: try reader.readText(), value: try reader.readOptionalText(), lifetime: .reboot)
         let part = try reader.readText()
         guard let known = NodeAttributeChange.Part(rawValue: part) else {
-            throw reader.failure("an attribute has no part \"\(part)\"")
+            throw reader.failure("unknown attribute part \"\(part)\"")
         }
         change.part = known
         let hasDelay = try reader.readFlag()
@@ -48,7 +48,7 @@ extension HeldAttributes.Entry {
 
     init(from reader: inout ByteReader) throws(DecodingFailure) {
         name = try reader.readText()
-        keeping = HeldAttributes.Keeping(delay: try reader.readDuration())
+        keeping = HeldAttributes.DampeningPolicy(delay: try reader.readDuration())
         keeping.isPrivate = try reader.readFlag()
         keeping.set = try reader.readOptionalText()
         let hasValue = try reader.readFlag()

@@ -6,7 +6,7 @@ internal import CommandLineSupport
 internal import Fencing
 
 extension NodeStatus {
-    package var isSettled: Bool { phase == .member && activity == .member(.idle) && pendingActions.isEmpty && fencing.isEmpty }
+    package var isSettled: Bool { phase == .member && activity == .idle && pendingActions.isEmpty && fencing.isEmpty }
 
     /// One line for people: what everything else waits for, if there is something.
     package var progressText: String {
@@ -18,9 +18,9 @@ extension NodeStatus {
         switch activity {
         case _ where phase == .joining: return "\(node) is joining the cluster"
         case _ where phase == .leaving: return "\(node) is leaving the cluster" + (doing.isEmpty ? "" : ", " + doing)
-        case .member(.idle): return pendingActions.isEmpty ? "settled" : doing
-        case .member(.computing): return "calculating the next transition" + (doing.isEmpty ? "" : ", " + doing)
-        case .member(.transition(_, let completed, let actions)):
+        case .idle: return pendingActions.isEmpty ? "settled" : doing
+        case .computing: return "calculating the next transition" + (doing.isEmpty ? "" : ", " + doing)
+        case .transition(_, let completed, let actions):
             return "\(completed) of \(actions) actions done" + (doing.isEmpty ? "" : ", " + doing)
         }
     }

@@ -122,7 +122,7 @@ extension NodeStatus {
     /// The status of a quorate, idle member, unless the arguments say otherwise.
     init(
         node: String, members: [String] = [], isQuorate: Bool = true, isWaitingForAll: Bool = false,
-        unreadableNodes: [String] = [], controller: String? = nil, phase: Phase = .member, work: Activity = .idle,
+        unreadableNodes: [String] = [], controller: String? = nil, phase: Phase = .member, work: ControllerActivity = .idle,
         pendingActions: [PendingAction] = [], fencing: [FencingProgress] = []
     ) {
         func named(_ name: String) -> NamedNode { NamedNode(id: NodeID(UInt32(name.dropFirst()) ?? 1), name: name) }
