@@ -67,17 +67,19 @@ let package = Package(
                 tests("RegularExpressions"),
                 library("HTTPMessages", ["ClusterTypes"]),
                 tests("HTTPMessages", ["ClusterTypes"]),
-                library("LibraryLoading"),
-                library("LineEditing", ["LibraryLoading"]),
-                library("PasswordChecking", ["LibraryLoading"]),
+                library("LineEditing", ["CReadline"]),
+                library("PasswordChecking", ["CPAM"]),
                 library("EventLoop", ["CLinux", "ClusterTypes"]),
                 tests("EventLoop"),
                 library("NetworkAddresses", ["CLinux"]),
-                library("TLSSessions", ["EventLoop", "LibraryLoading"]),
+                library("TLSSessions", ["CGnuTLS", "EventLoop"]),
                 library("LocalIPC", ["CLinux", "ClusterTypes", "EventLoop"]),
                 tests("LocalIPC", ["ClusterTypes", "EventLoop"]),
                 .target(name: "CLinux"),
                 .target(name: "CLateLibraries", dependencies: ["CBZip2", "CLibXML2", "CMessageDigest"]),
+                .target(name: "CGnuTLS", dependencies: ["CLateLibraries"]),
+                .target(name: "CPAM", dependencies: ["CLateLibraries"]),
+                .target(name: "CReadline", dependencies: ["CLateLibraries"]),
                 .systemLibrary(name: "CLibXML2", pkgConfig: "libxml-2.0", providers: [.apt(["libxml2-dev"])]),
                 .systemLibrary(name: "CMessageDigest", pkgConfig: "libmd", providers: [.apt(["libmd-dev"])]),
                 .systemLibrary(name: "CBZip2", providers: [.apt(["libbz2-dev"])]),
@@ -113,7 +115,7 @@ let package = Package(
                         "KronosnetTransport",
                     ]),
                 tests("LibknetTransport"),
-                library("CorosyncMessaging", ["CCorosync", "ClusterTypes", "EventLoop", "LibraryLoading"]),
+                library("CorosyncMessaging", ["CCorosync", "ClusterTypes", "EventLoop"]),
                 tests("CorosyncMessaging", ["ClusterTypes"]),
                 library("CorosyncIPC", ["Accounts", "CLinux", "LocalIPC", "LocalServices"]),
                 library(
@@ -121,8 +123,7 @@ let package = Package(
                     ["CLinux", "ClusterConfiguration", "CorosyncIPC", "LocalIPC", "LocalServices", "Messaging"]),
                 .systemLibrary(name: "COpenSSL", pkgConfig: "libcrypto", providers: [.apt(["libssl-dev"])]),
                 .systemLibrary(name: "CKronosnet", pkgConfig: "libknet", providers: [.apt(["libknet-dev"])]),
-                // Types only: its libraries are loaded when they are wanted.
-                .systemLibrary(name: "CCorosync", providers: [.apt(["libcpg-dev", "libquorum-dev"])]),
+                .target(name: "CCorosync", dependencies: ["CLateLibraries"]),
             ]),
         // Pacemaker's job: the CIB, the scheduler, agents, fencing, and the controller that ties them together.
         wing(
@@ -253,17 +254,18 @@ let package = Package(
                 .target(
                     name: "WebServer",
                     dependencies: [
-                        "CLinux", "ClusterTypes", "HTTPMessages", "JSONText", "NetworkAddresses", "TLSSessions",
+                        "CLinux", "ClusterTypes", "CMicroHTTPD", "JSONText", "NetworkAddresses", "TLSSessions",
                     ],
                     resources: ["html", "css", "js"].map { .embedInCode("Page/page.\($0)") }, swiftSettings: strict),
                 tests("WebServer", ["JSONText"]),
+                .target(name: "CMicroHTTPD", dependencies: ["CLateLibraries"]),
                 library(
                     "ClusterCommands",
                     [
                         "Accounts", "Agents", "BZip2", "CIB", "CLinux", "ClusterClient", "ClusterConfiguration",
                         "ClusterStore",
                         "ClusterTypes", "CorosyncClient", "CorosyncIPC", "EventLoop", "Explanation", "Fencing",
-                        "JSONText", "LibraryLoading", "LineEditing", "LocalIPC",
+                        "JSONText", "LineEditing", "LocalIPC",
                         "LocalServices", "NetworkAddresses", "PasswordChecking", "ProcessSupervision",
                         "RegularExpressions", "Scheduler", "SimulateCommand", "Supervision", "TLSSessions",
                         "ToolReports",

@@ -197,7 +197,7 @@ inside() { at gamma "$@"; }
 install() { apt_get gamma "$@"; }
 files() { inside find / -xdev -path /packages -prune -o -path /root -prune -o -path /var/cache -prune -o -path /tmp -prune -o -print | sort; }
 # Libraries stay when a package goes.
-install install libknet1 libxml2 >"$scratch/install.log" 2>&1 || skip "no packages can be had here: $(tail -n 1 "$scratch/install.log")"
+install install libknet1 libmicrohttpd12 libxml2 >"$scratch/install.log" 2>&1 || skip "no packages can be had here: $(tail -n 1 "$scratch/install.log")"
 files >"$scratch/before"
 
 # Installed, it waits for a configuration.

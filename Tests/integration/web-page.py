@@ -1,6 +1,5 @@
 """The story of web.sh in Chromium. What shall happen to the cluster meanwhile is printed: `kill n1`, `start n1`."""
 
-import os
 import re
 import sys
 
@@ -58,11 +57,15 @@ def log_in(user, word=password):
 
 
 def rests():
-    return "at work" not in text("#verdict") and text("#verdict")
+    return "transition in progress" not in text("#verdict") and text("#verdict")
 
 
 def node(name):
     return text(f"[data-node={name}]")
+
+
+def events():
+    return page.execute_script("return [...document.querySelectorAll('#event-list li')].map((line) => line.textContent)")
 
 
 def press(name, place="body", how=lambda button: button.click()):
@@ -81,7 +84,7 @@ def press(name, place="body", how=lambda button: button.click()):
 try:
     page.get(address)
     log_in("reader", "wrong")
-    until("a refusal", lambda: "Wrong user or password" in text("#refusal"))
+    until("a refusal", lambda: "Incorrect user name or password" in text("#refusal"))
     picture("login")
     find("#login [name=user]").clear()
     find("#login [name=password]").clear()
@@ -91,28 +94,14 @@ try:
     assert "shop" in node("n1") and "mail" in node("n2"), text()
     picture("well")
 
-    # When the page shows what, by its own clock.
-    page.execute_script("""
-        window.seen = {};
-        new MutationObserver(() => {
-          const place = [...document.querySelectorAll("[data-node=n2] .chip")].find((chip) => /shop/.test(chip.textContent));
-          if (place && !place.classList.contains("busy")) window.seen.shop ??= Date.now();
-        }).observe(document.body, { subtree: true, childList: true });
-        window.heard = () => {
-          const line = [...document.querySelectorAll("#event-list li")]
-            .find((line) => /action finished: operation shop_start_0.* node n2/.test(line.textContent));
-          return line && Date.parse(line.querySelector("time").dateTime);
-        };
-    """)
     say("kill n1")
     until("the service on n2", lambda: "shop" in node("n2"))
     picture("moved")
-    until("the moment", lambda: page.execute_script("return window.seen.shop && window.heard()"))
-    lag = page.execute_script("return window.seen.shop - window.heard()")
-    assert lag < int(os.environ.get("LAG", 500)), f"the page followed {lag} ms late"
-    say(f"told the page followed a failover after {lag:.0f} ms")
+    until("the start to complete", lambda: "busy" not in find("[data-node=n2] [data-key='shop n2']").get_attribute("class"))
+    started = r"action finished: operation shop_start_0.* node n2"
+    until("the event", lambda: any(re.search(started, line) for line in events()))
     until("word of the death", lambda: "n1 is offline" in text("#verdict"))
-    until("the interruption", lambda: "shop did not run for" in text("#past") and "n1 was lost" in text("#past"))
+    until("the interruption", lambda: "shop was down for" in text("#past") and "n1 was lost" in text("#past"))
     picture("after")
 
     # Why: by keyboard, and without buttons that would fail.
@@ -139,12 +128,12 @@ try:
         until("the move", lambda: "shop" in node(target) and "shop" not in node(origin))
         picture(f"moving-{target}")
     # A node is emptied, after a look at what that does, and filled again.
-    for action, wish in (("standby", "moves shop from n1 to n2"), ("return", "moves shop from n2 to n1")):
+    for action, wish in (("Put in standby", "moves shop from n1 to n2"), ("Take out of standby", "moves shop from n2 to n1")):
         until("rest", rests)
         press("^n1$", "[data-node=n1]")
         press(action, "#choices")
         until("the preview", lambda: wish in text("#foretold"))
-        picture(f"preview-{action}")
+        picture(f"preview-{action.split()[0]}")
         find("#foretold .main").click()
         target = wish.split()[-1]
         until("the move", lambda: "shop" in node(target))

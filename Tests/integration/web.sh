@@ -59,7 +59,7 @@ wait_for 20 "the service" runs_on n1 shop n1
 chmod 755 "$scratch/n2" "$scratch/n2/run"
 
 on_page() { in_node n2 env LOCKSTEP_ROOT="$scratch/n2" "$bin/lockstep" web "$@"; }
-on_page status | grep -q 'is off' || fail "the page is on before anybody wanted it: $(on_page status)"
+on_page status | grep -q 'is disabled' || fail "the page is on before anybody wanted it: $(on_page status)"
 on_page enable >"$scratch/said" || fail "no page: $(cat "$scratch/said")"
 grep -q 'Fingerprint: *[0-9A-F:]\{95\}$' "$scratch/said" || fail "no fingerprint: $(cat "$scratch/said")"
 served=$(cat "$scratch/n2/run/web.pid")
@@ -80,6 +80,24 @@ log_in() { echo "{\"user\":\"$1\",\"password\":\"$2\"}"; }
 expect 200 /
 [ "$(in_node client curl -s -m 5 -o /dev/null -w '%{redirect_url}' http://10.97.0.2:7630/)" = https://10.97.0.2:7630/ ] ||
     fail "who forgets the s of https is not told the way"
+
+# Only the web server loads libmicrohttpd: not the daemon, and not a command that agents call.
+grep -q libmicrohttpd "/proc/$served/maps" || fail "the web server has not loaded libmicrohttpd"
+grep -E 'libmicrohttpd|libgnutls' "/proc/$(daemon_of n2)/maps" && fail "the daemon has loaded an HTTPS library"
+LD_DEBUG=files "$bin/lockstep" --root "$scratch/n2" resource locate shop >"$scratch/loaded" 2>&1
+grep -q 'file=libc\.so' "$scratch/loaded" || fail "the dynamic linker did not list the libraries that it loaded"
+grep -E 'libmicrohttpd|libgnutls' "$scratch/loaded" && fail "a command has loaded an HTTPS library"
+
+# Security headers, TLS versions, size limits and ambiguous requests.
+expect 200 / -I --tlsv1.2 --tls-max 1.2
+grep -q "^Content-Security-Policy: default-src 'none'" "$scratch/answer" || fail "no security policy: $(cat "$scratch/answer")"
+expect 000 / --tlsv1.1 --tls-max 1.1 --ciphers DEFAULT@SECLEVEL=0
+expect 431 / -H "Padding: $(printf %17000s x | tr ' ' x)"
+printf %65537s x >"$scratch/large"
+expect 413 /api/login "${json[@]}" -H 'Expect: 100-continue' -d "@$scratch/large"
+expect 413 /api/login "${json[@]}" -H 'Transfer-Encoding: chunked' -d "@$scratch/large"
+expect 400 / -H 'Content-Length: 0' -H 'content-length: 1'
+
 expect 401 /api/who
 expect 401 /api/do "${json[@]}" -d '{"action":"stop","object":"shop"}'
 expect 403 /api/login "${json[@]}" -d "$(log_in stranger $password)"

@@ -1,10 +1,11 @@
 internal import Glibc
 
-/// The next line of the terminal of this process, without editing and without control characters; `nil` when it is given up.
+/// Reads a line from the terminal without line editing, and drops control characters. Returns `nil` on Ctrl-C or at the
+/// end of input.
 package func readTerminalLine() -> String? {
     var (line, byte): ([UInt8], UInt8) = ([], 0)
     while true {
-        // One at a time: what was typed behind this line is for whoever reads next.
+        // Read one byte at a time, so that input after this line remains available to the next reader.
         let count = read(STDIN_FILENO, &byte, 1)
         if count < 0 && errno == EINTR { continue }
         if count != 1 || byte == interruptKey { return nil }
@@ -13,9 +14,9 @@ package func readTerminalLine() -> String? {
     }
 }
 
-/// The same, of which nothing is shown.
+/// Reads a line like `readTerminalLine`, but with echo disabled. Use it for passwords.
 ///
-/// - Parameter write: shows the prompt, once typing is safe, and the end of the line.
+/// - Parameter write: prints the prompt after echo has been disabled, and the final newline.
 package func readHiddenLine(prompt: String, write: (String) -> Void) -> String? {
     let usual = takeInterruptKey(echoes: false)
     defer {

@@ -1,15 +1,15 @@
 internal import EventLoop
 internal import Glibc
 
-/// A session whose calls wait until they are done, each up to a limit. Owns the socket. Confined to one thread.
+/// A TLS session whose calls block until they complete or time out. It owns the socket. Confined to one thread.
 package final class PatientSession {
     private let descriptor: Int32
     private let session: SecureSession
     private var buffer = [UInt8](repeating: 0, count: 16 << 10)
 
     /// - Parameters:
-    ///   - descriptor: a connected socket, which is closed with this, and also when the session cannot be opened.
-    ///   - open: makes the session on it.
+    ///   - descriptor: a connected socket. It is closed when this object is released, or if `open` throws.
+    ///   - open: creates the TLS session on the socket.
     package init(_ descriptor: Int32, _ open: () throws(SecurityFailure) -> SecureSession) throws(SecurityFailure) {
         self.descriptor = descriptor
         _ = fcntl(descriptor, F_SETFL, fcntl(descriptor, F_GETFL) | O_NONBLOCK)
@@ -24,7 +24,7 @@ package final class PatientSession {
         close(descriptor)
     }
 
-    /// Makes sure of the other end, as far as the session's kind does.
+    /// Performs the TLS handshake, which verifies that the peer has the pre-shared key.
     package func shakeHands(within limit: Duration) throws(SecurityFailure) {
         try repeating(within: limit) { session.shakeHands() }
     }
@@ -33,14 +33,14 @@ package final class PatientSession {
         let end = ContinuousClock.now + limit
         var rest = bytes[...]
         while !rest.isEmpty {
-            // TLS takes no longer records.
+            // 16 KiB is the maximum size of a TLS record.
             let record = rest.prefix(16 << 10)
             try repeating(until: end) { record.withUnsafeBytes { session.send($0) } }
             rest = rest.dropFirst(record.count)
         }
     }
 
-    /// What comes next: at least one byte.
+    /// Waits for data and returns at least one byte.
     package func receive(within limit: Duration) throws(SecurityFailure) -> ArraySlice<UInt8> {
         let end = ContinuousClock.now + limit
         while true {
@@ -71,13 +71,13 @@ package final class PatientSession {
     private func wait(for readiness: Readiness, until end: ContinuousClock.Instant) throws(SecurityFailure) {
         let left = ContinuousClock.now.duration(to: end).components
         guard left.seconds >= 0, left.attoseconds >= 0 else {
-            throw SecurityFailure("no answer in time", isTimeout: true)
+            throw SecurityFailure("the connection timed out", isTimeout: true)
         }
         let milliseconds = min(left.seconds, 86_400) * 1000 + left.attoseconds / 1_000_000_000_000_000 + 1
         let events = readiness.contains(.writable) ? POLLOUT : POLLIN
         var entry = pollfd(fd: descriptor, events: Int16(events), revents: 0)
         let result = poll(&entry, 1, Int32(clamping: milliseconds))
-        if result == 0 { throw SecurityFailure("no answer in time", isTimeout: true) }
+        if result == 0 { throw SecurityFailure("the connection timed out", isTimeout: true) }
         if result < 0, errno != EINTR { throw SecurityFailure(String(cString: strerror(errno))) }
     }
 }

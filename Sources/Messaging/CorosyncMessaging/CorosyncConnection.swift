@@ -21,7 +21,13 @@ final class CorosyncConnection {
         var localNode = NodeID(0)
     }
 
-    private let functions: CorosyncFunctions
+    /// The reason why libcpg and libquorum could not be loaded, or `nil` if they were. The first use loads them.
+    static let loadFailure = lockstep_load_corosync().map { reason in
+        CorosyncFailure(
+            "messaging: corosync requires Corosync's client libraries (packages libcpg4 and libquorum5): "
+                + String(cString: reason))
+    }
+
     private let inbox = Inbox()
     private let groups: cpg_handle_t
     private let quorum: quorum_handle_t
@@ -30,14 +36,14 @@ final class CorosyncConnection {
 
     /// Connects, and asks for every change of quorum.
     init() throws(CorosyncFailure) {
-        functions = try CorosyncFunctions.loaded.get()
+        if let failure = Self.loadFailure { throw failure }
         let context = Unmanaged.passUnretained(inbox).toOpaque()
-        groups = try Self.openGroups(functions, context)
+        groups = try Self.openGroups(context)
         var kind: UInt32 = 0
         do throws(CorosyncFailure) {
-            (quorum, kind) = try Self.openQuorum(functions, context)
+            (quorum, kind) = try Self.openQuorum(context)
         } catch {
-            _ = functions.groupsFinalize(groups)
+            _ = cpg_finalize(groups)
             throw error
         }
         hasQuorum = kind == UInt32(QUORUM_SET)
@@ -46,27 +52,27 @@ final class CorosyncConnection {
     /// What a new connection must learn before it is of use; `close` it when that fails.
     func begin() throws(CorosyncFailure) -> Descriptors {
         var descriptors = Descriptors()
-        try Self.check("cpg_fd_get", functions.groupsDescriptor(groups, &descriptors.groups))
-        try Self.check("quorum_fd_get", functions.quorumDescriptor(quorum, &descriptors.quorum))
+        try Self.check("cpg_fd_get", cpg_fd_get(groups, &descriptors.groups))
+        try Self.check("quorum_fd_get", quorum_fd_get(quorum, &descriptors.quorum))
         var local: UInt32 = 0
-        try Self.check("cpg_local_get", functions.groupsLocalNode(groups, &local))
+        try Self.check("cpg_local_get", cpg_local_get(groups, &local))
         descriptors.localNode = NodeID(local)
         if hasQuorum {
             let flags = UInt32(CS_TRACK_CURRENT | CS_TRACK_CHANGES)
-            try Self.check("quorum_trackstart", functions.quorumTrack(quorum, flags))
+            try Self.check("quorum_trackstart", quorum_trackstart(quorum, flags))
         }
         return descriptors
     }
 
     func close() {
-        _ = functions.groupsFinalize(groups)
-        _ = functions.quorumFinalize(quorum)
+        _ = cpg_finalize(groups)
+        _ = quorum_finalize(quorum)
     }
 
     /// What both libraries have to say now, each in its order.
     func dispatch() throws(CorosyncFailure) -> [CorosyncNotice] {
-        try Self.check("cpg_dispatch", functions.groupsDispatch(groups, CS_DISPATCH_ALL), allowsBusy: true)
-        try Self.check("quorum_dispatch", functions.quorumDispatch(quorum, CS_DISPATCH_ALL), allowsBusy: true)
+        try Self.check("cpg_dispatch", cpg_dispatch(groups, CS_DISPATCH_ALL), allowsBusy: true)
+        try Self.check("quorum_dispatch", quorum_dispatch(quorum, CS_DISPATCH_ALL), allowsBusy: true)
         defer { inbox.notices.removeAll(keepingCapacity: true) }
         return inbox.notices
     }
@@ -76,27 +82,26 @@ final class CorosyncConnection {
         var name = group.corosyncName
         var members = [cpg_address](repeating: cpg_address(), count: Int(CPG_MEMBERS_MAX))
         var count = Int32(members.count)
-        let status = functions.membership(groups, &name, &members, &count)
+        let status = cpg_membership_get(groups, &name, &members, &count)
         if try Self.answer("cpg_membership_get", status) == .busy { return nil }
         return members.prefix(Int(max(count, 0))).map(\.member.node)
     }
 
     func join(_ group: GroupName) throws(CorosyncFailure) -> Answer {
         var name = group.corosyncName
-        return try Self.answer("cpg_join", functions.join(groups, &name))
+        return try Self.answer("cpg_join", cpg_join(groups, &name))
     }
 
     func leave(_ group: GroupName) throws(CorosyncFailure) -> Answer {
         var name = group.corosyncName
-        return try Self.answer("cpg_leave", functions.leave(groups, &name))
+        return try Self.answer("cpg_leave", cpg_leave(groups, &name))
     }
 
     func multicast(_ payload: inout [UInt8]) throws(CorosyncFailure) -> Answer {
-        let functions = functions
         let groups = groups
         let status = payload.withUnsafeMutableBytes { bytes in
             var part = iovec(iov_base: bytes.baseAddress, iov_len: bytes.count)
-            return functions.multicast(groups, CPG_TYPE_AGREED, &part, 1)
+            return cpg_mcast_joined(groups, CPG_TYPE_AGREED, &part, 1)
         }
         return try Self.answer("cpg_mcast_joined", status)
     }
@@ -117,9 +122,7 @@ final class CorosyncConnection {
 
 // The callbacks. The context of a handle is the connection's inbox, which lives as long as the handle.
 extension CorosyncConnection {
-    private static func openGroups(
-        _ functions: CorosyncFunctions, _ context: UnsafeMutableRawPointer
-    ) throws(CorosyncFailure) -> cpg_handle_t {
+    private static func openGroups(_ context: UnsafeMutableRawPointer) throws(CorosyncFailure) -> cpg_handle_t {
         var data = cpg_model_v1_data_t()
         data.model = CPG_MODEL_V1
         data.flags = UInt32(CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF)
@@ -143,16 +146,16 @@ extension CorosyncConnection {
         var handle: cpg_handle_t = 0
         let status = withUnsafeMutablePointer(to: &data) { pointer in
             pointer.withMemoryRebound(to: cpg_model_data_t.self, capacity: 1) {
-                functions.groupsInitialize(&handle, CPG_MODEL_V1, $0, context)
+                cpg_model_initialize(&handle, CPG_MODEL_V1, $0, context)
             }
         }
         try check("cpg_model_initialize", status)
         return handle
     }
 
-    private static func openQuorum(
-        _ functions: CorosyncFunctions, _ context: UnsafeMutableRawPointer
-    ) throws(CorosyncFailure) -> (quorum_handle_t, kind: UInt32) {
+    private static func openQuorum(_ context: UnsafeMutableRawPointer) throws(CorosyncFailure) -> (
+        quorum_handle_t, kind: UInt32
+    ) {
         var data = quorum_model_v1_data_t()
         data.model = QUORUM_MODEL_V1
         data.quorum_notify_fn = { handle, isQuorate, ring, count, members in
@@ -166,7 +169,7 @@ extension CorosyncConnection {
         var kind: UInt32 = 0
         let status = withUnsafeMutablePointer(to: &data) { pointer in
             pointer.withMemoryRebound(to: quorum_model_data_t.self, capacity: 1) {
-                functions.quorumInitialize(&handle, QUORUM_MODEL_V1, $0, &kind, context)
+                quorum_model_initialize(&handle, QUORUM_MODEL_V1, $0, &kind, context)
             }
         }
         try check("quorum_model_initialize", status)
@@ -174,16 +177,14 @@ extension CorosyncConnection {
     }
 
     private static func inbox(ofGroups handle: cpg_handle_t) -> Inbox? {
-        guard case .success(let functions) = CorosyncFunctions.loaded else { return nil }
         var context: UnsafeMutableRawPointer?
-        guard functions.groupsContext(handle, &context) == CS_OK, let context else { return nil }
+        guard cpg_context_get(handle, &context) == CS_OK, let context else { return nil }
         return Unmanaged<Inbox>.fromOpaque(context).takeUnretainedValue()
     }
 
     private static func inbox(ofQuorum handle: quorum_handle_t) -> Inbox? {
-        guard case .success(let functions) = CorosyncFunctions.loaded else { return nil }
         var context: UnsafeRawPointer?
-        guard functions.quorumContext(handle, &context) == CS_OK, let context else { return nil }
+        guard quorum_context_get(handle, &context) == CS_OK, let context else { return nil }
         return Unmanaged<Inbox>.fromOpaque(context).takeUnretainedValue()
     }
 

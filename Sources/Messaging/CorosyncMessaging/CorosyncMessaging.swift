@@ -116,9 +116,7 @@ package final class CorosyncMessaging {
     }
 
     /// The libraries are missing.
-    private var isFinal: Bool {
-        if case .failure = CorosyncFunctions.loaded { true } else { false }
-    }
+    private var isFinal: Bool { CorosyncConnection.loadFailure != nil }
 
     private func dispatch() {
         guard let connection else { return }

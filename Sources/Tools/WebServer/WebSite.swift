@@ -3,34 +3,38 @@ internal import Glibc
 internal import JSONText
 internal import Synchronization
 
-/// What a site knows and does behind the login.
+/// The back end of the web UI, which authenticates users and answers their API requests.
 package protocol WebDesk: Sendable {
-    /// - Throws: what the user is told, which must not reveal whether the password was right.
+    /// Authenticates a user.
+    ///
+    /// - Throws: the message for the user, which must not reveal whether the password was correct.
     func logIn(_ user: String, password: String, from origin: String) throws(LoginRefusal) -> WebLogin
-    /// Whether a user who is logged in may still use the site.
+    /// Returns whether a logged-in user is still authorized.
     func admits(_ login: WebLogin) -> Bool
-    /// Answers a request for something below `/api/`.
+    /// Answers a request for a path under `/api/`.
     func answer(_ request: WebRequest, for user: String) -> WebAnswer
-    /// Figures for a monitoring system that shows the right word.
+    /// Returns the Prometheus metrics, if the request has the correct bearer token.
     func metrics(for request: WebRequest) -> WebAnswer
 }
 
-/// Why somebody is not logged in.
+/// The reason why a login was refused.
 package struct LoginRefusal: Error, Sendable {
     package var message: String
     package init(_ message: String) { self.message = message }
 }
 
-/// The page, the login, and the way to what is behind it.
+/// Routes requests: serves the static files, handles login and logout, and passes authenticated requests to the back
+/// end.
 package final class WebSite: Sendable {
     private static let cookie = "__Host-lockstep"
-    /// Password checks at a time: each is a process that may take seconds. In all, and for one address.
+    /// The limits on concurrent password checks, in total and per client address. Each check is a process that can take
+    /// seconds.
     private static let (checkLimit, checkLimitEach) = (16, 2)
 
     private struct Door {
         var sessions = LoginSessions()
         var pace = LoginPace()
-        /// The address of each password check under way.
+        /// The client address of each password check in progress.
         var checks: [String] = []
     }
 
@@ -50,15 +54,15 @@ package final class WebSite: Sendable {
             answer.isAuthenticated = answer.status == 200
             return answer
         case ("GET", _), ("POST", _): break
-        default: return .failure(405, "only GET and POST are known here")
+        default: return .failure(405, "only GET and POST requests are supported")
         }
-        guard request.path.hasPrefix("/api/") else { return .failure(404, "there is no such page") }
+        guard request.path.hasPrefix("/api/") else { return .failure(404, "page not found") }
         guard request.method == "GET" || request.isFromOwnPage else {
-            return .failure(403, "only the page of this server may change something")
+            return .failure(403, "a POST request must contain JSON and must not come from another site")
         }
         if request.path == "/api/login" { return logIn(request) }
         let secret = request.cookie(Self.cookie) ?? ""
-        guard let user = user(secret) else { return .failure(401, "log in first") }
+        guard let user = user(secret) else { return .failure(401, "you are not logged in") }
         guard request.path != "/api/logout" else {
             door.withLock { $0.sessions.close(secret) }
             return setting("", for: 0, in: WebAnswer(.object([:])))
@@ -69,7 +73,7 @@ package final class WebSite: Sendable {
         return answer
     }
 
-    /// The user of a session. A session whose account may no longer log in ends for good.
+    /// Returns the user of a session. If the account is no longer authorized, the session ends permanently.
     private func user(_ secret: String) -> String? {
         guard let login = door.withLock({ $0.sessions.user(secret, at: Self.now) }) else { return nil }
         if desk.admits(login) { return login.user }
@@ -80,9 +84,9 @@ package final class WebSite: Sendable {
     private func logIn(_ request: WebRequest) -> WebAnswer {
         guard request.method == "POST", let body = request.json, let name = body["user"]?.string,
             let password = body["password"]?.string, (1...256).contains(name.utf8.count), password.utf8.count <= 1024,
-            // The local API takes names in this form, and cuts out what else there is.
+            // The local API accepts only visible ASCII characters in a user name, and strips all others.
             name.utf8.allSatisfy({ 0x21...0x7E ~= $0 }), !password.utf8.contains(0)
-        else { return .failure(422, "expected a user and a password") }
+        else { return .failure(422, "the request does not contain a valid user name and password") }
         let origin = request.origin
         let wait = door.withLock { door -> Int64 in
             let wait = door.pace.wait(user: name, from: origin, at: Self.now)
@@ -92,7 +96,7 @@ package final class WebSite: Sendable {
             door.checks.append(origin)
             return 0
         }
-        guard wait == 0 else { return .failure(429, "Too many attempts: try again in \(wait) s") }
+        guard wait == 0 else { return .failure(429, "Too many login attempts. Try again in \(wait) s") }
         defer {
             door.withLock { door in
                 if let index = door.checks.firstIndex(of: origin) { door.checks.remove(at: index) }

@@ -1,4 +1,3 @@
-import HTTPMessages
 import JSONText
 import Synchronization
 import Testing
@@ -89,11 +88,13 @@ import Testing
     init() { site = WebSite(desk) }
 
     private func ask(_ line: String, _ fields: [String] = [json], _ body: String = "") throws -> WebAnswer {
-        var reader = HTTPReader<RequestLine>()
-        let head = ["\(line) HTTP/1.1", "Host: n1:7630", "Content-Length: \(body.utf8.count)"] + fields
-        reader.append(Array((head.joined(separator: "\r\n") + "\r\n\r\n" + body).utf8)[...])
-        guard case .head(let read)? = try reader.next() else { throw LoginRefusal("no head") }
-        return site.answer(WebRequest(head: read, body: Array(body.utf8), origin: "192.0.2.1"))
+        let words = line.split(separator: " ").map(String.init)
+        let header = (["Host: n1:7630"] + fields).map { field in
+            (name: String(field.prefix { $0 != ":" }), value: String(field.drop { $0 != ":" }.dropFirst(2)))
+        }
+        var request = WebRequest(method: words[0], target: words[1], fields: header, origin: "192.0.2.1")
+        request.body = Array(body.utf8)
+        return site.answer(request)
     }
 
     private func logIn(_ user: String, _ password: String, _ fields: [String] = [json]) throws -> WebAnswer {

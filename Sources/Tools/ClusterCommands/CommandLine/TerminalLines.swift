@@ -1,4 +1,3 @@
-internal import LibraryLoading
 internal import LineEditing
 
 /// The commands that are typed in the interactive shell, with those of former sessions at hand.
@@ -10,7 +9,7 @@ final class TerminalLines {
 
     /// Made for the first line: most runs read none.
     private lazy var editor: LineEditor? = {
-        do throws(LibraryFailure) {
+        do throws(LineEditor.Unavailable) {
             let editor = try LineEditor(name: "crm")
             for line in history?.lines() ?? [] { editor.remember(line) }
             return editor

@@ -3,14 +3,14 @@ internal import ClusterClient
 internal import ClusterConfiguration
 internal import ClusterTypes
 internal import Glibc
-internal import HTTPMessages
 internal import JSONText
 internal import Synchronization
 internal import ToolReports
 internal import WebServer
 internal import XMLTree
 
-/// What the web page asks is answered as the commands answer it: in the name of the user who is logged in, by this node's daemon.
+/// Answers the web UI's API requests by running `crm` commands against the local daemon on behalf of the logged-in
+/// user.
 final class ClusterDesk: WebDesk {
     private let root: String?
     private let programName: String
@@ -19,7 +19,7 @@ final class ClusterDesk: WebDesk {
     let timeline: FollowedTimeline
 
     private struct Memory {
-        /// Until when a login need not be checked against its account again.
+        /// The time until which each login is accepted without checking its account again.
         var admitted: [WebLogin: ContinuousClock.Instant] = [:]
         var messaging: (answer: JSON, isValidUntil: ContinuousClock.Instant)?
     }
@@ -33,20 +33,23 @@ final class ClusterDesk: WebDesk {
         timeline = FollowedTimeline(path: NodeDirectory(root: root).timeline)
     }
 
-    // MARK: Who may come in
+    // MARK: Authentication
 
     func logIn(_ user: String, password: String, from origin: String) throws(LoginRefusal) -> WebLogin {
         let answer: JSON
         do {
             answer = try Errand.password(user: user, password: password, origin: origin).run(at: errands)
-        } catch { throw LoginRefusal("Passwords cannot be checked right now") }
+        } catch {
+            throw LoginRefusal("The password could not be checked. Try again, or restart the web UI: crm web enable")
+        }
         guard let name = answer["user"]?.string, let stamp = answer["stamp"]?.string else {
-            throw LoginRefusal("Wrong user or password. Only root and members of the group haclient may log in")
+            throw LoginRefusal(
+                "Incorrect user name or password. Only root and members of the haclient group can log in")
         }
         return WebLogin(user: name, origin: origin, passwordStamp: stamp)
     }
 
-    /// Asks root's process at most every five seconds for each login.
+    /// Checks the account through the privileged helper, at most once every five seconds for each login.
     func admits(_ login: WebLogin) -> Bool {
         let now = ContinuousClock.now
         if let end = memory.withLock({ $0.admitted[login] }), end > now { return true }
@@ -58,12 +61,12 @@ final class ClusterDesk: WebDesk {
         return true
     }
 
-    // MARK: What may be asked
+    // MARK: API requests
 
     func answer(_ request: WebRequest, for user: String) -> WebAnswer {
         switch (request.method, request.path) {
         case ("GET", "/api/who"): return WebAnswer(.object(["user": .string(user)]))
-        case ("GET", "/api/live"): return WebAnswer { [self] stream in LiveReport(self, user, stream).run() }
+        case ("GET", "/api/live"): return WebAnswer { [self] in LiveReport(self, user) }
         case ("POST", "/api/explain"): return answering(request, user, explain)
         case ("POST", "/api/resource"): return answering(request, user, choices)
         case ("POST", "/api/node"):
@@ -72,14 +75,14 @@ final class ClusterDesk: WebDesk {
             }
         case ("POST", "/api/plan"): return answering(request, user, plan)
         case ("POST", "/api/do"): return answering(request, user, perform)
-        default: return .failure(404, "there is nothing at \(request.path)")
+        default: return .failure(404, "unknown API endpoint \(request.path)")
         }
     }
 
     private func answering(
         _ request: WebRequest, _ user: String, _ body: (JSON, String) throws -> JSON
     ) -> WebAnswer {
-        guard let order = request.json else { return .failure(422, "expected an object of JSON") }
+        guard let order = request.json else { return .failure(422, "the request body must be a JSON object") }
         do { return WebAnswer(try body(order, user)) } catch let failure as CommandFailure {
             let status =
                 switch failure.code {
@@ -93,7 +96,7 @@ final class ClusterDesk: WebDesk {
         } catch { return .failure(500, "\(error)") }
     }
 
-    /// Why a resource is where it is.
+    /// Returns the explanation of a resource's placement.
     private func explain(_ order: JSON, _ user: String) throws -> JSON {
         let name = try WebAction.name(order["resource"])
         let said = Said()
@@ -101,7 +104,8 @@ final class ClusterDesk: WebDesk {
         return (try? JSON(parsing: Array(said.output.utf8))) ?? .null
     }
 
-    /// What this user may do about a resource. That takes longer than to explain it, and is asked for beside.
+    /// Returns the actions that the user may perform on a resource. This is a separate request because it is slower
+    /// than the explanation.
     private func choices(_ order: JSON, _ user: String) throws -> JSON {
         let object = try WebAction.name(order["resource"])
         let constraints =
@@ -112,7 +116,7 @@ final class ClusterDesk: WebDesk {
         ])
     }
 
-    /// Which of these actions the access rules leave to a user.
+    /// Returns those of the given actions that the ACLs permit for the user.
     private func permitted(_ verbs: [String], _ object: String, _ user: String) -> JSON {
         let node = try? session(for: user, Said()).currentDraft().nodeNames.first
         return .array(
@@ -142,9 +146,9 @@ final class ClusterDesk: WebDesk {
         return .object(["remarks": .array(said.remarks.map(JSON.string))])
     }
 
-    // MARK: Asking
+    // MARK: Running commands
 
-    /// What a command writes while it runs.
+    /// The captured output of a command.
     final class Said {
         fileprivate(set) var output = ""
         private var messages = ""
@@ -153,7 +157,7 @@ final class ClusterDesk: WebDesk {
             if stream == .output { output += text } else { messages += text }
         }
 
-        /// What it told people besides.
+        /// The command's notes and warnings, without their prefixes.
         var remarks: [String] {
             messages.split(separator: "\n").map { line in
                 for kind in ["INFO: ", "WARNING: "] where line.hasPrefix(kind) {
@@ -164,9 +168,9 @@ final class ClusterDesk: WebDesk {
         }
     }
 
-    /// A run of commands for a user, on this thread.
+    /// Returns a session that runs commands on behalf of a user, on the calling thread.
     ///
-    /// - Parameter user: `nil` for this process itself, whose rights no access rule restricts.
+    /// - Parameter user: `nil` for the web server's own account, which ACLs do not restrict.
     func session(for user: String?, _ said: Said, connection: (any ClusterConnection)? = nil) -> Session {
         let console = Console { said.take($0, $1) }
         let client = client(for: user)
@@ -188,8 +192,9 @@ final class ClusterDesk: WebDesk {
         NodeClient(socketPath: NodeDirectory(root: root).socket, clientName: "web", user: user)
     }
 
-    /// Links, ring and quorum as root's process sees them; asked for at most every four seconds, however many look. A link comes up a
-    /// moment after the ring that it belongs to: while one is down, it is asked every second.
+    /// Returns the state of links, membership and quorum, as reported by the privileged helper. The result is cached
+    /// for four seconds. While a link is down, it is cached for only one second, because a link comes up shortly after
+    /// its ring forms.
     func messaging() -> JSON {
         let now = ContinuousClock.now
         if let known = memory.withLock({ $0.messaging }), known.isValidUntil > now { return known.answer }
@@ -200,14 +205,14 @@ final class ClusterDesk: WebDesk {
         return answer
     }
 
-    /// What was found before is wrong: nodes came or went.
+    /// Invalidates the cached link and quorum state after a membership change.
     func forgetMessaging() { memory.withLock { $0.messaging = nil } }
 
     // MARK: Metrics
 
     func metrics(for request: WebRequest) -> WebAnswer {
-        guard request.head.values("authorization").contains("Bearer \(metricsWord)") else {
-            return .failure(401, "the metrics are for who has the token that \"\(programName) web status\" names")
+        guard request.values("authorization").contains("Bearer \(metricsWord)") else {
+            return .failure(401, "the metrics require a bearer token. To find its file, run: \(programName) web status")
         }
         do {
             let session = session(for: nil, Said())
@@ -217,7 +222,7 @@ final class ClusterDesk: WebDesk {
                 outages: timeline.outages(),
                 constraints: document.configuration.child("constraints")?.children ?? []
             ).text
-            let asksForOpenMetrics = request.head.values("accept").contains {
+            let asksForOpenMetrics = request.values("accept").contains {
                 $0.contains("application/openmetrics-text")
             }
             let type =

@@ -5,16 +5,16 @@ internal import Scheduler
 internal import ToolReports
 internal import XMLTree
 
-/// The cluster in figures, by the names and labels of ha_cluster_exporter: its dashboards and alerts go on working. What it does not
-/// have begins with `lockstep_`.
+/// The cluster's Prometheus metrics. They use the names and labels of ha_cluster_exporter, so that its dashboards and
+/// alerts keep working. Additional metrics have the prefix `lockstep_`.
 ///
 /// - Source: ha_cluster_exporter 1.4, doc/metrics.md and the expressions of its dashboards.
 struct ClusterMetrics {
     let status: ClusterStatus
-    /// As `lockstep messaging --output-as=json` has it; `null` when nobody answers for it.
+    /// The output of `lockstep messaging --output-as=json`, or `null` if it is unavailable.
     let messaging: JSON
     let outages: [Outage]
-    /// Those of the configuration.
+    /// The constraints in the CIB.
     let constraints: [XMLElement]
 
     var text: String {
@@ -31,7 +31,7 @@ struct ClusterMetrics {
 
     private func addNodes(_ metrics: inout MetricsText) {
         let nodes = "ha_cluster_pacemaker_nodes"
-        metrics.begin(nodes, .gauge, "Whether a node is in a status")
+        metrics.begin(nodes, .gauge, "Whether the node has the given status")
         for node in status.nodes {
             let states: KeyValuePairs = [
                 "online": node.isOnline, "standby": node.isStandby, "standby_onfail": node.isStandbyAfterFailure,
@@ -45,45 +45,46 @@ struct ClusterMetrics {
             }
         }
         let attributes = "ha_cluster_pacemaker_node_attributes"
-        metrics.begin(attributes, .gauge, "The attributes of nodes; the value is always 1")
+        metrics.begin(attributes, .gauge, "Node attributes; the value is always 1")
         for node in status.nodes {
             for attribute in node.attributes {
                 metrics.add(attributes, ["node": node.name, "name": attribute.name, "value": attribute.value], true)
             }
         }
-        metrics.begin("ha_cluster_pacemaker_stonith_enabled", .gauge, "Whether nodes may be fenced")
+        metrics.begin("ha_cluster_pacemaker_stonith_enabled", .gauge, "Whether fencing is enabled")
         metrics.add("ha_cluster_pacemaker_stonith_enabled", status.summary.options.isFencingEnabled)
         metrics.begin(
-            "ha_cluster_pacemaker_maintenance_mode_enabled", .gauge, "Whether the whole cluster is in maintenance")
+            "ha_cluster_pacemaker_maintenance_mode_enabled", .gauge, "Whether the cluster is in maintenance mode")
         metrics.add("ha_cluster_pacemaker_maintenance_mode_enabled", status.summary.options.isInMaintenance)
         if let lastChange {
             metrics.begin(
                 "ha_cluster_pacemaker_config_last_change", .gauge,
-                "When the configuration was changed last, in seconds since 1970")
+                "Time of the last configuration change, in seconds since 1970")
             metrics.add("ha_cluster_pacemaker_config_last_change", lastChange)
         }
     }
 
     private func addResources(_ metrics: inout MetricsText) {
-        metrics.begin("ha_cluster_pacemaker_resources", .gauge, "Whether a resource is in a status")
+        metrics.begin("ha_cluster_pacemaker_resources", .gauge, "Whether the resource has the given status")
         var known: Set<String> = []
         for resource in status.resources { add(resource, group: "", clone: "", &known, &metrics) }
         let histories = status.histories.flatMap { node in node.resources.map { (node.node, $0) } }
-        // The name ends as a part of a histogram does, so nothing is said of its kind.
-        metrics.begin("ha_cluster_pacemaker_fail_count", .unknown, "How often a resource failed on a node")
+        // The suffix `_count` is reserved for histograms, so this metric declares no type.
+        metrics.begin("ha_cluster_pacemaker_fail_count", .unknown, "Fail count of the resource on the node")
         for (node, resource) in histories {
             metrics.add(
                 "ha_cluster_pacemaker_fail_count", ["node": node, "resource": resource.name],
                 Self.value(resource.failCount))
         }
         metrics.begin(
-            "ha_cluster_pacemaker_migration_threshold", .gauge, "After how many failures a resource leaves a node")
+            "ha_cluster_pacemaker_migration_threshold", .gauge,
+            "Number of failures after which the resource leaves the node")
         for (node, resource) in histories {
             metrics.add(
                 "ha_cluster_pacemaker_migration_threshold", ["node": node, "resource": resource.name],
                 Self.value(resource.threshold))
         }
-        metrics.begin("ha_cluster_pacemaker_location_constraints", .gauge, "The scores of location constraints")
+        metrics.begin("ha_cluster_pacemaker_location_constraints", .gauge, "Score of the location constraint")
         for constraint in constraints where constraint.name == "rsc_location" {
             guard let id = constraint.id, let resource = constraint["rsc"], let node = constraint["node"],
                 let score = TextValue.score(constraint["score"]).map(Self.value)
@@ -117,7 +118,7 @@ struct ClusterMetrics {
         ]
         for place in resource.places.isEmpty ? [""] : resource.places.map(\.node) {
             let role = "\(resource.role)".lowercased()
-            // Instances of a clone that run nowhere differ in nothing.
+            // Stopped instances of a clone would produce duplicate samples.
             guard known.insert("\(resource.name) \(place) \(role)").inserted else { continue }
             for (state, isSo) in states {
                 metrics.add(
@@ -130,7 +131,8 @@ struct ClusterMetrics {
         }
     }
 
-    /// When the configuration was written, in seconds since 1970: `Thu Dec 24 00:27:06 2026`, in UTC.
+    /// The time of the last configuration change in seconds since 1970, parsed from a UTC time such as `Thu Dec 24
+    /// 00:27:06 2026`.
     private var lastChange: Double? {
         let words = (status.summary.lastChange.time ?? "").split(separator: " ")
         let months = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"]
@@ -151,12 +153,13 @@ struct ClusterMetrics {
         metrics.add("ha_cluster_corosync_quorate", messaging["quorum"]?["quorate"]?.bool ?? status.summary.isQuorate)
         guard let quorum = messaging["quorum"], let nodes = messaging["nodes"]?.array else { return }
         func figure(_ json: JSON?) -> Double { Double(json?.integer ?? 0) }
-        metrics.begin("ha_cluster_corosync_quorum_votes", .gauge, "Votes: how many there are, and how many are needed")
+        metrics.begin(
+            "ha_cluster_corosync_quorum_votes", .gauge, "Expected votes, total votes and votes needed for quorum")
         for (type, key) in [
             ("expected_votes", "expected_votes"), ("highest_expected", "expected_votes"), ("quorum", "quorum"),
             ("total_votes", "total_votes"),
         ] { metrics.add("ha_cluster_corosync_quorum_votes", ["type": type], figure(quorum[key])) }
-        metrics.begin("ha_cluster_corosync_member_votes", .gauge, "The votes of each member")
+        metrics.begin("ha_cluster_corosync_member_votes", .gauge, "Number of votes of the member")
         for node in nodes where node["votes"] != nil {
             let id = "\(node["id"]?.integer ?? 0)"
             metrics.add(
@@ -166,9 +169,9 @@ struct ClusterMetrics {
         }
         let links = Dictionary(grouping: nodes.flatMap { $0["links"]?.array ?? [] }) { $0["number"]?.integer ?? 0 }
         let healthy = links.mapValues { $0.allSatisfy { $0["connected"]?.bool == true } }
-        metrics.begin("ha_cluster_corosync_ring_errors", .gauge, "The number of links that fail")
+        metrics.begin("ha_cluster_corosync_ring_errors", .gauge, "Number of faulty links")
         metrics.add("ha_cluster_corosync_ring_errors", Double(healthy.values.count { !$0 }))
-        metrics.begin("ha_cluster_corosync_rings", .gauge, "Whether a link of this node reaches all others")
+        metrics.begin("ha_cluster_corosync_rings", .gauge, "Whether the link connects this node to all other nodes")
         for (number, isHealthy) in healthy.sorted(by: { $0.key < $1.key }) {
             metrics.add(
                 "ha_cluster_corosync_rings",
@@ -185,12 +188,12 @@ struct ClusterMetrics {
         let limits = [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 1800]
         let over = Dictionary(grouping: outages.filter(\.isOver), by: \.resource).sorted { $0.key < $1.key }
         metrics.begin(
-            "lockstep_recovery_seconds", .histogram, "How long nobody ran a service, each time until it ran again")
+            "lockstep_recovery_seconds", .histogram, "Duration of each outage of the resource")
         for (resource, outages) in over {
             metrics.add("lockstep_recovery_seconds", ("resource", resource), outages.map(\.seconds), limits: limits)
         }
         let spans = Dictionary(grouping: outages.flatMap(\.spans), by: \.milestone.phase).sorted { $0.key < $1.key }
-        metrics.begin("lockstep_recovery_phase_seconds", .histogram, "What recoveries were spent on")
+        metrics.begin("lockstep_recovery_phase_seconds", .histogram, "Time spent in each phase of a recovery")
         for (phase, spans) in spans {
             metrics.add("lockstep_recovery_phase_seconds", ("phase", phase), spans.map(\.seconds), limits: limits)
         }
@@ -198,7 +201,7 @@ struct ClusterMetrics {
 }
 
 extension Outage.Milestone {
-    /// What was done until then.
+    /// The name of the recovery phase that ends at this milestone.
     fileprivate var phase: String {
         switch self {
         case .noticed: "notice"

@@ -8,15 +8,17 @@ internal import LocalIPC
 internal import ToolReports
 internal import WebServer
 
-/// What the process that talks to browsers has root's process do, since it has no such rights itself: check a password or an account, look at the
-/// messaging. Each errand is a process of its own, so that a slow or broken module of PAM holds up nobody else.
+/// A request from the unprivileged web server to its privileged helper: check a password, check an account, or query
+/// the cluster layer.
+///
+/// Each request runs in its own process, so that a slow or broken PAM module cannot delay other requests.
 enum Errand {
-    /// What a process in the background is told to be.
+    /// The markers that assign a background process its role: the helper itself, or the handler of one request.
     static let keeperMark = "errands"
     private static let runnerMark = "errand"
 
     case password(user: String, password: String, origin: String)
-    /// Whether the account of a login may still use the site.
+    /// Checks whether a logged-in account may still use the web UI.
     case account(WebLogin)
     case messaging
 
@@ -32,9 +34,9 @@ enum Errand {
         }
     }
 
-    /// Has it done.
+    /// Sends the request to the helper and waits for the response.
     ///
-    /// - Returns: the answer; `error` in it says why there is none.
+    /// - Returns: the response. If the request failed, its `error` field contains the reason.
     func run(at socket: String) throws(RequestFailure) -> JSON {
         var line = try UnixSocket(path: socket)
         line.setTimeout(.seconds(60))
@@ -42,13 +44,13 @@ enum Errand {
         var answer: [UInt8] = []
         while case let piece = try line.receive(), !piece.isEmpty { answer += piece }
         do { return try JSON(parsing: answer) } catch {
-            throw RequestFailure(.badAnswer, "an errand came back without a word")
+            throw RequestFailure(.badAnswer, "the web server's privileged helper did not send a valid response")
         }
     }
 
-    // MARK: - Root's side
+    // MARK: - The privileged helper
 
-    /// Starts the process that takes errands; it ends with this one.
+    /// Starts the helper process, which exits when this process does.
     static func startKeeper(at socket: String, _ words: [String]) throws(CommandFailure) {
         unlink(socket)
         do throws(SystemCallFailure) {
@@ -66,7 +68,7 @@ enum Errand {
         }
     }
 
-    /// Goes on in a process that was started for errands; whether this is one.
+    /// If this process was started as the helper or as a request handler, runs that role and returns true.
     static func isServed(_ session: Session) -> Bool {
         switch BackgroundProcess.secret(session.environment) {
         case keeperMark: keep(session)
@@ -76,7 +78,7 @@ enum Errand {
         return true
     }
 
-    /// Waits at the socket that is standard input as long as the serving process lives.
+    /// Accepts requests on the listening socket that is passed as standard input, until the web server exits.
     private static func keep(_ session: Session) {
         signal(SIGCHLD, SIG_IGN)
         let parent = lockstep_pidfd_open(getppid())
@@ -103,7 +105,7 @@ enum Errand {
         [session.programName] + (session.root.map { ["--root", $0] } ?? []) + ["web", "serve"]
     }
 
-    /// Does the errand that standard input names.
+    /// Reads one request from the socket that is passed as standard input, and writes the response to it.
     private static func serve(_ session: Session) {
         signal(SIGCHLD, SIG_DFL)
         _ = fcntl(STDIN_FILENO, F_SETFL, fcntl(STDIN_FILENO, F_GETFL) & ~O_NONBLOCK)

@@ -3,11 +3,11 @@ internal import Glibc
 internal import JSONText
 internal import Synchronization
 
-/// The timeline that this node keeps, read on from where it was left: nobody reads weeks of it for each look at the page.
+/// Reads the node's timeline file incrementally, so that a request does not have to parse weeks of events.
 final class FollowedTimeline: Sendable {
     private struct Reading {
         var descriptor: Int32 = -1
-        /// The beginning of a line whose end was not there yet.
+        /// An incomplete last line.
         var rest: [UInt8] = []
         var reader = OutageReader()
     }
@@ -19,7 +19,7 @@ final class FollowedTimeline: Sendable {
 
     deinit { reading.withLock { if $0.descriptor >= 0 { close($0.descriptor) } } }
 
-    /// The times in which nobody ran a service, the latest last; those of the two files that the node keeps.
+    /// Returns the resource outages in the current and the rotated timeline file, oldest first.
     func outages() -> [Outage] {
         reading.withLock { reading in
             if reading.descriptor < 0 {
@@ -27,7 +27,7 @@ final class FollowedTimeline: Sendable {
                 readAll(&reading, open(path, O_RDONLY | O_CLOEXEC))
             }
             readAll(&reading, reading.descriptor)
-            // A full file gets another name, and a new one begins.
+            // When the file has been rotated, finish reading it and continue with the new one.
             var (present, own) = (stat(), stat())
             if stat(path, &present) == 0, fstat(reading.descriptor, &own) == 0, present.st_ino != own.st_ino {
                 readAll(&reading, reading.descriptor)
@@ -37,7 +37,7 @@ final class FollowedTimeline: Sendable {
         }
     }
 
-    /// Reads what is new in a file, and stays with it.
+    /// Reads the new lines of a file, and makes it the current file.
     private func readAll(_ reading: inout Reading, _ descriptor: Int32) {
         guard descriptor >= 0 else { return }
         if descriptor != reading.descriptor {

@@ -5,138 +5,139 @@ internal import Scheduler
 internal import ToolReports
 internal import WebServer
 
-/// What a page hears that somebody looks at: how things stand, whenever that has changed, and each event of the timeline.
+/// Produces the event stream of one open web UI: the cluster status whenever it changes, and each timeline event.
 ///
-/// The daemon says when something happens; nobody asks it while nothing does, and a page that is closed costs it nothing.
-struct LiveReport {
-    /// A page connects again after so long: then it is looked anew who the user is, and what he may do.
+/// Updates are driven by the daemon's events, so a closed web UI puts no load on the daemon.
+final class LiveReport: IteratorProtocol {
+    /// The stream ends after this time. The browser then reconnects, and the user's identity and permissions are checked again.
     private static let length = Duration.seconds(600)
+
+    /// A summary of the events that arrived together.
+    private struct Changes {
+        var isEmpty = true
+        var (hasTransition, hasMembership) = (false, false)
+    }
+
+    /// The output of each step is sent before the next step runs, so a slow step never delays the status.
+    private enum Step {
+        case subscribe
+        case status(Changes)
+        case transition, outages, links
+        /// Waits for events. If any arrive, the remaining steps are dropped in favor of a new status.
+        case listen(Duration)
+        case pause(Duration)
+    }
 
     private let desk: ClusterDesk
     private let user: String
-    private let stream: WebStream
-    /// What was told last, by the name of the event.
-    private var told: [String: String] = [:]
+    private let end = ContinuousClock.now + length
+    private var events: EventStream?
+    private var steps: [Step] = []
+    private var output: [ServerSentEvent] = []
+    /// The data that was last sent, by event name.
+    private var lastSent: [String: String] = [:]
 
-    init(_ desk: ClusterDesk, _ user: String, _ stream: WebStream) {
-        (self.desk, self.user, self.stream) = (desk, user, stream)
+    init(_ desk: ClusterDesk, _ user: String) {
+        (self.desk, self.user) = (desk, user)
+        sendIfChanged("user", JSON.string(user).text)
     }
 
-    func run() {
-        var report = self
-        report.follow()
-    }
-
-    /// What takes longer than the status, and waits until nothing more urgent is to be told.
-    private enum Afterthought { case plan, past, links }
-
-    private mutating func follow() {
-        let end = ContinuousClock.now + Self.length
-        tell("user", JSON.string(user).text)
-        while stream.isOpen, ContinuousClock.now < end {
-            do throws(RequestFailure) {
-                var events = try desk.client(for: user).events()
-                var news = News()
-                while stream.isOpen, ContinuousClock.now < end, !news.isEnd {
-                    let isBusy = tellStatus()
-                    if news.hasRing { desk.forgetMessaging() }
-                    var later: [Afterthought] = (news.hasPlan ? [.plan] : []) + [.past, .links]
-                    // What an event tells of is in the document a moment later. While something is done, more is seen than events tell
-                    // of: what is waited for, and how long. Links tell nobody when they fail.
-                    let patience = Duration.milliseconds(!news.isEmpty ? 60 : isBusy ? 400 : 5000)
-                    repeat {
-                        if !later.isEmpty { tell(later.removeFirst()) }
-                        news = try listen(&events, for: later.isEmpty ? patience : .milliseconds(1))
-                    } while news.isEmpty && !news.isEnd && !later.isEmpty
-                }
-            } catch  where error.code == .forbidden {
-                // Who may not hear of events sees what he may see, a little later, and nothing of the past. Ring and links
-                // name every node, and come from root's process, which applies no ACLs.
-                _ = tellStatus()
-                pause(.seconds(2))
-            } catch {
-                tell("trouble", JSON.string(error.message).text)
-                pause(.milliseconds(500))
+    /// Runs the next step and returns its events, or `nil` at the end of the stream.
+    func next() -> [ServerSentEvent]? {
+        guard ContinuousClock.now < end else { return nil }
+        do { try run(steps.isEmpty ? .subscribe : steps.removeFirst()) } catch {
+            events = nil
+            if error.code == .forbidden {
+                // A user who may not read events gets the permitted part of the status by polling, and no history. Membership and
+                // links are withheld too: they name every node and come from the privileged helper, which applies no ACLs.
+                _ = sendStatus()
+                steps = [.pause(.seconds(2))]
+            } else {
+                sendIfChanged("trouble", JSON.string(error.message).text)
+                steps = [.pause(.milliseconds(500))]
             }
+        }
+        defer { output = [] }
+        return output
+    }
+
+    private var session: Session { desk.session(for: user, ClusterDesk.Said()) }
+
+    private func run(_ step: Step) throws(RequestFailure) {
+        switch step {
+        case .subscribe:
+            events = try desk.client(for: user).events()
+            steps = [.status(Changes())]
+        case .status(let changes):
+            let isBusy = sendStatus()
+            if changes.hasMembership { desk.forgetMessaging() }
+            // The CIB reflects an event only a moment later. During a transition, pending actions and their durations change
+            // without an event. A link failure causes no event either.
+            let refresh = Duration.milliseconds(!changes.isEmpty ? 60 : isBusy ? 400 : 5000)
+            let check = Step.listen(.milliseconds(1))
+            steps = (changes.hasTransition ? [.transition, check] : []) + [.outages, check, .links, .listen(refresh)]
+        case .transition:
+            let session = session
+            guard let input = try? session.schedulerInput(session.connection().document()) else { return }
+            output.append(ServerSentEvent("plan", data: TransitionPicture(schedule(input).graph, title: "").json.text))
+        case .outages:
+            sendIfChanged("outages", JSON.array(desk.timeline.outages().suffix(20).reversed().map(\.json)).text)
+        case .links: sendIfChanged("messaging", desk.messaging().text)
+        case .listen(let timeout):
+            guard let changes = try listen(for: timeout) else {
+                steps = [.subscribe]
+                return
+            }
+            if !changes.isEmpty || steps.isEmpty { steps = [.status(changes)] }
+        case .pause(let time):
+            session.facilities.pause(time)
+            output.append(.keepAlive)
         }
     }
 
-    /// What was heard at one time.
-    private struct News {
-        var isEmpty = true
-        /// Whether a plan was made, and whether nodes came or went.
-        var (hasPlan, hasRing) = (false, false)
-        /// The daemon tells no more.
-        var isEnd = false
-    }
-
-    /// Waits until something happens, and then for a moment until no more does.
-    private func listen(_ events: inout EventStream, for limit: Duration) throws(RequestFailure) -> News {
-        var (limit, news) = (limit, News())
-        // One thing seldom comes alone, and nobody wants to wait for the last.
+    /// Waits for an event, and then briefly for any that follow it. Returns `nil` if the daemon has ended the stream.
+    private func listen(for timeout: Duration) throws(RequestFailure) -> Changes? {
+        var (timeout, changes) = (timeout, Changes())
+        // Events arrive in bursts. The limit keeps a long burst from delaying the status.
         for _ in 0..<16 {
             do throws(RequestFailure) {
-                guard let event = try events.next(timeout: limit) else {
-                    news.isEnd = true
-                    return news
-                }
-                stream.send("happened", event.fields.text)
-                news.hasPlan = news.hasPlan || event.name == "transition-computed"
-                news.hasRing = news.hasRing || event.name == "ring-formed"
+                guard let event = try events?.next(timeout: timeout) else { return nil }
+                output.append(ServerSentEvent("happened", data: event.fields.text))
+                changes.hasTransition = changes.hasTransition || event.name == "transition-computed"
+                changes.hasMembership = changes.hasMembership || event.name == "ring-formed"
             } catch {
                 guard error.code == .timedOut else { throw error }
-                if news.isEmpty { stream.touch() }
-                return news
+                if changes.isEmpty { output.append(.keepAlive) }
+                return changes
             }
-            (limit, news.isEmpty) = (.milliseconds(5), false)
+            (timeout, changes.isEmpty) = (.milliseconds(5), false)
         }
-        return news
+        return changes
     }
 
-    private mutating func tell(_ thought: Afterthought) {
-        switch thought {
-        case .plan:
-            let session = desk.session(for: user, ClusterDesk.Said())
-            guard let input = try? session.schedulerInput(session.connection().document()) else { return }
-            stream.send("plan", TransitionPicture(schedule(input).graph, title: "").json.text)
-        case .past: tell("outages", JSON.array(desk.timeline.outages().suffix(20).reversed().map(\.json)).text)
-        case .links: tell("messaging", desk.messaging().text)
-        }
+    private func sendIfChanged(_ event: String, _ data: String) {
+        if lastSent.updateValue(data, forKey: event) != data { output.append(ServerSentEvent(event, data: data)) }
     }
 
-    private func pause(_ time: Duration) {
-        desk.session(for: user, ClusterDesk.Said()).facilities.pause(time)
-        stream.touch()
-    }
-
-    private mutating func tell(_ event: String, _ text: String) {
-        guard told[event] != text else { return }
-        told[event] = text
-        stream.send(event, text)
-    }
-
-    /// Tells how things stand, if that has changed.
-    ///
-    /// - Returns: whether the cluster is at work.
-    private mutating func tellStatus() -> Bool {
-        let session = desk.session(for: user, ClusterDesk.Said())
+    /// Sends the cluster status if it has changed. Returns whether the cluster is busy.
+    private func sendStatus() -> Bool {
         do throws(CommandFailure) {
             let text = try StatusRequest(view: StatusView(), format: .json, commandLine: []).answer(session)
-            // It begins with the time of day, which alone is no news.
-            let news = text.drop { $0 != "," }.dropFirst().filter { $0 != "\n" }
-            // After trouble the page wants to hear that it is over.
-            if told.removeValue(forKey: "trouble") != nil { told["status"] = nil }
-            tell("status", "{" + news)
-            return !news.contains("\"settled\":true")
+            // The first field is the current time, which must not count as a change.
+            let fields = text.drop { $0 != "," }.dropFirst().filter { $0 != "\n" }
+            // After an error, the web UI needs a new status to clear the error message.
+            if lastSent.removeValue(forKey: "trouble") != nil { lastSent["status"] = nil }
+            sendIfChanged("status", "{" + fields)
+            return !fields.contains("\"settled\":true")
         } catch {
-            tell("trouble", JSON.string(error.message).text)
+            sendIfChanged("trouble", JSON.string(error.message).text)
             return true
         }
     }
 }
 
 extension Outage {
-    /// For the page: the words are those of `crm history outages`.
+    /// The outage for the web UI, with the same wording as `crm history outages`.
     fileprivate var json: JSON {
         .object([
             "resource": .string(resource), "reason": .string(reason), "begin": .number(begin), "over": .bool(isOver),

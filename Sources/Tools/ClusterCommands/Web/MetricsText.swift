@@ -1,8 +1,9 @@
-/// Figures in the form that Prometheus reads: both its own text format and OpenMetrics 1.0, of which this writes what is the same in both.
+/// Writes metrics in the common subset of the Prometheus text format and OpenMetrics 1.0.
 struct MetricsText {
     enum Kind: String {
         case gauge, histogram
-        /// In one format it is called `untyped`, in the other `unknown`: nothing is said, which both read alike.
+        /// Called `untyped` in one format and `unknown` in the other. The `TYPE` line is omitted, which means the same
+        /// in both.
         case unknown
     }
 
@@ -10,7 +11,7 @@ struct MetricsText {
 
     private(set) var text = ""
 
-    /// Begins a family; its samples follow.
+    /// Starts a metric family. Its samples must be added next.
     mutating func begin(_ name: String, _ kind: Kind, _ help: String) {
         text += "# HELP \(name) \(help)\n"
         if kind != .unknown { text += "# TYPE \(name) \(kind.rawValue)\n" }
@@ -28,7 +29,7 @@ struct MetricsText {
     mutating func add(_ name: String, _ value: Double) { add(name, [:], value) }
     mutating func add(_ name: String, _ value: Bool) { add(name, [:], value) }
 
-    /// Adds a histogram of values with ascending limits.
+    /// Adds a histogram of `values`. `limits` are the upper bounds of the buckets, in ascending order.
     mutating func add(_ name: String, _ label: (String, String), _ values: [Double], limits: [Double]) {
         for limit in limits + [.infinity] {
             add(

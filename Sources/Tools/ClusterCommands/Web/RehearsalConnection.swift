@@ -3,16 +3,17 @@ internal import ClusterClient
 internal import ToolReports
 internal import XMLTree
 
-/// A running cluster that nobody touches: what a user would change there, changes a copy, by the same access rules.
+/// A connection for dry runs. It applies a user's changes to a copy of the CIB, under the same ACLs as the live
+/// cluster.
 final class RehearsalConnection: ClusterConnection {
     private let live: any ClusterConnection
     private let subject: AccessSubject?
-    /// With what the user may not see: the rules are there.
+    /// The complete CIB, including the parts that are hidden from the user, because those contain the ACLs.
     private var whole: CIBDocument
 
     /// - Parameters:
-    ///   - live: the cluster as the user sees it.
-    ///   - subject: whose rights hold; `nil` for somebody who may do everything.
+    ///   - live: the user's connection to the live cluster.
+    ///   - subject: the user whose ACLs apply, or `nil` for unrestricted access.
     init(_ whole: CIBDocument, live: any ClusterConnection, subject: AccessSubject?) {
         (self.whole, self.live, self.subject) = (whole, live, subject)
     }
@@ -45,7 +46,7 @@ final class RehearsalConnection: ClusterConnection {
         let before = whole
         _ = try change(
             [.deleteMatching(xpath: "/cib/status/node_state/lrm//lrm_resource\(places)", all: true)], expecting: nil)
-        // The cluster looks again at once; what it then finds is what is there now.
+        // After a cleanup, the cluster probes the resource at once and finds it in its current state.
         whole = before
     }
 
@@ -59,7 +60,7 @@ final class RehearsalConnection: ClusterConnection {
 
     func transientAttributes() throws(CommandFailure) -> [XMLElement] { try live.transientAttributes() }
 
-    // What no button does.
+    // No button in the web UI uses these operations.
     func fence(node: String, action: String, isTrial: Bool, timeout: Duration?, delay: Duration?) throws(CommandFailure)
     { throw Self.onlyForReal }
     func forgetFencing(node: String?) throws(CommandFailure) { throw Self.onlyForReal }
@@ -67,5 +68,5 @@ final class RehearsalConnection: ClusterConnection {
     func shutDown() throws(CommandFailure) { throw Self.onlyForReal }
     func followEvents(_ receive: (String) -> Bool) throws(CommandFailure) { throw Self.onlyForReal }
 
-    private static let onlyForReal = CommandFailure(.unavailable, "this cannot be tried on a copy")
+    private static let onlyForReal = CommandFailure(.unavailable, "this operation is not supported in a dry run")
 }

@@ -3,10 +3,11 @@ internal import PasswordChecking
 internal import WebServer
 internal import XMLTree
 
-/// Decides who may use the web page, and logs it. Runs in root's process; blocking.
+/// Decides which accounts may use the web UI, and logs each decision. It runs in the privileged helper, and its methods
+/// block.
 struct WebAccounts {
-    /// Every refusal takes at least this long, which is more than PAM usually waits after a wrong password: so its time does not
-    /// reveal its reason.
+    /// The minimum duration of a refusal, so that timing does not reveal the reason. It exceeds PAM's usual delay after
+    /// a wrong password.
     private static let refusalTime = Duration.milliseconds(3200)
 
     let session: Session
@@ -14,7 +15,7 @@ struct WebAccounts {
 
     init(session: Session) { self.session = session }
 
-    /// The password of a user who may not log in anyway is never checked.
+    /// Authenticates a user. The password is checked only for root and for members of `haclient`.
     func logIn(_ user: String, password: String, from origin: String) -> WebLogin? {
         let deadline = Patience(Self.refusalTime)
         var reason = "not a member of haclient"
@@ -34,7 +35,8 @@ struct WebAccounts {
         return nil
     }
 
-    /// Whether the account is still entitled, has not expired, and has the password that it had at the login.
+    /// Returns whether the account is still authorized, has not expired, and still has the password that it had at
+    /// login.
     func admits(_ login: WebLogin) -> Bool {
         var reason = "the account was locked, has a new password, or is no longer a member of haclient"
         if Self.isEntitled(login.user), Self.passwordStamp(of: login.user) == login.passwordStamp {
@@ -53,8 +55,8 @@ struct WebAccounts {
         return Account(name: user)?.groups.contains(group) == true
     }
 
-    /// PAM does not report an account that was locked with `passwd -l`, but its hash changes. The digest covers the salt, so it is
-    /// of no use for guessing the password.
+    /// Returns a digest of the user's password hash. PAM does not report an account that was locked with `passwd -l`,
+    /// but its hash changes. The digest covers the salt, so it does not help to guess the password.
     private static func passwordStamp(of user: String) -> String {
         md5Digest(of: Array((PasswordCheck.storedHash(of: user) ?? "").utf8))
     }

@@ -4,34 +4,35 @@ internal import ClusterClient
 internal import JSONText
 internal import ToolReports
 
-/// Something that the page's buttons do: a command, as it would be typed.
+/// The action behind a button in the web UI, which maps to one `crm` command.
 struct WebAction {
     private static let ofResources: Set = ["start", "stop", "move", "clear", "cleanup"]
     private static let ofNodes: Set = ["standby", "online"]
 
     private let verb: String
     private let object: String
-    /// Where a resource shall go.
+    /// The destination node of a move.
     private let target: String?
 
     init(_ order: JSON) throws(CommandFailure) {
         verb = order["action"]?.string ?? ""
         guard Self.ofResources.contains(verb) || Self.ofNodes.contains(verb) else {
-            throw .usage("there is no action \"\(verb)\"")
+            throw .usage("unknown action \"\(verb)\"")
         }
         object = try Self.name(order["object"])
         target = verb == "move" ? try Self.name(order["node"]) : nil
     }
 
-    /// A name that no command takes for something else.
+    /// Returns a resource or node name, after checking that a command cannot mistake it for an option or for several
+    /// arguments.
     static func name(_ value: JSON?) throws(CommandFailure) -> String {
         guard let name = value?.string, let first = name.utf8.first, first != UInt8(ascii: "-"),
             name.utf8.allSatisfy({ $0 > 0x20 && $0 != 0x7F })
-        else { throw .usage("expected the name of a resource or node") }
+        else { throw .usage("the request does not contain a valid resource or node name") }
         return name
     }
 
-    /// The command, for things that there are.
+    /// Returns the command line for the action. Throws if the resource or node does not exist.
     func words(_ session: Session) throws(CommandFailure) -> [String] {
         let draft = try session.currentDraft()
         if Self.ofNodes.contains(verb) {
@@ -43,16 +44,16 @@ struct WebAction {
         return ["resource", verb, object] + (target.map { [$0] } ?? [])
     }
 
-    /// What it would do.
+    /// The predicted effects of an action.
     struct Plan {
         /// Each completes a sentence that begins with "this".
         var phrases: [String] = []
         var remarks: [String] = []
     }
 
-    /// Finds out what it would do, or why it is refused, without doing it.
+    /// Performs a dry run: returns the effects of the action, or throws the reason why it would be refused.
     ///
-    /// - Parameter isBrief: whether it is enough to know that it is not refused.
+    /// - Parameter isBrief: only check that the action is allowed, and return an empty plan.
     func rehearse(for user: String, _ desk: ClusterDesk, isBrief: Bool = false) throws -> Plan {
         let whole = try desk.session(for: nil, ClusterDesk.Said()).connection().document()
         let live = try desk.session(for: user, ClusterDesk.Said()).connection()
@@ -61,7 +62,7 @@ struct WebAction {
         let said = ClusterDesk.Said()
         let session = desk.session(for: user, said, connection: stage)
         let before = try stage.document()
-        // Of forgotten failures no document tells what follows, but the command does.
+        // The effects of a cleanup cannot be derived from the resulting CIB, so the command reports them itself.
         session.foretells = verb == "cleanup" && !isBrief
         try runWords(try words(session), session)
         guard !isBrief else { return Plan() }

@@ -3,65 +3,67 @@ internal import Glibc
 internal import NetworkAddresses
 internal import TLSSessions
 internal import ToolReports
+internal import WebServer
 
-/// `web …`: the page for browsers, and figures for monitoring.
+/// The `web` commands, which manage the web UI and the Prometheus metrics.
 let webLevel = CommandLevel(
-    "web", [], "The web page of this node, and its metrics for Prometheus",
+    "web", [], "Manage this node's web UI and Prometheus metrics",
     [
         Command(
-            "enable", "Serve the web page on this node, from now on", usage: ["[OPTIONS]"],
+            "enable", "Enable and start the web UI on this node", usage: ["[OPTIONS]"],
             details: """
-                Prints where the page is, and the fingerprint of its certificate, which your browser shows when it asks whether to trust
-                it. Members of the group haclient and root log in with their passwords on this machine, and may do there what they may
-                do here.
+                Prints the URL and the certificate's fingerprint. Compare it with the one that your browser shows before you trust
+                the certificate. Root and members of the haclient group log in with their passwords on this node, and have the same
+                permissions as on the command line.
                   web enable
                   web enable --certificate /etc/ssl/node.pem --key /etc/ssl/node.key
                 """,
             options: [
-                CommandOption("port", value: "PORT", "The TCP port (\(WebFolder.Settings.standardPort))"),
-                CommandOption("address", value: "ADDRESS", "Only at this address of the machine (all)"),
+                CommandOption("port", value: "PORT", "TCP port (default: \(WebFolder.Settings.standardPort))"),
+                CommandOption("address", value: "ADDRESS", "Listen only on this address (default: all)"),
                 CommandOption(
-                    "certificate", value: "FILE", "A certificate in PEM, with those above it (one of its own)"),
-                CommandOption("key", value: "FILE", "The certificate's key in PEM"),
+                    "certificate", value: "FILE", "PEM certificate chain (default: self-signed)"),
+                CommandOption("key", value: "FILE", "PEM private key for --certificate"),
             ], run: enableWeb),
-        Command("disable", "Serve the web page no longer") { session, _ in
+        Command("disable", "Stop and disable the web UI on this node") { session, _ in
             let folder = WebFolder(root: session.root)
-            guard try folder.settings() != nil else { return session.console.note("the web page is off already") }
+            guard try folder.settings() != nil else { return session.console.note("the web UI is already disabled") }
             try stopServing(session, folder)
             folder.forgetSettings()
         },
-        Command("status", "Show where the web page is, and how Prometheus gets the metrics") { session, _ in
+        Command("status", "Show the URLs of the web UI and the Prometheus metrics") { session, _ in
             let folder = WebFolder(root: session.root)
             guard let settings = try folder.settings() else {
-                session.console.print("The web page is off")
-                return session.console.hint("To serve it: \(session.programName) web enable")
+                session.console.print("The web UI is disabled")
+                return session.console.hint("To enable it, run: \(session.programName) web enable")
             }
             try tellWeb(session, folder, settings)
         },
         Command(
-            "serve", "Serve the web page in the foreground: what the service lockstep-web runs", run: serveWeb),
+            "serve", "Run the web server in the foreground (for lockstep-web.service)", run: serveWeb),
     ])
 
 private func enableWeb(_ session: Session, _ arguments: Arguments) throws {
     guard geteuid() == 0 else {
-        throw CommandFailure(.insufficientPrivileges, "only root can serve a web page for this node")
+        throw CommandFailure(.insufficientPrivileges, "only root can enable the web UI")
     }
     let folder = WebFolder(root: session.root)
     var settings = try folder.settings() ?? WebFolder.Settings()
     if let text = arguments.value("port") {
         guard let port = UInt16(text), port > 0 else {
-            throw CommandFailure.usage("--port is \"\(text)\", expected 1 to 65535")
+            throw CommandFailure.usage("--port must be a number from 1 to 65535, not \"\(text)\"")
         }
         settings.port = port
     }
     if let address = arguments.value("address") { settings.address = address.isEmpty ? nil : address }
     if arguments.has("certificate") || arguments.has("key") {
         guard let certificate = arguments.value("certificate"), let key = arguments.value("key") else {
-            throw CommandFailure.usage("--certificate and --key belong together")
+            throw CommandFailure.usage("--certificate and --key must be specified together")
         }
         settings.certificate = certificate.isEmpty ? nil : certificate
         settings.key = key.isEmpty ? nil : key
     }
+    do { try WebServer.loadLibrary() } catch { throw CommandFailure(.notInstalled, error.description) }
     try folder.store(settings)
     try folder.prepare(names: reachableNames(session, settings))
     try stopServing(session, folder)
@@ -69,7 +71,7 @@ private func enableWeb(_ session: Session, _ arguments: Arguments) throws {
     try tellWeb(session, folder, settings)
 }
 
-/// By what names and addresses browsers reach this machine, the likeliest first.
+/// Returns the host names and addresses that browsers may use to reach this node, the most likely one first.
 private func reachableNames(_ session: Session, _ settings: WebFolder.Settings) -> [String] {
     if let address = settings.address { return [address] }
     let present = try? PresentCluster(session).settings
@@ -84,13 +86,13 @@ private func tellWeb(_ session: Session, _ folder: WebFolder, _ settings: WebFol
     let console = session.console
     let fingerprint = try? folder.certificate(settings).fingerprint()
     for (title, text) in [
-        ("The web page", place),
-        ("Log in as", "root or a member of the group haclient, with the password on this machine"),
-        ("Fingerprint", fingerprint ?? "none: the certificate cannot be read"),
-        ("For Prometheus", "\(place)metrics, with the token in \(folder.metricsWord)"),
+        ("Web UI", place),
+        ("Log in as", "root or a member of the haclient group, with the account's password on this node"),
+        ("Fingerprint", fingerprint ?? "unknown (the certificate cannot be read)"),
+        ("Metrics", "\(place)metrics (the bearer token is in \(folder.metricsWord))"),
     ] {
         let line = (title + ":").padded(to: 15) + " " + text
-        // A fingerprint has no blanks to break it at.
+        // A fingerprint contains no spaces, so it must be wrapped by hand.
         let half = 17 + text.count / 2
         let isBroken = console.isTerminal && text == fingerprint && line.count > console.width
         console.printLines(
@@ -98,11 +100,13 @@ private func tellWeb(_ session: Session, _ folder: WebFolder, _ settings: WebFol
     }
     if !isServing(settings) {
         throw CommandFailure(
-            .unavailable, "nobody serves it", advice: "To start it: \(session.programName) web enable")
+            .unavailable, "the web UI is enabled, but nothing is listening on port \(settings.port)",
+            advice: "To start it, run: \(session.programName) web enable. If that fails, the reason is printed by: "
+                + "\(session.programName) web serve")
     }
 }
 
-// MARK: - The process
+// MARK: - Starting and stopping the server
 
 private let unit = "lockstep-web.service"
 
@@ -110,7 +114,8 @@ private func startServing(_ session: Session, _ folder: WebFolder) throws(Comman
     if hasServiceManager(session) {
         guard runShellLine("systemctl enable --quiet --now \(unit)") else {
             throw CommandFailure(
-                .failure, "systemctl enable --now \(unit) failed", advice: "Why: journalctl -u \(unit) -n 20")
+                .failure, "systemctl enable --now \(unit) failed",
+                advice: "For details, run: journalctl -u \(unit) -n 20")
         }
     } else {
         try BackgroundProcess.start(Errand.serveWords(session), pidFile: folder.processFile)
@@ -127,7 +132,7 @@ private func stopServing(_ session: Session, _ folder: WebFolder) throws(Command
     guard let text = try? readFile(folder.processFile),
         let process = BackgroundProcess.number(in: text), process > 1
     else { return }
-    // The number may be another program's by now.
+    // The PID may have been reused by another process.
     let isOurs = (try? readFile("/proc/\(process)/cmdline")).map { line in
         line.split(separator: 0).suffix(2).elementsEqual([Array("web".utf8)[...], Array("serve".utf8)[...]])
     }
@@ -138,7 +143,7 @@ private func stopServing(_ session: Session, _ folder: WebFolder) throws(Command
     unlink(folder.processFile)
 }
 
-/// Whether somebody listens there. A machine need not know the name `localhost`.
+/// Returns whether the port accepts connections. It uses IP addresses because the name `localhost` may not resolve.
 private func isServing(_ settings: WebFolder.Settings) -> Bool {
     (settings.address.map { [$0] } ?? ["127.0.0.1", "::1"]).contains { host in
         let places = (try? HostAddress.all(of: host, port: settings.port)) ?? []

@@ -4,17 +4,17 @@ internal import JSONText
 internal import TLSSessions
 internal import ToolReports
 
-/// What this node keeps for its web page: settings, a certificate, and the word that a monitoring system says. Root's alone.
+/// The directory that holds the web UI's settings, certificate and metrics token. Only root can read it.
 struct WebFolder {
-    /// Where the page is served; also by what it proves who it is.
+    /// The listening address and the certificate of the web UI.
     struct Settings: Equatable {
-        /// That of Hawk, which people know.
+        /// The same port as Hawk, which administrators already know.
         static let standardPort: UInt16 = 7630
 
-        /// An address of this machine; `nil`: all.
+        /// The local address to listen on, or `nil` for all addresses.
         var address: String?
         var port = standardPort
-        /// Files in PEM; `nil`: the certificate that the node has made for itself.
+        /// The paths of the PEM files, or `nil` to use the node's self-signed certificate.
         var certificate: String?
         var key: String?
     }
@@ -30,24 +30,25 @@ struct WebFolder {
     private var settingsFile: String { path + "/settings.json" }
     private var ownCertificate: String { path + "/certificate.pem" }
     private var ownKey: String { path + "/key.pem" }
-    /// A monitoring system reads it from a copy of this file.
+    /// The file that contains the bearer token for `/metrics`. The monitoring system uses a copy of it.
     var metricsWord: String { path + "/metrics-token" }
-    /// Who serves the page, when no service manager does.
+    /// The PID file of the web server, which is used only without systemd.
     var processFile: String { directory.run + "/web.pid" }
-    /// Where the serving process has root's part done.
+    /// The socket of the privileged helper.
     var errands: String { directory.run + "/web.sock" }
 
-    /// `nil` while the page is off.
+    /// Returns the settings, or `nil` if the web UI is disabled.
     func settings() throws(CommandFailure) -> Settings? {
         guard fileExists(settingsFile) else {
             guard errno == EACCES else { return nil }
-            throw CommandFailure(.insufficientPrivileges, "\(path) is for root alone")
+            throw CommandFailure(.insufficientPrivileges, "only root can read the web UI settings in \(path)")
         }
         guard let json = try? JSON(parsing: readFile(settingsFile)), let number = json["port"]?.integer,
             let port = UInt16(exactly: number)
         else {
             throw CommandFailure(
-                .configuration, "\(settingsFile) cannot be understood", advice: "To write it anew: crm web enable")
+                .configuration, "\(settingsFile) is unreadable or invalid",
+                advice: "Delete the file, then run: crm web enable")
         }
         return Settings(
             address: json["address"]?.string, port: port, certificate: json["certificate"]?.string,
@@ -64,17 +65,18 @@ struct WebFolder {
         try writeFile(settingsFile, Array((json.text + "\n").utf8), mode: 0o600)
     }
 
-    /// Turns the page off. Certificate and word stay, so that browsers and monitoring find what they know when it comes back.
+    /// Disables the web UI. The certificate and the token are kept, so browsers and monitoring keep working when it is
+    /// enabled again.
     func forgetSettings() { unlink(settingsFile) }
 
-    /// The certificate that the settings name, or the node's own.
+    /// Returns the certificate that the settings specify, or else the node's self-signed certificate.
     func certificate(_ settings: Settings) throws(CommandFailure) -> ServerCertificate {
         ServerCertificate(
             certificate: try readFile(settings.certificate ?? ownCertificate),
             key: try readFile(settings.key ?? ownKey))
     }
 
-    /// Makes what is missing: a certificate for these names, and a word for the monitoring system.
+    /// Creates a self-signed certificate for `names` and a metrics token, unless they already exist.
     func prepare(names: [String]) throws(CommandFailure) {
         if !fileExists(ownCertificate) || !fileExists(ownKey) {
             let new: ServerCertificate

@@ -5,32 +5,36 @@ internal import NetworkAddresses
 internal import ToolReports
 internal import WebServer
 
-/// `web serve`: a process of its own, so that nothing that browsers do can touch the daemon.
+/// Runs `web serve`. The web server is a separate process, so that HTTP clients cannot harm the daemon.
 func serveWeb(_ session: Session, _ arguments: Arguments) throws {
     if Errand.isServed(session) { return }
     let folder = WebFolder(root: session.root)
     guard let settings = try folder.settings() else {
         throw CommandFailure(
-            .configuration, "the web page is off", advice: "To serve it: \(session.programName) web enable")
+            .configuration, "the web UI is disabled", advice: "To enable it, run: \(session.programName) web enable")
     }
     let certificate = try folder.certificate(settings)
     let word = String(decoding: try readFile(folder.metricsWord).filter { $0 > 0x20 }, as: UTF8.self)
     let listener = try listen(settings)
-    // The daemon makes it, too, and everybody who may ask it has to get there.
+    // The daemon creates this directory too. It must be accessible to every client of the daemon.
     mkdir(NodeDirectory(root: session.root).run, 0o755)
     try Errand.startKeeper(at: folder.errands, Errand.serveWords(session))
-    // The cluster's work comes first.
+    // The cluster daemon has priority over the web server.
     setpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0, 10)
     try giveUpRights(root: session.root)
     let desk = ClusterDesk(
         root: session.root, programName: session.programName, errands: folder.errands, metricsWord: word)
     let site = WebSite(desk)
-    WebServer(certificate: certificate) { site.answer($0) }.run(listener: listener)
+    do throws(WebServerError) {
+        try WebServer(certificate: certificate) { site.answer($0) }.run(listener: listener)
+    } catch { throw CommandFailure(.unavailable, error.description) }
 }
 
-/// Who talks to browsers needs no more than to ask the daemon in the names of those who log in: that, `hacluster` may.
+/// Drops root privileges. The web server only needs to query the daemon on behalf of logged-in users, which `hacluster`
+/// may do.
 ///
-/// Where that account may not read the node's timeline, as in a directory of somebody's own, the process stays who it is.
+/// The process keeps its identity if `hacluster` could not read the node's timeline, for example under a private
+/// `--root` directory.
 private func giveUpRights(root: String?) throws(CommandFailure) {
     var folder = stat()
     guard geteuid() == 0, let account = Account(name: "hacluster"), let group = Account.groupNumber(named: "haclient"),
@@ -39,13 +43,14 @@ private func giveUpRights(root: String?) throws(CommandFailure) {
     else { return }
     var groups = [group, folder.st_gid]
     guard setgroups(groups.count, &groups) == 0, setgid(group) == 0, setuid(account.number) == 0 else {
-        throw CommandFailure(.insufficientPrivileges, "this process cannot become hacluster: \(systemError())")
+        throw CommandFailure(
+            .insufficientPrivileges, "the web server could not switch to user hacluster: \(systemError())")
     }
 }
 
 private func listen(_ settings: WebFolder.Settings) throws(CommandFailure) -> Int32 {
-    var reason = "it has no address"
-    // Of the first one, IPv4 is a part; a machine without IPv6 has only the second.
+    var reason = "no usable address was found"
+    // The IPv6 wildcard address also accepts IPv4. The second address is the fallback for hosts without IPv6.
     for host in settings.address.map({ [$0] }) ?? ["::", "0.0.0.0"] {
         for address in (try? HostAddress.all(of: host, port: settings.port)) ?? [] {
             let descriptor = socket(
@@ -61,6 +66,6 @@ private func listen(_ settings: WebFolder.Settings) throws(CommandFailure) -> In
         }
     }
     throw CommandFailure(
-        .unavailable, "port \(settings.port) of \(settings.address ?? "this machine") cannot be served: \(reason)",
-        advice: "Another one: crm web enable --port PORT")
+        .unavailable, "could not listen on port \(settings.port) of \(settings.address ?? "this node"): \(reason)",
+        advice: "To use another port, run: crm web enable --port PORT")
 }

@@ -1,7 +1,7 @@
-/// Slows down password guessing: after each failure the next attempt from the same address has to wait twice as long.
+/// Slows down password guessing: each failure doubles the delay before the next attempt from the same address.
 ///
-/// Failures for a user at other addresses lengthen that wait, but never start one: nobody can lock a user out from elsewhere. Times
-/// are in seconds of a monotonic clock.
+/// Failures for the same user at other addresses lengthen that delay but never start one, so an attacker cannot lock a
+/// user out from another address. Times are in seconds on a monotonic clock.
 package struct LoginPace: Sendable {
     private enum Key: Hashable {
         case address(String)
@@ -15,7 +15,7 @@ package struct LoginPace: Sendable {
         var last: Int64
     }
 
-    /// The first failures are typing errors.
+    /// The number of failures that cause no delay, to allow for typing errors.
     private static let free = 3
     private static let longest: Int64 = 60
     private static let memory: Int64 = 900
@@ -25,7 +25,7 @@ package struct LoginPace: Sendable {
 
     package init() {}
 
-    /// How many seconds an attempt has to wait; 0 when it may be made.
+    /// Returns the number of seconds until the next attempt is allowed, or 0 if it is allowed now.
     package func wait(user: String, from address: String, at now: Int64) -> Int64 {
         var end = failures[.address(address)].map { $0.last + Self.pause($0.count) } ?? now
         if let own = failures[.userAtAddress(user, address)] {

@@ -1,10 +1,11 @@
 /// A user whose password was accepted.
 package struct WebLogin: Sendable, Hashable {
-    /// As the machine spells it.
+    /// The canonical user name.
     package var user: String
     /// The address that the user logged in from.
     package var origin: String
-    /// Identifies the password that the account had then: it changes when the account is locked or gets another.
+    /// A digest of the account's password hash at login. It changes when the account is locked or its password is
+    /// changed.
     package var passwordStamp: String
 
     package init(user: String, origin: String = "", passwordStamp: String = "") {
@@ -14,7 +15,7 @@ package struct WebLogin: Sendable, Hashable {
     }
 }
 
-/// Who is logged in, by a secret that only the user's browser has. Times are in seconds of a clock that never goes back.
+/// The active login sessions, keyed by the secret in the browser's cookie. Times are in seconds on a monotonic clock.
 package struct LoginSessions: Sendable {
     private struct Login: Sendable {
         var user: WebLogin
@@ -22,7 +23,7 @@ package struct LoginSessions: Sendable {
         var lastUse: Int64
     }
 
-    /// A login ends after so long without use, and after so long in any case.
+    /// The idle timeout and the maximum lifetime of a session.
     static let (idleLimit, limit): (Int64, Int64) = (3600, 12 * 3600)
     private static let countLimit = 1000
 
@@ -32,14 +33,15 @@ package struct LoginSessions: Sendable {
 
     package mutating func open(_ secret: String, user: WebLogin, at now: Int64) {
         logins = logins.filter { Self.isValid($0.value, at: now) }
-        // Only people with a password get here, but one of them may run a loop.
+        // Only authenticated users reach this point, but one of them could log in repeatedly.
         if logins.count >= Self.countLimit, let oldest = logins.min(by: { $0.value.lastUse < $1.value.lastUse }) {
             logins[oldest.key] = nil
         }
         logins[secret] = Login(user: user, begin: now, lastUse: now)
     }
 
-    /// The user with this secret, which counts as use; `nil` when there is none, or none any more.
+    /// Returns the login for a secret and resets its idle timeout. Returns `nil` if the session is unknown or has
+    /// expired.
     package mutating func user(_ secret: String, at now: Int64) -> WebLogin? {
         guard var login = logins[secret], Self.isValid(login, at: now) else {
             logins[secret] = nil

@@ -1,8 +1,8 @@
-// The page of a Lockstep node: it shows what the node tells, as it tells it, and asks for what buttons say. No library, no build.
+// The web UI of a Lockstep node. It renders the node's event stream and sends the user's actions. It has no dependencies and no build step.
 
 const $ = (id) => document.getElementById(id);
 
-/** An element with attributes (functions become listeners) and content. */
+/** Creates an element. An attribute whose value is a function becomes an event listener. */
 function make(tag, attributes = {}, ...content) {
   const element = document.createElement(tag);
   for (const [name, value] of Object.entries(attributes)) {
@@ -14,8 +14,8 @@ function make(tag, attributes = {}, ...content) {
 }
 
 /**
- * Replaces what is in an element, as far as it differs: who is about to click on something finds it there. Who was on something there with
- * the keyboard stays on what has the same key.
+ * Replaces only those children of an element that have changed, so that a click in progress still hits its target.
+ * The keyboard focus stays on the element with the same data-key.
  */
 function fill(place, ...content) {
   const parts = content.flat(Infinity).filter(Boolean).map((part) => typeof part === "string" ? new Text(part) : part);
@@ -33,13 +33,13 @@ const list = (items) => make("ul", {}, items.map((item) => make("li", {}, item))
 const enumerate = (words) => new Intl.ListFormat("en-GB").format(words);
 const plural = (count, word) => `${count} ${word}${count === 1 ? "" : "s"}`;
 
-/** Asks the node for something; the answer, or an error with its words. */
+/** Sends an API request and returns the response, or throws an error with the server's message. */
 async function ask(path, body) {
   const answer = await fetch(path, { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) });
   const json = await answer.json().catch(() => ({}));
   if (answer.ok) return json;
   if (answer.status === 401) showLogin();
-  throw new Error([json.error ?? `The node answers with ${answer.status}`, json.advice].filter(Boolean).join(". "));
+  throw new Error([json.error ?? `The request failed with HTTP status ${answer.status}`, json.advice].filter(Boolean).join(". "));
 }
 
 // MARK: Login
@@ -77,9 +77,9 @@ $("logout").addEventListener("click", async () => {
   showLogin();
 });
 
-// MARK: What the node tells
+// MARK: Cluster status
 
-/** What was told last, by name. */
+/** The latest data from the event stream, by event name. */
 const known = {};
 let silence;
 
@@ -100,7 +100,7 @@ function follow() {
   stream.addEventListener("open", () => { clearTimeout(silence); silence = undefined; delete known.silent; showVerdict(); });
   stream.addEventListener("error", async () => {
     if (stream?.readyState === EventSource.CLOSED) {
-      // Refused, not broken: most likely the login is over.
+      // The server refused the stream, most likely because the session has expired.
       const answer = await fetch("/api/who").catch(() => undefined);
       if (answer?.status === 401) return showLogin();
       setTimeout(follow, 1000);
@@ -109,25 +109,25 @@ function follow() {
   });
 }
 
-/** The primitives, each with what it is in. */
+/** Returns all primitives, each with the groups, clones and bundles that contain it. */
 function primitives(resources, owners = []) {
   return resources.flatMap((resource) =>
     resource.kind === "primitive" ? [{ ...resource, owners }] : primitives(resource.members ?? [], [...owners, resource]));
 }
 
-/** Fence devices are no services: nobody misses them as long as another node can use them. */
+/** Fence devices are shown separately: a stopped one causes no outage as long as another node can use it. */
 const isDevice = (resource) => resource?.agent?.startsWith("stonith:");
 
-/** The group, cloned or not, whose members stand together; none for what stands alone. */
+/** Returns the ID of the group or cloned group that contains a resource, if there is one. */
 const group = (resource) => resource.owners.some((owner) => owner.kind === "group") ? resource.owners[0].id : undefined;
 
-/** The resource that buttons are for: a group or clone as a whole. */
+/** Returns the ID that actions apply to: the outermost group or clone, or else the resource itself. */
 const whole = (resource) => resource.owners[0]?.id ?? resource.id;
 
 function nodeState(node) {
   if (node.state === "unclean") return ["bad", "unclean"];
   if (node.state === "offline") return ["", "offline"];
-  if (node.state === "pending") return ["busy", "joining"];
+  if (node.state === "pending") return ["busy", "pending"];
   if (node.maintenance) return ["warn", "maintenance"];
   if (node.standby) return ["warn", "standby"];
   return ["good", "online"];
@@ -143,12 +143,12 @@ function chip(resource, node) {
   if (resource.pending) { words.push(resource.pending.toLowerCase()); look = "busy"; }
   if (resource.failed) { words.push("failed"); look = "bad"; }
   if (resource.blocked) { words.push("blocked"); look = "bad"; }
-  if (!place && resource.target_role === "Stopped") words.push("stopped on purpose");
+  if (!place && resource.target_role === "Stopped") words.push("disabled");
   return make("button", { class: `chip ${look} ${isDevice(resource) ? "device" : ""}`, "data-key": `${resource.id} ${node}`, click: () => openResource(resource) },
     make("span", {}, resource.id, words.length ? make("small", {}, " " + words.join(", ")) : null));
 }
 
-/** A chip for each resource, the members of a group in a frame. Tab goes on behind them, arrows go from one to the next. */
+/** Returns one chip per resource, with a frame around each group. Tab skips to the next list; the arrow keys move between chips. */
 function chips(resources, node) {
   const parts = [];
   let frame;
@@ -187,17 +187,17 @@ const show = {
       return make("article", { class: `card node ${look ? "" : "away"}`, "data-node": node.name },
         make("header", {},
           make("button", { "data-key": `node ${node.name}`, "aria-haspopup": "dialog", click: () => openNode(node.name) }, node.name),
-          node.controller && make("span", { class: "pill", title: "The designated controller: it decides for all" }, "decides"),
+          node.controller && make("span", { class: "pill", title: "Designated Controller: the node that runs the scheduler" }, "DC"),
           make("span", { class: `pill ${look}` }, word)),
-        here.length ? make("div", { class: "chips", role: "toolbar", "aria-label": `What runs on ${node.name}` }, chips(here, node.name))
-          : make("p", { class: "quiet" }, "Nothing runs here"));
+        here.length ? make("div", { class: "chips", role: "toolbar", "aria-label": `Resources on ${node.name}` }, chips(here, node.name))
+          : make("p", { class: "quiet" }, "No active resources"));
     }));
     const running = new Set(all.filter((resource) => resource.nodes.length).map((resource) => resource.id));
     const seen = new Set();
     const stopped = all.filter((resource) => !running.has(resource.id) && !seen.has(resource.id) && seen.add(resource.id));
     $("stopped").hidden = !stopped.length;
     fill($("stopped-list"), chips(stopped));
-    // What was done stays for a moment.
+    // Keep a completed transition visible for a few seconds.
     clearTimeout(planEnd);
     isOver = isOver || status.settled;
     if (status.settled && plan.boxes.length) {
@@ -209,7 +209,7 @@ const show = {
 
   messaging() {
     const messaging = known.messaging;
-    if (!messaging?.quorum) return fill($("links"), make("p", { class: "quiet" }, "Not known right now"));
+    if (!messaging?.quorum) return fill($("links"), make("p", { class: "quiet" }, "Quorum and link status is currently unavailable."));
     $("cluster").textContent = messaging.cluster || "Cluster";
     document.title = messaging.cluster || "Cluster";
     const { quorum } = messaging;
@@ -217,10 +217,10 @@ const show = {
       make("tr", {}, make("td", {}, node.name ?? node.id), make("td", {}, `${link.number}: ${link.destination}`),
         make("td", {}, make("span", { class: `pill ${link.connected ? "good" : "bad"}` }, link.connected ? "up" : "down")))));
     fill($("links"),
-      make("p", {}, `${quorum.quorate ? "Quorate" : "No quorum"}: ${quorum.total_votes} of ${quorum.expected_votes} votes are here, `
-        + `${quorum.quorum} ${quorum.quorum === 1 ? "is" : "are"} needed.`),
+      make("p", {}, `${quorum.quorate ? "Quorate" : "No quorum"}: ${quorum.total_votes} of ${quorum.expected_votes} expected votes, `
+        + `${quorum.quorum} needed for quorum.`),
       rows.length > 0 && make("table", {},
-        make("thead", {}, make("tr", {}, make("th", { scope: "col" }, "To"), make("th", { scope: "col" }, "Link"), make("th", { scope: "col" }, "State"))),
+        make("thead", {}, make("tr", {}, make("th", { scope: "col" }, "Node"), make("th", { scope: "col" }, "Link"), make("th", { scope: "col" }, "State"))),
         make("tbody", {}, rows)));
   },
 
@@ -230,16 +230,16 @@ const show = {
     const outages = known.outages.filter((outage) => !devices.has(outage.resource));
     fill($("past"), outages.length ? outages.map((outage) => {
       const id = `${outage.resource} ${outage.begin}`;
-      const length = outage.over ? `for ${duration(outage.seconds)}` : "since then";
+      const length = outage.over ? `was down for ${duration(outage.seconds)}` : "is down";
       return make("details", { class: "outage", "data-id": id, open: open.has(id) },
-        make("summary", { "data-key": id }, make("time", {}, moment(outage.begin)), ` ${outage.resource} did not run ${length}, because ${outage.reason}`),
+        make("summary", { "data-key": id }, make("time", {}, moment(outage.begin)), ` ${outage.resource} ${length} because ${outage.reason}`),
         make("div", { class: "bar", "aria-hidden": "true" }, outage.spans.map((span) => {
           const part = make("span", { title: `${duration(span.seconds)} until ${span.until}` });
           part.style.flexGrow = Math.max(span.seconds, outage.seconds / 100);
           return part;
         })),
         make("ol", {}, outage.spans.map((span) => make("li", {}, `${duration(span.seconds)} until ${span.until}`))));
-    }) : make("p", { class: "quiet" }, "None is known: every service ran all the time."));
+    }) : make("p", { class: "quiet" }, "No resource outages have been recorded."));
   },
 
   plan() { beginPlan(known.plan); },
@@ -253,7 +253,7 @@ function duration(seconds) {
   return `${Math.floor(seconds / 3600)} h ${Math.round((seconds % 3600) / 60)} min`;
 }
 
-/** What has failed, once for all nodes on which it failed in the same way. */
+/** Returns one line per failed action, combining the nodes on which it failed in the same way. */
 function failures(status) {
   const nodes = new Map();
   for (const failure of status.failures) {
@@ -265,35 +265,35 @@ function failures(status) {
   return [...nodes].map(([key, names]) => JSON.parse(key).join(enumerate(names)));
 }
 
-/** Above all else: is everything well, and if not, what is wrong and what to do. */
+/** Shows the summary at the top of the page: whether the cluster is healthy, and if not, what is wrong and how to fix it. */
 function showVerdict() {
   const status = known.status;
   let [look, title, lines] = ["good", "", []];
   if (known.silent) {
-    [look, title, lines] = ["bad", "No connection to this node", ["What you see below may be old. The page goes on by itself."]];
+    [look, title, lines] = ["bad", "Connection to this node lost", ["The information below may be out of date. Reconnecting automatically."]];
   } else if (known.trouble) {
-    [look, title, lines] = ["bad", "The cluster does not answer on this node", [known.trouble]];
+    [look, title, lines] = ["bad", "Cannot get the cluster status from this node", [known.trouble]];
   } else if (status) {
     const all = primitives(status.resources);
     const down = (known.messaging?.nodes ?? []).flatMap((node) => node.member ? node.links.filter((link) => !link.connected).map((link) => [node, link]) : []);
     lines = [
       ...(status.obstacles ?? []),
-      ...(status.quorate ? [] : ["There is no quorum: this part of the cluster may not run services"]),
-      ...status.nodes.filter((node) => node.state === "unclean").map((node) => `${node.name} is gone, and must be fenced before its services start elsewhere`),
+      ...(status.quorate ? [] : ["This partition does not have quorum, so no-quorum-policy applies to its resources"]),
+      ...status.nodes.filter((node) => node.state === "unclean").map((node) => `${node.name} is unclean and must be fenced before its resources can be recovered`),
       ...status.nodes.filter((node) => node.state === "offline").map((node) => `${node.name} is offline`),
       ...failures(status),
       ...down.map(([node, link]) => `Link ${link.number} to ${node.name} is down`),
-      ...(status.maintenance ? ["The whole cluster is in maintenance: nothing is watched, started or moved"] : []),
+      ...(status.maintenance ? ["The cluster is in maintenance mode: resources are not monitored, started or moved"] : []),
     ];
     const running = new Set(all.filter((resource) => resource.nodes.length && !isDevice(resource)).map((resource) => resource.id)).size;
-    if (lines.length) [look, title] = ["warn", "Attention"];
+    if (lines.length) [look, title] = ["warn", "The cluster needs attention"];
     if (!status.quorate || status.nodes.some((node) => node.state === "unclean")) look = "bad";
     if (!status.settled) {
-      [look, title] = [look === "bad" ? "bad" : "busy", "The cluster is at work"];
+      [look, title] = [look === "bad" ? "bad" : "busy", "Cluster transition in progress"];
       lines.unshift(status.activity);
     }
-    title ||= "All is well";
-    if (!lines.length) lines = [`${plural(running, "service")} on ${plural(status.nodes.length, "node")}`];
+    title ||= "The cluster is healthy";
+    if (!lines.length) lines = [`${plural(running, "resource")} running on ${plural(status.nodes.length, "node")}`];
   } else return;
   const text = title + lines.join();
   if ($("verdict").dataset.text === text) return;
@@ -302,7 +302,7 @@ function showVerdict() {
   fill($("verdict"), make("strong", {}, title), lines.length === 1 ? make("span", {}, lines[0]) : list(lines));
 }
 
-// MARK: Events, and the transition that they belong to
+// MARK: Events and the transition graph
 
 function happened(event) {
   const { time, event: name, ...rest } = event;
@@ -315,15 +315,15 @@ function happened(event) {
   if (name === "fencing-started") advanceFencing(event.target, "running");
 }
 
-/** What is drawn: boxes in lanes, and how far each is. */
+/** The displayed transition graph: one box per action, with its state, in one lane per node. */
 let plan = { lanes: [], boxes: [] };
-/** How far each action is: the first ones begin before the node has told its plan. */
+/** The state of each action. It is kept separately because the first actions start before the graph arrives. */
 let progress = new Map();
-/** Whether the cluster has come to rest since: the next action begins another picture. */
+/** Whether the cluster has become idle since the graph was drawn. If so, the next action starts a new graph. */
 let isOver = true;
 let planEnd;
 
-/** A new plan: what was begun before stays, on the left of what is still to come. */
+/** Shows a new transition. Actions that have already started remain visible to the left of the new ones. */
 function beginPlan(next) {
   const coming = new Set(next.boxes.flatMap((box) => box.keys));
   const past = plan.boxes.filter((box) => box.state && !box.keys.some((key) => coming.has(key)));
@@ -345,14 +345,14 @@ function clearPlan() {
 }
 
 function advance(event, state) {
-  // Probes and monitors that belong to no plan are not worth a picture.
+  // Probes and monitors are shown only if they are part of a transition.
   const label = /_monitor_/.test(event.operation) ? undefined : event.operation.slice(event.resource.length + 1).replace(/_\d+$/, "");
   mark(`${event.operation} on ${event.node}`, state, event.node, label, event.resource);
 }
 
 const advanceFencing = (target, state) => mark(`stonith on ${target}`, state, target, "fence", target);
 
-/** Says how far something is; what no plan has told of gets a box of its own, unless it has no label. */
+/** Records the state of an action. An action that is not in the graph gets a new box if it has a label. */
 function mark(key, state, node, label, detail) {
   if (isOver && state === "running" && label) clearPlan();
   progress.set(key, state);
@@ -361,7 +361,7 @@ function mark(key, state, node, label, detail) {
     if (!label) return;
     let lane = plan.lanes.indexOf(node);
     if (lane < 0) lane = plan.lanes.push(node) - 1;
-    // It comes after all that is over.
+    // Place it after all completed actions.
     const layer = Math.max(-1, ...plan.boxes.filter((box) => box.state && box.state !== "running").map((box) => box.layer)) + 1;
     box = { keys: [key], label, detail, lane, layer, after: [] };
     plan.boxes.push(box);
@@ -380,7 +380,7 @@ function drawPlan() {
     return element;
   };
   const [width, height, gap, left] = [118, 38, 34, 90];
-  // Boxes of one lane and column stand below each other.
+  // Boxes in the same lane and column are stacked.
   const depth = plan.lanes.map(() => 1);
   const taken = {};
   for (const box of plan.boxes) {
@@ -395,7 +395,7 @@ function drawPlan() {
   const total = left + columns * (width + gap);
   const corner = (box) => [left + box.layer * (width + gap), tops[box.lane] + 6 + box.row * (height + 8)];
   const cut = (text) => text.length > 17 ? text.slice(0, 16) + "…" : text;
-  const words = { running: "now", done: "done", failed: "failed" };
+  const words = { running: "running", done: "done", failed: "failed" };
   const marks = { running: "▶ ", done: "✓ ", failed: "✕ " };
   const picture = svg("svg", { width: total, height: y, viewBox: `0 0 ${total} ${y}` },
     ...plan.lanes.flatMap((lane, index) => [
@@ -415,15 +415,15 @@ function drawPlan() {
         svg("text", { x: x + 8, y: top + 31 }, cut(box.detail)));
     }));
   const done = plan.boxes.filter((box) => box.state === "done").length;
-  $("plan").setAttribute("aria-label", `${done} of ${plural(plan.boxes.length, "step")} done: `
-    + plan.boxes.map((box) => `${box.label} ${box.detail} ${words[box.state] ?? "to come"}`).join(", "));
-  $("progress-title").textContent = known.status?.settled ? "What was done" : "In progress";
+  $("plan").setAttribute("aria-label", `${done} of ${plural(plan.boxes.length, "action")} done: `
+    + plan.boxes.map((box) => `${box.label} ${box.detail} ${words[box.state] ?? "pending"}`).join(", "));
+  $("progress-title").textContent = known.status?.settled ? "Transition complete" : "Transition in progress";
   $("plan").replaceChildren(picture);
 }
 
-// MARK: One resource or node
+// MARK: The resource and node dialog
 
-/** What the dialog is about, and how that looked when it was last explained. */
+/** The resource or node that the dialog shows, and its state when the dialog was last loaded. */
 let subject;
 
 $("dialog-close").addEventListener("click", () => $("dialog").close());
@@ -435,7 +435,7 @@ function open(next, title) {
   $("dialog-title").textContent = title;
   fill($("choices"));
   fill($("foretold"));
-  fill($("dialog-body"), make("p", { class: "quiet" }, "Working it out …"));
+  fill($("dialog-body"), make("p", { class: "quiet" }, "Loading…"));
   $("dialog").showModal();
   load();
 }
@@ -443,7 +443,7 @@ function open(next, title) {
 const openResource = (resource) => open({ resource: resource.id, object: whole(resource) }, resource.id);
 const openNode = (name) => open({ node: name }, name);
 
-/** How things stand for what the dialog shows: when that changes, it is explained anew. */
+/** Returns the state of the dialog's resource or node. The dialog is reloaded when this changes. */
 function standing() {
   if (subject.node) return JSON.stringify(known.status.nodes.find((node) => node.name === subject.node));
   return JSON.stringify([primitives(known.status.resources).filter((resource) => resource.id === subject.resource), known.status.settled]);
@@ -462,7 +462,7 @@ async function load() {
       if (subject === asked) showNode(answer);
       return;
     }
-    // What is in a group or clone is moved and stopped with all of it.
+    // Actions on a member of a group or clone apply to the whole group or clone.
     const may = ask("/api/resource", { resource: asked.object }).then((answer) => { if (subject === asked) showChoices(answer); });
     const explanation = await ask("/api/explain", { resource: asked.resource });
     if (subject === asked) showExplanation(explanation);
@@ -477,14 +477,14 @@ const choice = (label, order) => make("button", { "data-key": label, click: () =
 function showNode({ may }) {
   const node = known.status.nodes.find((node) => node.name === subject.node);
   const action = node.standby ? "online" : "standby";
-  fill($("choices"), may.includes(action) && choice(node.standby ? "Let services return" : "Let services leave (standby)", { action, object: node.name }));
+  fill($("choices"), may.includes(action) && choice(node.standby ? "Take out of standby" : "Put in standby", { action, object: node.name }));
   const links = (known.messaging?.nodes ?? []).find((other) => other.name === node.name)?.links ?? [];
   fill($("dialog-body"),
-    make("p", {}, `${node.name} is ${nodeState(node)[1]}; ${plural(node.resources, "resource")} here.`),
-    (node.fail_counts ?? []).length > 0 && [make("h3", {}, "Failures"), list(node.fail_counts.map((entry) => `${entry.resource}: ${entry.count}`))],
+    make("p", {}, `Status: ${nodeState(node)[1]}, running ${plural(node.resources, "resource")}.`),
+    (node.fail_counts ?? []).length > 0 && [make("h3", {}, "Fail counts"), list(node.fail_counts.map((entry) => `${entry.resource}: ${entry.count}`))],
     links.length > 0 && [make("h3", {}, "Links"), list(links.map((link) => `${link.number}: ${link.source} to ${link.destination}, ${link.connected ? "up" : "down"}`
       + (link.latency_microseconds ? `, ${(link.latency_microseconds / 1000).toFixed(1)} ms` : "")))],
-    (node.attributes ?? []).length > 0 && [make("h3", {}, "Attributes"), list(node.attributes.map((attribute) => `${attribute.name}: ${attribute.value}`))]);
+    (node.attributes ?? []).length > 0 && [make("h3", {}, "Node attributes"), list(node.attributes.map((attribute) => `${attribute.name}: ${attribute.value}`))]);
 }
 
 function showChoices({ may, moved }) {
@@ -499,9 +499,9 @@ function showChoices({ may, moved }) {
   fill($("choices"),
     may.includes("start") && isStopped && choice(`Start${named}`, { action: "start", object }),
     may.includes("move") && isSingle && !isStopped && places.length > 0 && targets.map((node) => choice(`Move${named} to ${node.name}`, { action: "move", object, node: node.name })),
-    may.includes("clear") && moved && choice("Let the cluster choose the node again", { action: "clear", object }),
+    may.includes("clear") && moved && choice("Clear move constraints", { action: "clear", object }),
     may.includes("stop") && !isStopped && choice(`Stop${named}`, { action: "stop", object }),
-    may.includes("cleanup") && hasFailed && choice("Forget failures", { action: "cleanup", object }));
+    may.includes("cleanup") && hasFailed && choice("Clean up failures", { action: "cleanup", object }));
 }
 
 function showExplanation(explanation) {
@@ -512,35 +512,35 @@ function showExplanation(explanation) {
       make("p", {}, make("strong", {}, `${part.name} ${part.headline}.`)),
       [...part.place, ...part.actions, ...part.besides].length > 0 && list([...part.place, ...part.actions, ...part.besides]),
       part.nodes.length > 0 && make("table", {},
-        make("thead", {}, make("tr", {}, make("th", { scope: "col" }, "Node"), make("th", { scope: "col" }, "Why, or why not"), make("th", { scope: "col" }, "Score"))),
+        make("thead", {}, make("tr", {}, make("th", { scope: "col" }, "Node"), make("th", { scope: "col" }, "Reason"), make("th", { scope: "col" }, "Score"))),
         make("tbody", {}, part.nodes.map((node) => make("tr", {},
           make("td", {}, node.chosen ? make("strong", {}, node.node) : node.node),
           make("td", {}, node.verdict, reasons(node)),
           make("td", { class: "number" }, String(node.score ?? "–").replace("INFINITY", "∞")))))),
     ]),
-    alterations.length > 0 && [make("h3", {}, "What would change that"),
+    alterations.length > 0 && [make("h3", {}, "How to change this"),
       list(alterations.map((found) => [found.text, ": ", found.result, found.command && [" ", make("code", {}, found.command)]].flat(2).filter(Boolean))
         .map((parts) => make("span", {}, parts)))]);
 }
 
-/** What a node's score is made of, unless its verdict says that already. */
+/** Returns the components of a node's score, except those that its verdict already mentions. */
 function reasons(node) {
   const terms = node.terms.filter((term) => !node.verdict.includes(term.text));
   return terms.length > 0 && list(terms.map((term) => `${term.amount}: ${term.text}`.replace("INFINITY", "∞")));
 }
 
-/** Says what an action would do; only then it can be asked for. */
+/** Shows a dry run of an action, with a button to confirm it. */
 async function foretell(label, order) {
   const asked = subject;
   const cancel = () => { fill($("foretold")); $("choices").querySelector("button")?.focus(); };
-  fill($("foretold"), make("p", {}, "Working out what would happen …"));
+  fill($("foretold"), make("p", {}, "Simulating the change…"));
   try {
     const { does, remarks } = await ask("/api/plan", order);
     if (subject !== asked) return;
     const confirm = make("button", { class: "main", click: () => perform(label, order) }, label);
     fill($("foretold"),
-      make("strong", {}, does.length ? "This would happen:" : "No service would stop, start or move."),
-      does.length > 0 && list(does.map((phrase) => `It ${phrase}`)),
+      make("strong", {}, does.length ? "This change:" : "This change does not stop, start or move any resource."),
+      does.length > 0 && list(does),
       remarks.length > 0 && make("p", { class: "quiet" }, remarks.join(". ")),
       make("div", { class: "choices" }, confirm, make("button", { click: cancel }, "Cancel")));
     confirm.focus();
@@ -554,7 +554,7 @@ async function perform(label, order) {
   try {
     await ask("/api/do", order);
     $("dialog").close();
-    toast(`Asked for: ${label}`);
+    toast(`Requested: ${label}`);
   } catch (error) {
     fill($("foretold"), make("p", { class: "bad" }, error.message), make("button", { click: () => fill($("foretold")) }, "Close"));
   }
@@ -568,6 +568,6 @@ function toast(text) {
   toastEnd = setTimeout(() => { $("toast").hidden = true; }, 4000);
 }
 
-// MARK: Begin
+// MARK: Startup
 
 fetch("/api/who").then((answer) => answer.ok ? follow() : showLogin(), () => follow());

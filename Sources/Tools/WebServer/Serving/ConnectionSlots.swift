@@ -1,5 +1,6 @@
-/// Bounds the connections of a server, so that idle ones cannot keep others out: when there is no room, the oldest connection that
-/// has not authenticated makes way, of the address that has the most of those.
+/// Limits the number of connections in a way that prevents idle clients from locking others out.
+///
+/// When no slot is free, the address with the most unauthenticated connections loses the oldest of them.
 struct ConnectionSlots: Sendable {
     enum Admission: Equatable {
         case admitted
@@ -20,14 +21,16 @@ struct ConnectionSlots: Sendable {
     private var slots: [Slot] = []
 
     /// - Parameters:
-    ///   - limit: connections at a time.
-    ///   - limitEach: those of one address.
+    ///   - limit: the maximum number of connections.
+    ///   - limitEach: the maximum number of connections per client address.
     init(limit: Int = 160, limitEach: Int = 40) {
         self.limit = limit
         self.limitEach = limitEach
     }
 
-    /// - Parameter id: unique among the connections that have not left.
+    /// Assigns a slot to a new connection.
+    ///
+    /// - Parameter id: must be unique among the open connections.
     mutating func enter(_ id: Int32, from address: String) -> Admission {
         var admission = Admission.admitted
         let isAddressFull = slots.count { $0.address == address } >= limitEach

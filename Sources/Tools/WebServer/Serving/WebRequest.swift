@@ -1,29 +1,35 @@
-package import HTTPMessages
 package import JSONText
 
-/// A request of a browser, or of whoever else speaks HTTP.
+typealias HeaderField = (name: String, value: String)
+
+/// An HTTP request.
 package struct WebRequest: Sendable {
-    package let head: HTTPHead<RequestLine>
-    package let body: [UInt8]
-    /// The address of the machine that asks.
+    /// `HEAD` is reported as `GET`; the server omits the body of the response.
+    package let method: String
+    /// The path and the query, still percent-encoded.
+    let target: String
+    /// The header fields, with their names in lower case.
+    let fields: [HeaderField]
+    var body: [UInt8] = []
+    /// The IP address of the client.
     package let origin: String
 
-    package init(head: HTTPHead<RequestLine>, body: [UInt8] = [], origin: String) {
-        self.head = head
-        self.body = body
+    init(method: String, target: String, fields: [HeaderField], origin: String) {
+        self.method = method == "HEAD" ? "GET" : method
+        self.target = target
+        self.fields = fields.map { ($0.name.lowercased(), $0.value) }
         self.origin = origin
     }
 
-    package var method: String { head.start.method == "HEAD" ? "GET" : head.start.method }
+    /// The target without the query. It is still percent-encoded, so it contains only visible ASCII characters.
+    package var path: String { String(target.prefix { $0 != "?" }) }
 
-    /// Without the query; as it came, so nothing here is in need of an escape.
-    package var path: String {
-        String(head.start.target.prefix { $0 != "?" })
-    }
+    /// Returns the values of all header fields with the given lower-case name.
+    package func values(_ name: String) -> [String] { fields.filter { $0.name == name }.map(\.value) }
 
-    /// The value of a cookie, `nil` without it.
+    /// Returns the value of a cookie, or `nil` if the request has no such cookie.
     func cookie(_ name: String) -> String? {
-        for line in head.values("cookie") {
+        for line in values("cookie") {
             for pair in line.split(separator: ";") {
                 let parts = pair.drop { $0 == " " }.split(separator: "=", maxSplits: 1)
                 if parts.count == 2, parts[0] == name { return String(parts[1]) }
@@ -32,16 +38,14 @@ package struct WebRequest: Sendable {
         return nil
     }
 
-    /// Whether a page of another site cannot have sent it: such a page may not send JSON without being asked about it first, which nobody
-    /// answers here, and browsers say where a request comes from.
+    /// Whether cross-site request forgery is ruled out. Another site cannot send JSON without a CORS preflight, which this server
+    /// never approves, and browsers report the source of a request in the `Origin` header.
     var isFromOwnPage: Bool {
-        guard head.values("content-type").first?.lowercased().hasPrefix("application/json") == true else {
-            return false
-        }
-        guard let source = head.values("origin").first else { return true }
-        return head.values("host").first.map { source == "https://" + $0 } ?? false
+        guard values("content-type").first?.lowercased().hasPrefix("application/json") == true else { return false }
+        guard let source = values("origin").first else { return true }
+        return values("host").first.map { source == "https://" + $0 } ?? false
     }
 
-    /// The body as JSON, `nil` when it is none.
+    /// The body parsed as JSON, or `nil` if it is not valid JSON.
     package var json: JSON? { try? JSON(parsingUntrusted: body, valueLimit: 100_000) }
 }
