@@ -17,7 +17,7 @@ struct ClusterFencing: Sendable {
 
     init(settings: ManagerSettings) {
         fencer = Fencer(
-            settings: settings.fencer, generator: SeededGenerator(seed: settings.seed), relapse: settings.relapse)
+            settings: settings.fencer, generator: SeededGenerator(seed: settings.seed))
     }
 
     mutating func tellFencer(_ event: Fencer.Event, at now: Instant, wallTime: WallTime) -> [ComponentEffect] {
