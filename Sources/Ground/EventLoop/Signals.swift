@@ -3,7 +3,7 @@ internal import Glibc
 package import SystemAccess
 
 /// A received signal and its origin.
-package struct ArrivedSignal: Sendable, Equatable {
+package struct ReceivedSignal: Sendable, Equatable {
     package let number: Int32
     /// Whether the kernel sent the signal, rather than a process. For SIGINT, SIGQUIT and SIGHUP that means the
     /// terminal, which signals its whole foreground process group.
@@ -31,7 +31,7 @@ extension EventLoop {
     /// Delivers signals as events on this loop, and blocks them in the calling thread as ``blockSignals(_:)`` does.
     ///
     /// - Source: signalfd(2).
-    package func watchSignals(_ signals: [Int32], handler: @escaping (ArrivedSignal) -> Void) throws(SystemCallFailure)
+    package func watchSignals(_ signals: [Int32], handler: @escaping (ReceivedSignal) -> Void) throws(SystemCallFailure)
     {
         try Self.blockSignals(signals)
         var mask = sigset_t(signals)
@@ -41,7 +41,7 @@ extension EventLoop {
             var information = signalfd_siginfo()
             let size = MemoryLayout<signalfd_siginfo>.size
             while read(descriptor, &information, size) == size {
-                handler(ArrivedSignal(number: Int32(bitPattern: information.ssi_signo), code: information.ssi_code))
+                handler(ReceivedSignal(number: Int32(bitPattern: information.ssi_signo), code: information.ssi_code))
             }
         }
     }

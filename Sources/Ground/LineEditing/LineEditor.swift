@@ -33,7 +33,7 @@ package final class LineEditor {
         // Called for each line and after Ctrl-Z. Readline restores the terminal modes itself.
         late_rl_prep_term_function().pointee = { takesEightBits in
             rl_prep_terminal(takesEightBits)
-            takeInterruptKey()
+            captureInterruptKey()
         }
         _ = rl_variable_bind("show-all-if-unmodified", "on")
         _ = rl_initialize()

@@ -18,7 +18,7 @@ package func readTerminalLine() -> String? {
 ///
 /// - Parameter write: prints the prompt after echo has been disabled, and the final newline.
 package func readHiddenLine(prompt: String, write: (String) -> Void) -> String? {
-    let usual = takeInterruptKey(echoes: false)
+    let usual = captureInterruptKey(echoes: false)
     defer {
         if var usual { tcsetattr(STDIN_FILENO, TCSADRAIN, &usual) }
         write("\n")

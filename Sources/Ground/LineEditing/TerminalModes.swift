@@ -8,7 +8,7 @@ let interruptKey: UInt8 = 3
 ///
 /// - Parameter echoes: pass false to hide the typed characters.
 /// - Returns: the previous terminal settings, or `nil` if standard input is not a terminal.
-@discardableResult func takeInterruptKey(echoes: Bool = true) -> termios? {
+@discardableResult func captureInterruptKey(echoes: Bool = true) -> termios? {
     var usual = termios()
     guard tcgetattr(STDIN_FILENO, &usual) == 0 else { return nil }
     var changed = usual

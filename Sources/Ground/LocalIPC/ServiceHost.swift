@@ -42,11 +42,11 @@ package final class ServiceHost {
     var lastID: UInt64 = 0
     private var retryTimer: TimerID?
     let budget = ClientBudget.ofThisProcess()
-    var folder: RingFolder?
+    var directory: RingBufferDirectory?
     var quota: ConnectionQuota
     /// The quota slot of each connection.
     var places: [UInt64: ConnectionQuota.Place] = [:]
-    private var complaints = ComplaintLimiter()
+    private var complaints = LogRateLimiter()
     /// Retry timers for socket names that unprivileged processes hold.
     private var openTimers: [String: TimerID] = [:]
 
@@ -67,7 +67,7 @@ package final class ServiceHost {
     struct Listener {
         var service: IPCService
         /// The minimum message size in bytes, which applies even if a client requests less.
-        var leastMessage: () -> Int
+        var minimumMessageSize: () -> Int
     }
 
     struct Peer {
@@ -120,13 +120,13 @@ package final class ServiceHost {
     /// Any user can bind an abstract name. If an unprivileged user holds it, that is reported and the socket is opened
     /// once the name is free.
     ///
-    /// - Parameter leastMessage: returns the minimum message size in bytes. It is called for each new client.
+    /// - Parameter minimumMessageSize: returns the minimum message size in bytes. It is called for each new client.
     /// - Throws: `EADDRINUSE` if another daemon offers the service in this network namespace; `operation` names its
     ///   process.
     package func open(
-        _ service: IPCService, at place: SocketPlace, leastMessage: @escaping () -> Int = { 0 }
+        _ service: IPCService, at place: UnixSocketAddress, minimumMessageSize: @escaping () -> Int = { 0 }
     ) throws(SystemCallFailure) {
-        let listener = Listener(service: service, leastMessage: leastMessage)
+        let listener = Listener(service: service, minimumMessageSize: minimumMessageSize)
         do { try listen(listener, at: place) } catch {
             guard error.code == EADDRINUSE, let holder = place.holder else { throw error }
             guard rank(ofPrivileged: holder.user) == nil else {
@@ -141,7 +141,7 @@ package final class ServiceHost {
         }
     }
 
-    private func listenLater(_ listener: Listener, at place: SocketPlace) {
+    private func listenLater(_ listener: Listener, at place: UnixSocketAddress) {
         openTimers[place.description] = loop.schedule(after: Self.openInterval) { [unowned self] in
             openTimers[place.description] = nil
             guard (try? listen(listener, at: place)) != nil else { return listenLater(listener, at: place) }
@@ -159,7 +159,7 @@ package final class ServiceHost {
         if complaints.admits(kind, at: .now()) { handler(.reported(text())) }
     }
 
-    private func listen(_ listener: Listener, at place: SocketPlace) throws(SystemCallFailure) {
+    private func listen(_ listener: Listener, at place: UnixSocketAddress) throws(SystemCallFailure) {
         var file: String?
         if case .file(let path) = place { file = path }
         // A leftover file is from a killed daemon, because the running daemon holds the directory's lock.
@@ -185,7 +185,7 @@ package final class ServiceHost {
         for descriptor in newcomers.keys { dismiss(descriptor) }
         for connection in connections.values { loop.unwatch(connection.descriptor) }
         connections = [:]
-        folder = nil
+        directory = nil
         dirty = []
         if let retryTimer { loop.cancel(retryTimer) }
     }

@@ -18,7 +18,7 @@ final class SharedRings {
     let request: SharedRing
     let response: SharedRing
     let event: SharedRing
-    private let folder: String
+    private let directory: String
     private let range: UnsafeMutableRawPointer
     private let rangeSize: Int
     private let guardTicket: Int32
@@ -33,27 +33,27 @@ final class SharedRings {
     ///   - place: the parent of the new directory for the files.
     ///   - chunkLimit: the largest message, in bytes.
     init(
-        service: String, in place: RingFolder, user: UInt32, group: UInt32, chunkLimit: Int
+        service: String, in place: RingBufferDirectory, user: UInt32, group: UInt32, chunkLimit: Int
     ) throws(SystemCallFailure) {
         let dataSize = SharedRing.dataSize(chunkLimit: chunkLimit)
         let page = Int(getpagesize())
         let headerSize = (SharedRing.headerSize + page - 1) / page * page
         let ringSize = headerSize + dataSize
-        folder = try place.makeFolder(user: user, group: group)
+        directory = try place.makeDirectory(user: user, group: group)
         rangeSize = 3 * ringSize
         let reserved = mmap(nil, rangeSize, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0)
         guard let reserved, reserved != MAP_FAILED else {
             let failure = SystemCallFailure.latest("cannot map the ring buffers")
-            Self.remove(folder, service)
+            Self.remove(directory, service)
             throw failure
         }
         range = reserved
         guardTicket = lockstep_guard_range(reserved, rangeSize)
-        let folder = folder
+        let directory = directory
         var rings: [SharedRing] = []
         var failure: SystemCallFailure?
         for (index, kind) in Self.kinds.enumerated() where failure == nil {
-            let path = "\(folder)/qb-\(kind)-\(service)"
+            let path = "\(directory)/qb-\(kind)-\(service)"
             do throws(SystemCallFailure) {
                 if guardTicket < 0 { throw SystemCallFailure("cannot guard more ring buffers", code: ENOMEM) }
                 let base = reserved + index * ringSize
@@ -69,14 +69,14 @@ final class SharedRings {
         guard failure == nil, rings.count == Self.kinds.count else {
             lockstep_unguard_range(guardTicket)
             munmap(reserved, rangeSize)
-            Self.remove(folder, service)
+            Self.remove(directory, service)
             throw failure ?? SystemCallFailure("cannot create the ring buffers", code: ENOMEM)
         }
         (request, response, event) = (rings[0], rings[1], rings[2])
         self.service = service
         names = Names(
-            request: "\(folder)/qb-request-\(service)", response: "\(folder)/qb-response-\(service)",
-            event: "\(folder)/qb-event-\(service)")
+            request: "\(directory)/qb-request-\(service)", response: "\(directory)/qb-response-\(service)",
+            event: "\(directory)/qb-event-\(service)")
     }
 
     private let service: String
@@ -85,7 +85,7 @@ final class SharedRings {
     deinit {
         lockstep_unguard_range(guardTicket)
         munmap(range, rangeSize)
-        Self.remove(folder, service)
+        Self.remove(directory, service)
     }
 
     private static func map(
@@ -100,11 +100,11 @@ final class SharedRings {
         if mapped == MAP_FAILED { throw .latest("mmap \(path)") }
     }
 
-    private static func remove(_ folder: String, _ service: String) {
+    private static func remove(_ directory: String, _ service: String) {
         for kind in kinds {
-            unlink("\(folder)/qb-\(kind)-\(service)-header")
-            unlink("\(folder)/qb-\(kind)-\(service)-data")
+            unlink("\(directory)/qb-\(kind)-\(service)-header")
+            unlink("\(directory)/qb-\(kind)-\(service)-data")
         }
-        rmdir(folder)
+        rmdir(directory)
     }
 }

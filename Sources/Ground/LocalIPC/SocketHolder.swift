@@ -16,7 +16,7 @@ package struct SocketHolder: Sendable, Equatable, CustomStringConvertible {
     }
 }
 
-extension SocketPlace {
+extension UnixSocketAddress {
     /// Creates a non-blocking Unix stream socket. The result is that of socket(2).
     static func makeSocket() -> Int32 {
         socket(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue | SOCK_NONBLOCK.rawValue), 0)

@@ -16,15 +16,15 @@ package struct ServerCertificate: Sendable, Equatable {
     /// - Parameters:
     ///   - names: the server's host names and IP addresses. The first one becomes the subject.
     ///   - begin: the start of the validity period, in seconds since 1970.
-    package init(selfSignedFor names: [String], from begin: Int) throws(SecurityFailure) {
+    package init(selfSignedFor names: [String], from begin: Int) throws(TLSError) {
         try GnuTLS.load()
         let key = try GnuTLS.create { gnutls_x509_privkey_init($0) }
         defer { gnutls_x509_privkey_deinit(key) }
         let certificate = try GnuTLS.create { gnutls_x509_crt_init($0) }
         defer { gnutls_x509_crt_deinit(certificate) }
 
-        func check(_ code: Int32) throws(SecurityFailure) {
-            if code < 0 { throw SecurityFailure("could not generate a certificate: \(SecurityFailure(code: code))") }
+        func check(_ code: Int32) throws(TLSError) {
+            if code < 0 { throw TLSError("could not generate a certificate: \(TLSError(code: code))") }
         }
         // Every browser supports ECDSA with the curve P-256.
         try check(gnutls_x509_privkey_generate(key, GNUTLS_PK_ECDSA, 256, 0))
@@ -53,12 +53,12 @@ package struct ServerCertificate: Sendable, Equatable {
     }
 
     /// Returns the SHA-256 fingerprint of the certificate in the format that browsers use: `AB:12:…`.
-    package func fingerprint() throws(SecurityFailure) -> String {
+    package func fingerprint() throws(TLSError) -> String {
         try GnuTLS.load()
         let parsed = try GnuTLS.create { gnutls_x509_crt_init($0) }
         defer { gnutls_x509_crt_deinit(parsed) }
         guard GnuTLS.withDatum(certificate, { gnutls_x509_crt_import(parsed, $0, GNUTLS_X509_FMT_PEM) }) == 0 else {
-            throw SecurityFailure("the certificate is not in PEM format")
+            throw TLSError("the certificate is not in PEM format")
         }
         let digest = try Self.output { gnutls_x509_crt_get_fingerprint(parsed, GNUTLS_DIG_SHA256, $0, $1) }
         return digest.map { ($0 < 0x10 ? "0" : "") + String($0, radix: 16, uppercase: true) }.joined(separator: ":")
@@ -74,7 +74,7 @@ package struct ServerCertificate: Sendable, Equatable {
     /// Returns the bytes that a GnuTLS function writes to a buffer.
     private static func output(
         _ write: (UnsafeMutableRawPointer?, UnsafeMutablePointer<Int>) -> Int32
-    ) throws(SecurityFailure) -> [UInt8] {
+    ) throws(TLSError) -> [UInt8] {
         var bytes = [UInt8](repeating: 0, count: 16 << 10)
         var count = bytes.count
         try GnuTLS.check(bytes.withUnsafeMutableBytes { write($0.baseAddress, &count) })

@@ -35,7 +35,7 @@ private func parseDocument(_ bytes: UnsafeRawBufferPointer, isTrusted: Bool) thr
         throw XMLFailure(.malformed, "the XML is empty")
     }
     if !isTrusted { try checkUntrustedMarkup(bytes) }
-    if let root = OrdinaryDocument.read(bytes) { return root }
+    if let root = FastXMLParser.read(bytes) { return root }
     return try parseByLibrary(start, count, isTrusted: isTrusted)
 }
 

@@ -32,7 +32,7 @@ package struct SimulationOptions: Sendable {
     package var hasQuorumDevice = false
     /// Whole nodes have no fence device and rely on their watchdogs. A quorum device then also stalls and loses its server.
     package var hasWatchdogs = false
-    package var sabotage: Sabotage?
+    package var selfTest: CheckerSelfTest?
     /// Whether unprivileged users attack half of the hard runs.
     package var allowsHostileUsers = true
     /// The run ends as soon as this is broken, where that shows before the end; `nil`: it tells the whole story.

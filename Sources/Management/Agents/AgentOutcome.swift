@@ -55,7 +55,7 @@ package struct AgentOutcome: Sendable, Equatable {
     ///
     /// The timestamp and severity that fence agents print before the message are removed, and their usage hint is
     /// skipped.
-    package var lastComplaint: String? {
+    package var lastErrorLine: String? {
         let lines = errorOutput.split(whereSeparator: \.isNewline).filter { !$0.allSatisfy(\.isWhitespace) }
         let complaint = lines.last { !$0.hasSuffix("Please use '-h' for usage") } ?? lines.last
         return complaint.map { String(Self.withoutTime($0)) }

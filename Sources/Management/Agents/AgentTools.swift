@@ -5,15 +5,15 @@ internal import ClusterTypes
 /// They come first in an agent's `PATH` and are in `HA_SBIN_DIR`. Agents therefore reach the daemon that runs them,
 /// even if another cluster stack is installed or several nodes share a host.
 package enum AgentTools {
-    package static let names = IncumbentTool.allCases.filter(\.servesAgents).map(\.rawValue)
+    package static let names = CompatibleTool.allCases.filter(\.servesAgents).map(\.rawValue)
 
     /// Returns the environment variables that make agents use the tools in a directory.
     ///
     /// - Source: `ocf-directories` in resource-agents, for `HA_SBIN_DIR`.
-    package static func environment(folder: String) -> [AgentInvocation.Variable] {
+    package static func environment(directory: String) -> [AgentInvocation.Variable] {
         [
-            .init("PATH", folder + ":" + AgentInvocation.standardPath),
-            .init("HA_SBIN_DIR", folder),
+            .init("PATH", directory + ":" + AgentInvocation.standardPath),
+            .init("HA_SBIN_DIR", directory),
         ]
     }
 }

@@ -76,7 +76,7 @@ package struct Rights {
     /// Returns whether the request must be sent again, because the response shows that `present` now has to add the
     /// user's groups.
     package mutating func learn(from response: ClientResponse, to identity: ClientIdentity) -> Bool {
-        guard case .groupsWanted = response, !identity.hasGroups else { return false }
+        guard case .groupsRequired = response, !identity.hasGroups else { return false }
         needsGroups = true
         return true
     }

@@ -3,7 +3,7 @@ internal import ClusterTypes
 internal import Synchronization
 package import SystemAccess
 
-/// A `SecretFolder` together with the changes that have not reached it yet, so that agents get a new value while the disk is
+/// A `SecretDirectory` together with the changes that have not reached it yet, so that agents get a new value while the disk is
 /// frozen or full, and never see a secret whose two files are half replaced.
 ///
 /// `stage` never blocks. The other methods access the disk; `flush` must be called from one thread only.
@@ -20,12 +20,12 @@ package final class SecretCache: Sendable {
         var writes = 0
     }
 
-    private let directory: SecretFolder
+    private let directory: SecretDirectory
     private let state = Mutex(State())
 
-    package init(_ directory: SecretFolder) { self.directory = directory }
+    package init(_ directory: SecretDirectory) { self.directory = directory }
 
-    /// Puts a secret into effect. `isCopy`: as for `SecretFolder.store`.
+    /// Puts a secret into effect. `isCopy`: as for `SecretDirectory.store`.
     package func stage(_ secret: Secret, isCopy: Bool) {
         let key = [secret.resource, secret.parameter]
         state.withLock { state in

@@ -14,7 +14,7 @@ package struct AgentEnvironment {
         set("PATH", AgentInvocation.standardPath)
         // Messages and number formats must not depend on the administrator's locale.
         set("LC_ALL", "C")
-        set("HA_RSCTMP", settings.stateFolder)
+        set("HA_RSCTMP", settings.stateDirectory)
         set("HA_LOGFACILITY", "daemon")
         set("HA_LOGTAG", "lockstep")
         set("HA_debug", "0")

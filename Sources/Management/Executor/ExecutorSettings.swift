@@ -6,7 +6,7 @@ package struct ExecutorSettings: Sendable, Equatable {
     package var nodeName: String
     package var directories: AgentDirectories
     /// The directory for agents' state files (`HA_RSCTMP`).
-    package var stateFolder: String
+    package var stateDirectory: String
     /// The node's root directory if it is not `/`. It is passed to agents as `LOCKSTEP_ROOT`.
     package var root: String?
     /// Additional environment variables for every agent, such as `PATH`. They never include `OCF_RESKEY_*`.
@@ -20,12 +20,12 @@ package struct ExecutorSettings: Sendable, Equatable {
 
     package init(
         nodeName: String, directories: AgentDirectories = AgentDirectories(),
-        stateFolder: String = "/run/resource-agents",
+        stateDirectory: String = "/run/resource-agents",
         root: String? = nil, extraEnvironment: [AgentInvocation.Variable] = []
     ) {
         self.nodeName = nodeName
         self.directories = directories
-        self.stateFolder = stateFolder
+        self.stateDirectory = stateDirectory
         self.root = root
         self.extraEnvironment = extraEnvironment
     }

@@ -91,7 +91,7 @@ package struct OperationExecutor: Sendable {
         case .agentFinished(let run, let outcome), .deviceOperationFinished(let run, let outcome):
             return finish(run, outcome, moment)
         case .delegatedOperationFinished(let run, let outcome):
-            let verdict = OperationVerdict(outcome.status, outcome.code, outcome.exitReason)
+            let verdict = OutcomeTranslation(outcome.status, outcome.code, outcome.exitReason)
             return finish(
                 run, AgentOutcome(.exited(outcome.code.rawValue), output: outcome.output), moment, known: verdict)
         case .timerFired(let timer): return elapse(timer.operation, moment)
@@ -156,7 +156,7 @@ package struct OperationExecutor: Sendable {
                 queue.begin(index, run, moment)
                 effects.append(.run(run, invocation))
             case .failure(let refusal):
-                let verdict = OperationVerdict(refusal.status, refusal.code, refusal.reason)
+                let verdict = OutcomeTranslation(refusal.status, refusal.code, refusal.reason)
                 let began = queue.operations[index].waitingSince ?? moment.now
                 effects += conclude(
                     &queue, index, verdict, AgentOutcome(.terminated), waited: moment.now - began, ran: .zero,
@@ -171,7 +171,7 @@ package struct OperationExecutor: Sendable {
 
     /// - Parameter known: The interpretation of the outcome, if the delegate has already provided it.
     private mutating func finish(
-        _ run: AgentRunID, _ outcome: AgentOutcome, _ moment: Moment, known: OperationVerdict? = nil
+        _ run: AgentRunID, _ outcome: AgentOutcome, _ moment: Moment, known: OutcomeTranslation? = nil
     ) -> [Effect] {
         switch purposes.removeValue(forKey: run) {
         case nil: return []  // The run belongs to another core or has already finished.
@@ -184,7 +184,7 @@ package struct OperationExecutor: Sendable {
                 queue.remove(index)
             } else if let times = operation.running {
                 let standard = OperationInvocation(settings: settings).resolved(operation.request.agent.standard)
-                let verdict = known ?? OperationVerdict(outcome, of: operation.request, standard: standard)
+                let verdict = known ?? OutcomeTranslation(outcome, of: operation.request, standard: standard)
                 effects = conclude(
                     &queue, index, verdict, outcome, waited: times.waited, ran: moment.now - times.began,
                     lastRun: times.wallTime, moment)
@@ -196,7 +196,7 @@ package struct OperationExecutor: Sendable {
 
     /// Turns a finished run into a result, and arms the interval timer of a recurring operation.
     private mutating func conclude(
-        _ queue: inout ResourceOperations, _ index: Int, _ verdict: OperationVerdict, _ outcome: AgentOutcome,
+        _ queue: inout ResourceOperations, _ index: Int, _ verdict: OutcomeTranslation, _ outcome: AgentOutcome,
         waited: Duration, ran: Duration, lastRun: WallTime, _ moment: Moment
     ) -> [Effect] {
         let operation = queue.operations[index]

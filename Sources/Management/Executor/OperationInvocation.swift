@@ -61,7 +61,7 @@ struct OperationInvocation {
         let operation =
             request.isReload && !settings.isLiteral ? metadata?.reloadOperation ?? "reload-agent" : request.operation
         var invocation = AgentInvocation(
-            executables: settings.directories.ocfFolders.map { "\($0)/\(provider)/\(request.agent.type)" },
+            executables: settings.directories.ocfDirectories.map { "\($0)/\(provider)/\(request.agent.type)" },
             arguments: [operation], environment: environment.all, timeout: request.timeout)
         if request.attributes.contains(where: { $0.value == Secret.placeholder }) {
             // All instances of a clone share the same secrets.
@@ -78,7 +78,7 @@ struct OperationInvocation {
         }
         return .success(
             AgentInvocation(
-                executables: ["\(settings.directories.initScriptFolder)/\(request.agent.type)"], arguments: [verb],
+                executables: ["\(settings.directories.initScriptDirectory)/\(request.agent.type)"], arguments: [verb],
                 environment: AgentEnvironment(settings: settings).all, timeout: request.timeout))
     }
 

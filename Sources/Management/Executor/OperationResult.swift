@@ -50,8 +50,8 @@ package struct OperationResult: Sendable, Equatable {
     }
 
     /// The result compared with what the controller expected.
-    package var judgement: OperationJudgement {
-        OperationJudgement(
+    package var judgement: OperationEvaluation {
+        OperationEvaluation(
             status: status, code: code, expected: request.expectedCode,
             isProbe: request.operation == "monitor" && request.interval == .zero)
     }

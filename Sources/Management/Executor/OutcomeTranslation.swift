@@ -2,7 +2,7 @@ internal import Agents
 internal import ClusterTypes
 
 /// Translates how an agent process ended into an execution status, an OCF exit code and an exit reason.
-struct OperationVerdict {
+struct OutcomeTranslation {
     let status: ExecutionStatus
     let code: ResultCode
     let exitReason: String
@@ -75,7 +75,7 @@ struct OperationVerdict {
         case .systemd: return outcome.errorOutput.split(whereSeparator: \.isNewline).first.map(String.init) ?? ""
         // These agents print their error last. Monitor results 7 to 9 describe the resource's state and need no reason.
         case .ocf where request.operation == "monitor" && (7...9).contains(status): return ""
-        case .ocf, .stonith: return outcome.lastComplaint ?? ""
+        case .ocf, .stonith: return outcome.lastErrorLine ?? ""
         case .lsb, .service: return ""
         }
     }

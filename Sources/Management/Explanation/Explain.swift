@@ -65,7 +65,7 @@ package func explain(_ request: ExplanationRequest, _ input: SchedulerInput) thr
     let goal: SearchGoal = request.absentFrom == nil ? .differs : wanted.map { .runs(on: $0) } ?? .differs
     let search =
         request.searchLimit > 0
-        ? AlterationSearch(cluster, leaves, goal: goal, limit: request.searchLimit).run() : AlterationSearch.Result()
+        ? WhatIfSearch(cluster, leaves, goal: goal, limit: request.searchLimit).run() : WhatIfSearch.Result()
     return Explanation(
         resource: request.resource, absentFrom: request.absentFrom, subjects: subjects,
         alterations: search.alterations, combination: search.combination, neededPreference: search.neededPreference,

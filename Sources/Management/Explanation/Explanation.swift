@@ -9,7 +9,7 @@ package struct Explanation: Sendable {
     /// The resource itself, or each member or instance of a collective resource.
     package var subjects: [SubjectExplanation]
     /// Single changes that would alter the decision, least invasive first.
-    package var alterations: [FoundAlteration]
+    package var alterations: [WhatIfResult]
     /// A minimal set of changes that alter the decision together. Set only if no single change does.
     package var combination: FoundCombination?
     /// The lowest location score that would move the resource to the other node.
@@ -95,7 +95,7 @@ package struct ScoreTerm: Sendable, Equatable {
 }
 
 /// A simulated change to the configuration or cluster state, and its result.
-package struct FoundAlteration: Sendable, Equatable {
+package struct WhatIfResult: Sendable, Equatable {
     /// The kind of change, such as `remove-constraint`, `resource-stickiness` or `standby`.
     package var kind: String
     /// The constraint, resource, node, ticket or option that changes.

@@ -3,7 +3,7 @@ internal import Agents
 extension AgentOutcome {
     /// The reason to report for a failed run: the agent's last error message, or else how the process ended.
     var fencingFailure: String {
-        if let lastComplaint { return lastComplaint }
+        if let lastErrorLine { return lastErrorLine }
         switch ending {
         case .exited(let status): return "the fence agent exited with status \(status)"
         case .signalled(let signal): return "the fence agent was killed by signal \(signal)"

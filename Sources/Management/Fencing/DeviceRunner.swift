@@ -29,7 +29,7 @@ struct DeviceRunner: Sendable {
     // MARK: - Requests
 
     /// - Parameter isPatient: See `DeviceTask.isPatient`.
-    mutating func fence(_ step: FencingStep, isPatient: Bool, _ world: World, _ numbers: inout RunNumbers) -> [Effect] {
+    mutating func fence(_ step: FencingStep, isPatient: Bool, _ world: World, _ numbers: inout AgentRunIDAllocator) -> [Effect] {
         guard world.configuration.device(step.device) != nil else {
             return [.reportStep(step.id, .unable(reason: "fence device \(step.device) does not exist"))]
         }
@@ -54,7 +54,7 @@ struct DeviceRunner: Sendable {
     }
 
     mutating func operate(
-        _ asker: AgentRunID, _ operation: DeviceOperation, _ world: World, _ numbers: inout RunNumbers
+        _ asker: AgentRunID, _ operation: DeviceOperation, _ world: World, _ numbers: inout AgentRunIDAllocator
     ) -> [Effect] {
         let answer = { (ending: AgentOutcome.Ending, words: String) in
             [Effect.deviceOperationFinished(asker, AgentOutcome(ending, errorOutput: words))]
@@ -92,7 +92,7 @@ struct DeviceRunner: Sendable {
         }
     }
 
-    mutating func check(_ check: DeviceCheck, _ world: World, _ numbers: inout RunNumbers) -> [Effect] {
+    mutating func check(_ check: DeviceCheck, _ world: World, _ numbers: inout AgentRunIDAllocator) -> [Effect] {
         guard let options = world.options(check.device) else {
             return [.reportCheck(check, complaint: "fence device \(check.device) does not exist")]
         }
@@ -113,7 +113,7 @@ struct DeviceRunner: Sendable {
         return effects
     }
 
-    mutating func metadataArrived(_ agent: String, _ world: World, _ numbers: inout RunNumbers) -> [Effect] {
+    mutating func metadataArrived(_ agent: String, _ world: World, _ numbers: inout AgentRunIDAllocator) -> [Effect] {
         var effects: [Effect] = []
         for task in tasks {
             guard case .unprepared = task.phase, world.configuration.device(task.device)?.agent == agent,
@@ -124,7 +124,7 @@ struct DeviceRunner: Sendable {
         return effects
     }
 
-    mutating func delayOver(_ id: DeviceTask.ID, _ world: World, _ numbers: inout RunNumbers) -> [Effect] {
+    mutating func delayOver(_ id: DeviceTask.ID, _ world: World, _ numbers: inout AgentRunIDAllocator) -> [Effect] {
         guard let index = index(id), case .delayed = tasks[index].phase else { return [] }
         if tasks[index].began == nil { tasks[index].attempts = 0 }
         tasks[index].phase = .queued
@@ -158,7 +158,7 @@ struct DeviceRunner: Sendable {
     // MARK: - Host checks and delays
 
     /// Continues with a task once its agent's metadata is available.
-    private mutating func prepare(_ index: Int, _ world: World, _ numbers: inout RunNumbers) -> [Effect] {
+    private mutating func prepare(_ index: Int, _ world: World, _ numbers: inout AgentRunIDAllocator) -> [Effect] {
         guard let options = world.options(tasks[index].device) else {
             return giveUp(index, "the fence device was removed from the configuration")
         }
@@ -181,7 +181,7 @@ struct DeviceRunner: Sendable {
     }
 
     private mutating func check(
-        _ index: Int, _ options: DeviceOptions, _ action: String, _ target: String?, _ numbers: inout RunNumbers
+        _ index: Int, _ options: DeviceOptions, _ action: String, _ target: String?, _ numbers: inout AgentRunIDAllocator
     ) -> [Effect] {
         let call = FenceAgentCall(settings: settings).invocation(
             options, action: action, target: target, timeout: options.timeout(action) ?? .seconds(20))
@@ -193,7 +193,7 @@ struct DeviceRunner: Sendable {
     }
 
     private mutating func decide(
-        _ index: Int, _ isAble: Bool, _ world: World, _ numbers: inout RunNumbers
+        _ index: Int, _ isAble: Bool, _ world: World, _ numbers: inout AgentRunIDAllocator
     ) -> [Effect] {
         guard isAble, let options = world.options(tasks[index].device) else {
             let reason = "\(tasks[index].device) cannot fence \(tasks[index].target ?? "")"
@@ -204,7 +204,7 @@ struct DeviceRunner: Sendable {
 
     /// Applies the delays that prevent two nodes from fencing each other at the same time.
     private mutating func delay(
-        _ index: Int, _ options: DeviceOptions, _ world: World, _ numbers: inout RunNumbers
+        _ index: Int, _ options: DeviceOptions, _ world: World, _ numbers: inout AgentRunIDAllocator
     ) -> [Effect] {
         guard case .fence(let target, _, let action, _, let requested?) = tasks[index].kind, action != .on else {
             return enqueue(index, world, &numbers)
@@ -217,13 +217,13 @@ struct DeviceRunner: Sendable {
 
     // MARK: - Device queue
 
-    private mutating func enqueue(_ index: Int, _ world: World, _ numbers: inout RunNumbers) -> [Effect] {
+    private mutating func enqueue(_ index: Int, _ world: World, _ numbers: inout AgentRunIDAllocator) -> [Effect] {
         tasks[index].phase = .queued
         return serve(tasks[index].device, world, &numbers)
     }
 
     /// Starts a device's queued tasks, up to its action limit. Fencing takes priority over monitors.
-    private mutating func serve(_ device: String, _ world: World, _ numbers: inout RunNumbers) -> [Effect] {
+    private mutating func serve(_ device: String, _ world: World, _ numbers: inout AgentRunIDAllocator) -> [Effect] {
         guard let options = world.options(device) else { return failQueued(device) }
         var effects: [Effect] = []
         while let index = nextQueued(device) {
@@ -253,7 +253,7 @@ struct DeviceRunner: Sendable {
     }
 
     private mutating func attempt(
-        _ index: Int, _ options: DeviceOptions, _ world: World, _ numbers: inout RunNumbers
+        _ index: Int, _ options: DeviceOptions, _ world: World, _ numbers: inout AgentRunIDAllocator
     ) -> [Effect] {
         let task = tasks[index]
         if case .fence(let target, _, let action, _, _) = task.kind, action != .on,
@@ -281,7 +281,7 @@ struct DeviceRunner: Sendable {
     // MARK: - Results
 
     mutating func agentFinished(
-        _ run: AgentRunID, _ outcome: AgentOutcome, _ world: World, _ numbers: inout RunNumbers
+        _ run: AgentRunID, _ outcome: AgentOutcome, _ world: World, _ numbers: inout AgentRunIDAllocator
     ) -> [Effect] {
         guard let index = tasks.firstIndex(where: { $0.run == run }) else { return [] }
         let device = tasks[index].device
@@ -295,7 +295,7 @@ struct DeviceRunner: Sendable {
     }
 
     private mutating func checked(
-        _ index: Int, _ outcome: AgentOutcome, _ world: World, _ numbers: inout RunNumbers
+        _ index: Int, _ outcome: AgentOutcome, _ world: World, _ numbers: inout AgentRunIDAllocator
     ) -> [Effect] {
         guard let options = world.options(tasks[index].device), let target = tasks[index].target else {
             return giveUp(index, "the fence device was removed from the configuration")
@@ -319,7 +319,7 @@ struct DeviceRunner: Sendable {
     }
 
     private mutating func conclude(
-        _ index: Int, _ outcome: AgentOutcome, _ world: World, _ numbers: inout RunNumbers
+        _ index: Int, _ outcome: AgentOutcome, _ world: World, _ numbers: inout AgentRunIDAllocator
     ) -> [Effect] {
         if tasks[index].isAbandoned { return finish(index, .failed(reason: "the device was stopped"), outcome) }
         if tasks[index].isPreempted {

@@ -18,7 +18,7 @@ package struct Fencer: Sendable {
         /// The ring or its votes have changed.
         case partitionChanged(FencingPartition)
         /// The pending operations of all members, exchanged when partitions merge. A `membersChanged` event follows.
-        case operationsTold(FencingKnowledge)
+        case operationsSynced(FencingSyncState)
         /// The nodes on which each device is started. These nodes are preferred for running the device.
         case devicesStarted([String: [String]])
         /// The nodes that are running Pacemaker. They must not be fenced.
@@ -38,7 +38,7 @@ package struct Fencer: Sendable {
         case agentFinished(AgentRunID, AgentOutcome)
         case timerFired(Timer)
         /// A fence device has started working, or nodes or devices have changed, so failed fencing may now succeed.
-        case prospectsImproved
+        case retryMaySucceed
     }
 
     package enum Effect: Sendable, Equatable {
@@ -75,11 +75,11 @@ package struct Fencer: Sendable {
     private var coordinator: FencingCoordinator
     private var runner: DeviceRunner
     private var resets = WatchdogWaits()
-    private var numbers = RunNumbers()
+    private var numbers = AgentRunIDAllocator()
     /// The known fencing outcomes, oldest first, up to `FencerSettings.historyLimit`.
     package private(set) var history: [FencingOutcome] = []
     /// The retry backoff for nodes that could not be fenced. It is the same on all members.
-    package private(set) var pace = FencingPace()
+    package private(set) var pace = FencingBackoff()
 
     /// - Parameter generator: draws the random part of delays.
     package init(settings: FencerSettings, generator: SeededGenerator) {
@@ -97,7 +97,7 @@ package struct Fencer: Sendable {
             coordinator.isQuorate = isQuorate
             return change(to: new, controller: controller, now, wallTime)
         case .partitionChanged(let partition): return resets.partitionChanged(partition)
-        case .operationsTold(let knowledge):
+        case .operationsSynced(let knowledge):
             coordinator.told(knowledge, at: now)
             return []
         case .devicesStarted(let devices):
@@ -127,7 +127,7 @@ package struct Fencer: Sendable {
         case .timerFired(.reset(let id)): return resets.timerFired(id, world)
         case .timerFired(.delay(let task)):
             return runner.delayOver(DeviceTask.ID(rawValue: task), world, &numbers)
-        case .prospectsImproved:
+        case .retryMaySucceed:
             pace.hope()
             return []
         }
@@ -220,7 +220,7 @@ extension Fencer {
     }
 
     /// Returns a node's current incarnation, or the last known one if it is not a member.
-    package func life(of name: String) -> TargetLife {
+    package func life(of name: String) -> TargetIncarnation {
         coordinator.life(of: name, world(.origin, WallTime(seconds: 0)))
     }
 

@@ -21,15 +21,15 @@ struct FencingCoordinator: Sendable {
     private(set) var ended: Set<String> = []
 
     /// The state exchanged by members that have just merged.
-    private var knowledge = FencingKnowledge()
+    private var knowledge = FencingSyncState()
 
     init(nodeName: String) {
         self.nodeName = nodeName
     }
 
     /// Returns a node's current or last known incarnation.
-    func life(of name: String, _ world: World) -> TargetLife {
-        TargetLife(incarnation: lives[name], isLost: world.life(of: name) == nil)
+    func life(of name: String, _ world: World) -> TargetIncarnation {
+        TargetIncarnation(incarnation: lives[name], isLost: world.life(of: name) == nil)
     }
 
     // MARK: - Events, applied by every member in agreed order
@@ -90,7 +90,7 @@ struct FencingCoordinator: Sendable {
             if hasMoved, let step { effects.append(.cancel(.answer(step))) }
             if hasSuccessor || hasMoved { effects += orders(operations[index], world) }
         }
-        knowledge = FencingKnowledge()
+        knowledge = FencingSyncState()
         return effects
     }
 
@@ -103,7 +103,7 @@ struct FencingCoordinator: Sendable {
 
     /// Adopts the combined pending operations and absent-node records that members exchanged when they merged. All
     /// members receive them in the same order.
-    mutating func told(_ knowledge: FencingKnowledge, at now: Instant) {
+    mutating func told(_ knowledge: FencingSyncState, at now: Instant) {
         self.knowledge = knowledge
         ended = []
         for (name, known) in Dictionary(grouping: knowledge.absent, by: \.name) {
@@ -128,7 +128,7 @@ struct FencingCoordinator: Sendable {
             return (outcome, [])
         }
         let operation = operations.remove(at: index)
-        if outcome.result == .succeeded, outcome.action != .on, operation.isOfLastLife { ended.insert(outcome.target) }
+        if outcome.result == .succeeded, outcome.action != .on, operation.isForKnownIncarnation { ended.insert(outcome.target) }
         var complete = outcome
         complete.requests += operation.requests.filter { !outcome.requests.contains($0) }
         complete.lackedDevice = operation.lackedDevice

@@ -75,7 +75,7 @@ package struct FencingOperation: Sendable, Equatable {
 
     /// Whether the operation applies to a cluster node's latest incarnation. This is false for remote nodes, because
     /// the fencer does not learn when they return.
-    var isOfLastLife: Bool { !isOver && request.life != TargetLife() }
+    var isForKnownIncarnation: Bool { !isOver && request.life != TargetIncarnation() }
 
     /// Whether the plan was exhausted without any device being run.
     var lackedDevice: Bool { stage == .ended(lastFailure) && !wasTried }
@@ -215,7 +215,7 @@ package struct FencingOperation: Sendable, Equatable {
             id: FencingStep.ID(request: request.id, number: stepCount), device: planned.device, target: request.target,
             // Once started, a level is completed even if the target rejoins, because one of its power supplies may
             // already be off.
-            life: hasActed ? TargetLife() : request.life, action: planned.action,
+            life: hasActed ? TargetIncarnation() : request.life, action: planned.action,
             timeout: planned.device == FencingConfiguration.watchdog
                 ? world.configuration.resetWait ?? request.timeout
                 : world.options(planned.device)?.timeout(planned.action.rawValue) ?? request.timeout,

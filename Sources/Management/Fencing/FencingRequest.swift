@@ -35,14 +35,14 @@ package struct FencingRequest: Sendable, Equatable {
         case safety
         /// A user requested this specific action.
         case order
-        /// A user requested this action to test the devices. Success is recorded (see `FencingProof`).
+        /// A user requested this action to test the devices. Success is recorded (see `FencingTestRecord`).
         case trial
     }
 
     package var id: ID
     /// The name of the node to fence.
     package var target: String
-    package var life: TargetLife
+    package var life: TargetIncarnation
     package var purpose: Purpose
     package var action: FencingAction
     /// The timeout for all devices together (`stonith-timeout`), before it is multiplied by 1.2.
@@ -54,7 +54,7 @@ package struct FencingRequest: Sendable, Equatable {
     package var client: String
 
     package init(
-        id: ID, target: String, life: TargetLife = TargetLife(), purpose: Purpose = .safety, action: FencingAction,
+        id: ID, target: String, life: TargetIncarnation = TargetIncarnation(), purpose: Purpose = .safety, action: FencingAction,
         timeout: Duration = .seconds(60), delay: Duration? = .zero, origin: String, client: String
     ) {
         self.id = id
@@ -95,7 +95,7 @@ package struct FencingOutcome: Sendable, Equatable {
     /// All requests that the operation served, starting with the one that created it.
     package var requests: [FencingRequest.ID]
     package var target: String
-    package var life: TargetLife
+    package var life: TargetIncarnation
     package var action: FencingAction
     package var result: Result
     /// The node that ran the last agent, `nil` for a manual confirmation or when none ran.
@@ -114,10 +114,10 @@ package struct FencingOutcome: Sendable, Equatable {
     package var isTrial = false
 
     /// Whether this was a successful test in which the intended node went down.
-    package var isProof: Bool { isTrial && result == .succeeded && wasTargetGone }
+    package var isSuccessfulTest: Bool { isTrial && result == .succeeded && wasTargetGone }
 
     package init(
-        requests: [FencingRequest.ID], target: String, life: TargetLife = TargetLife(), action: FencingAction,
+        requests: [FencingRequest.ID], target: String, life: TargetIncarnation = TargetIncarnation(), action: FencingAction,
         result: Result, executor: String?, devices: [String], origin: String, client: String, completed: WallTime
     ) {
         self.requests = requests
@@ -164,7 +164,7 @@ package struct FencingStep: Sendable, Equatable {
     package var id: ID
     package var device: String
     package var target: String
-    package var life: TargetLife
+    package var life: TargetIncarnation
     package var action: FencingAction
     /// The timeout for running the agent, including retries but excluding delays.
     package var timeout: Duration
@@ -172,7 +172,7 @@ package struct FencingStep: Sendable, Equatable {
     package var delay: Duration?
 
     package init(
-        id: ID, device: String, target: String, life: TargetLife = TargetLife(), action: FencingAction,
+        id: ID, device: String, target: String, life: TargetIncarnation = TargetIncarnation(), action: FencingAction,
         timeout: Duration, delay: Duration?
     ) {
         self.id = id

@@ -1,7 +1,7 @@
 package import ClusterTypes
 
 /// The limits that the timeouts in corosync.conf impose on watchdog fencing. The messaging layer derives them in
-/// `WatchdogTimes`.
+/// `WatchdogTimeouts`.
 package struct WatchdogLimits: Sendable, Equatable {
     /// `watchdog_timeout`.
     package var timeout: Duration

@@ -55,13 +55,13 @@ package final class LocalServer: Sendable {
     /// - Throws: an error that says what could not be done, where.
     package func start() throws {
         do {
-            let station = try Station<Message>()
+            let station = try LoopWorker<Message>()
             let mailbox = station.mailbox
             let table = try ConnectionTable(settings, loop: station.loop, submit: submit)
             station.settle { table.receive($0) }
             // Before the thread runs: a client may ask, and be answered, while this one still waits.
             service.withLock { $0 = Service(mailbox: mailbox) }
-            let thread = try Station.start(station, name: "local API")
+            let thread = try LoopWorker.start(station, name: "local API")
             service.withLock { $0?.thread = thread }
         } catch {
             service.withLock { $0 = nil }

@@ -25,7 +25,7 @@ struct MessageWriting {
     ///   - inParts: Whether the client uses multipart messages instead of compression.
     /// - Returns: An empty array if the message exceeds the limit even when compressed.
     mutating func messages(
-        _ saying: Saying, number: Int32, flags: UInt32, limit: Int, inParts: Bool
+        _ saying: ClientMessageBody, number: Int32, flags: UInt32, limit: Int, inParts: Bool
     ) -> [Message] {
         var (text, rest): ([UInt8], [UInt8]) = ([], [])
         switch saying {

@@ -10,7 +10,7 @@ package import XMLTree
 ///
 /// This is a pure state machine. It takes client messages and resource manager responses, and produces resource manager
 /// requests and messages to clients. It makes the same requests as local API clients, with the same permissions. Agent
-/// runs and scheduler runs that clients request for themselves (`ProgramWork`) never reach the resource manager.
+/// runs and scheduler runs that clients request for themselves (`ClientJob`) never reach the resource manager.
 ///
 /// - Source: The messages exchanged between the clients and daemons of Pacemaker 2.1.5.
 package struct PacemakerDaemons: Sendable {
@@ -25,32 +25,32 @@ package struct PacemakerDaemons: Sendable {
         /// Sets the identity for the following messages. On a remote node, each message carries the client's name.
         case identified(ClientIdentity, UInt64)
         /// A message from a client on a remote node, forwarded by that node's daemon.
-        case remoteSaid(XMLElement, of: String)
+        case remoteClientSent(XMLElement, of: String)
         /// The connection to a remote node has ended.
         case remoteLeft(String)
         /// The response to an `.ask` effect.
         case responded(RequestID, ClientResponse)
         case published(ClusterEvent)
         /// The result of a `.work` effect.
-        case worked(ProgramWork.Outcome)
+        case worked(ClientJob.Outcome)
     }
 
     package enum Effect: Sendable {
-        case respond(Saying, to: UInt64, number: Int32)
-        case tell(Saying, to: UInt64)
+        case respond(ClientMessageBody, to: UInt64, number: Int32)
+        case tell(ClientMessageBody, to: UInt64)
         /// A request to the resource manager. A `.responded` event follows eventually.
         case ask(RequestID, ClientRequest, by: ClientIdentity)
         case disconnect(UInt64, reason: String)
         /// A message for a client on a remote node.
         case tellRemote(XMLElement, of: String)
-        case work(ProgramWork)
+        case work(ClientJob)
         /// The message from `.announced` may now be parsed.
         case readOn(UInt64)
     }
 
     /// A client message that is waiting for the resource manager.
     private struct Conversation {
-        var call: ProgramCall
+        var call: ClientCall
         /// The message number, until the client has received its response.
         var number: Int32?
         var request: ClientRequest
@@ -59,7 +59,7 @@ package struct PacemakerDaemons: Sendable {
 
     /// A client's request to run the scheduler on a CIB.
     private struct Computation {
-        var call: ProgramCall
+        var call: ClientCall
         var document: XMLElement
         var then: @Sendable (ScheduleOutcome) -> Step
     }
@@ -75,17 +75,17 @@ package struct PacemakerDaemons: Sendable {
 
     private let node: String
     private var programs: [UInt64: Program] = [:]
-    private var remotes = RemotePrograms()
+    private var remotes = RemoteClients()
     private var conversations: [RequestID: Conversation] = [:]
-    private var watches = DocumentWatches()
+    private var watches = CIBChangeWatches()
     /// The most recently searched CIB. It is cached because the tools that agents call make several queries in quick
     /// succession.
     private var searched: XPathDocument?
-    private var executor: ProgramExecutor
+    private var executor: ClientExecutor
     /// The pending scheduler runs in order of arrival. The first is in progress.
     private var computations: [Computation] = []
     private var lastSchedule: UInt64 = 0
-    private var lastRequest = RequestID.firstOfPrograms
+    private var lastRequest = RequestID.firstOfPacemakerClients
     private var time = WallTime(seconds: 0)
     private var effects: [Effect] = []
 
@@ -94,7 +94,7 @@ package struct PacemakerDaemons: Sendable {
     ///   - fencer: The settings for running fence agents.
     package init(executor: ExecutorSettings, fencer: FencerSettings) {
         node = executor.nodeName
-        self.executor = ProgramExecutor(executor: executor, fencer: fencer)
+        self.executor = ClientExecutor(executor: executor, fencer: fencer)
     }
 
     /// Applies one event and appends what must be done, in order.
@@ -112,7 +112,7 @@ package struct PacemakerDaemons: Sendable {
         case .connected(let program): programs[program.id] = program
         case .said(let content, let id, let number):
             guard let program = programs[id] else { break }
-            let call = ProgramCall(program: program, content: content, node: program.remote ?? node, time: time)
+            let call = ClientCall(program: program, content: content, node: program.remote ?? node, time: time)
             // A remote node's message is parsed before its sender is known, so its size can only be checked now.
             let bytes = program.remote == nil ? 0 : content.compact().utf8.count
             let step =
@@ -120,20 +120,20 @@ package struct PacemakerDaemons: Sendable {
             proceed(step, call, number)
         case .announced(let bytes, let id):
             guard let program = programs[id] else { break }
-            let call = ProgramCall(program: program, content: XMLElement("announcement"), node: node, time: time)
+            let call = ClientCall(program: program, content: XMLElement("announcement"), node: node, time: time)
             proceed(Self.checkSize(bytes) { .readOn }, call, nil)
         case .disconnected(let id):
-            if programs.removeValue(forKey: id)?.service == .executor { executor.programLeft(id) }
+            if programs.removeValue(forKey: id)?.service == .executor { executor.pacemakerClientLeft(id) }
             computations = computations.prefix(1) + computations.dropFirst().filter { $0.call.program.id != id }
         case .identified(let identity, let id): programs[id]?.identity = identity
-        case .remoteSaid(let message, let remote):
+        case .remoteClientSent(let message, let remote):
             switch remotes.take(message, of: remote) {
             case .events(let events): for event in events { take(event) }
             case .refused(let farewell): effects.append(.tellRemote(farewell, of: remote))
             }
         case .remoteLeft(let remote): for id in remotes.forget(remote) { programs[id] = nil }
         case .responded(let id, let response): take(response, to: id)
-        case .published(let event): tellOfFencing(event)
+        case .published(let event): notifyOfFencing(event)
         case .worked(.agentFinished(let run, let outcome)): executor.agentFinished(run, outcome)
         case .worked(.timerFired(let timer)): executor.timerFired(timer)
         case .worked(.scheduleComputed(let outcome)): conclude(outcome)
@@ -146,7 +146,7 @@ package struct PacemakerDaemons: Sendable {
         }
     }
 
-    private static func serve(_ call: ProgramCall) -> Step {
+    private static func serve(_ call: ClientCall) -> Step {
         switch call.program.service {
         case .launcher: LauncherCalls.serve(call)
         case .configuration, .configurationToRead: ConfigurationCalls.serve(call)
@@ -171,7 +171,7 @@ package struct PacemakerDaemons: Sendable {
         guard programs[program.id] != nil else { return }
         programs[program.id]?.openQuestions -= 1
         // A query made on behalf of another user does not update this client's view of the CIB.
-        if program.service.tellsConfiguration, conversation.call["cib_user"] == nil,
+        if program.service.returnsWholeCIB, conversation.call["cib_user"] == nil,
             case .queryCIB(xpath: nil) = conversation.request, case .elements(let found) = response,
             let root = found.first
         {
@@ -182,7 +182,7 @@ package struct PacemakerDaemons: Sendable {
         proceed(conversation.then(response), conversation.call, conversation.number)
     }
 
-    private mutating func proceed(_ first: Step, _ call: ProgramCall, _ waiting: Int32?) {
+    private mutating func proceed(_ first: Step, _ call: ClientCall, _ waiting: Int32?) {
         var (step, number) = (first, waiting)
         let id = call.program.id
         while true {
@@ -225,7 +225,7 @@ package struct PacemakerDaemons: Sendable {
                 } else if !isWanted {
                     programs[id]?.topics.remove(topic)
                 }
-                if isWanted, call.program.service.tellsConfiguration { watch(for: call.program.identity) }
+                if isWanted, call.program.service.returnsWholeCIB { watch(for: call.program.identity) }
                 step = next
             case .introduce(let name, let next):
                 programs[id]?.identity.client = name
@@ -332,14 +332,14 @@ extension PacemakerDaemons {
 
 extension PacemakerDaemons {
     /// Notifies subscribed clients of a fencing event.
-    private mutating func tellOfFencing(_ event: ClusterEvent) {
+    private mutating func notifyOfFencing(_ event: ClusterEvent) {
         switch event.kind {
         case .fencingSucceeded, .fencingFailed, .fencingRequested: break
         default: return
         }
         for id in programs.keys.sorted() {
             guard let program = programs[id], program.service == .fencing, !program.topics.isEmpty else { continue }
-            let call = ProgramCall(program: program, content: XMLElement("notify"), node: node, time: time)
+            let call = ClientCall(program: program, content: XMLElement("notify"), node: node, time: time)
             proceed(FencingCalls.notices(of: event, for: call), call, nil)
         }
     }

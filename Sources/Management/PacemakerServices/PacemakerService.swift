@@ -28,5 +28,5 @@ package enum PacemakerService: UInt32, Sendable, CaseIterable {
     var isLocal: Bool { self == .executor || self == .scheduler }
 
     /// Whether the service's replies can contain the whole CIB.
-    package var tellsConfiguration: Bool { self == .configuration || self == .configurationToRead }
+    package var returnsWholeCIB: Bool { self == .configuration || self == .configurationToRead }
 }

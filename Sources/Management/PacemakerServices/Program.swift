@@ -40,7 +40,7 @@ package struct Program: Sendable, Equatable {
 }
 
 /// A client's message with the context needed to answer it.
-struct ProgramCall: Sendable {
+struct ClientCall: Sendable {
     var program: Program
     var content: XMLElement
     /// The node that the client runs on.
@@ -51,14 +51,14 @@ struct ProgramCall: Sendable {
 }
 
 /// The content of a message to a client.
-package enum Saying: Sendable, Equatable {
+package enum ClientMessageBody: Sendable, Equatable {
     case element(XMLElement)
     /// A whole CIB wrapped in otherwise empty elements, outermost first. It is kept separate because it is large and
     /// shared by many clients.
     case document(XMLElement, inside: [XMLElement])
 }
 
-extension Saying {
+extension ClientMessageBody {
     /// The content as a single element.
     package var element: XMLElement {
         switch self {
@@ -80,12 +80,12 @@ enum Step: Sendable {
     /// Evaluates an XPath expression. The result is empty if the expression is invalid, and `nil` if it exceeds the
     /// work limit.
     case select(String, in: XMLElement, then: @Sendable ([XMLIndexPath]?) -> Step)
-    /// Passes a command to the `ProgramExecutor` and sends its reply.
+    /// Passes a command to the `ClientExecutor` and sends its reply.
     case execute(ExecutorCommand)
     /// Runs the scheduler on a CIB.
     case schedule(XMLElement, then: @Sendable (ScheduleOutcome) -> Step)
     /// Sends the answer as a response if the client is waiting for one, and otherwise as an event.
-    indirect case answer(Saying, then: Step = .end)
+    indirect case answer(ClientMessageBody, then: Step = .end)
     /// Acknowledges the message if the client is waiting for that. The actual answer follows as an event.
     indirect case acknowledge(XMLElement, then: Step = .end)
     indirect case tell(XMLElement, then: Step = .end)

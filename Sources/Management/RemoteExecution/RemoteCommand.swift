@@ -13,7 +13,7 @@ struct RemoteCommand {
     var number: Int
 
     /// The call option that sends an operation's result only to the client that requested it.
-    private static let tellsOnlyAsker = "2"
+    private static let notifyRequesterOnly = "2"
 
     /// Returns the first command, which identifies this client and offers to proxy IPC for the remote node.
     func register(as name: String) -> XMLElement {
@@ -71,7 +71,7 @@ struct RemoteCommand {
             "lrmd_command",
             [
                 "t": "lrmd", "lrmd_async_id": client.isEmpty ? nil : client, "lrmd_op": operation,
-                "lrmd_timeout": "0", "lrmd_callopt": Self.tellsOnlyAsker, "lrmd_remote_msg_id": String(number),
+                "lrmd_timeout": "0", "lrmd_callopt": Self.notifyRequesterOnly, "lrmd_remote_msg_id": String(number),
                 "lrmd_remote_msg_type": "request",
             ], children: resource.map { [XMLElement("lrmd_calldata", children: [$0])] } ?? [])
     }

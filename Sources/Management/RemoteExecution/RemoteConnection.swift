@@ -15,14 +15,14 @@ package struct RemoteConnection: Sendable {
         case operationRequested(AgentRunID, OperationRequest)
         /// An operation on a resource on the remote node. An `.executed` effect always follows.
         case executionRequested(AgentRunID, OperationRequest)
-        case lineChanged(RemoteLineEvent)
+        case socketChanged(RemoteSocketEvent)
         case timerFired(Timer)
         /// A message to send to the remote daemon or to one of its clients.
         case answered(XMLElement)
     }
 
     package enum Effect: Sendable, Equatable {
-        case line(RemoteLineRequest)
+        case line(RemoteSocketRequest)
         case arm(Timer, after: Duration)
         case cancel(Timer)
         case operated(AgentRunID, DelegatedOutcome)
@@ -40,7 +40,7 @@ package struct RemoteConnection: Sendable {
         /// The remote daemon is shutting down and asks for its resources to be moved away.
         case shutdownWanted
         /// A client on the remote node sent a request to the cluster.
-        case programAsked(XMLElement)
+        case remoteClientRequested(XMLElement)
     }
 
     package enum Timer: Hashable, Sendable {
@@ -70,8 +70,8 @@ package struct RemoteConnection: Sendable {
 
     private enum Phase: Sendable {
         case closed
-        /// `hasLine` is true during a connection attempt and false in the pause between attempts.
-        case opening(Opening, hasLine: Bool)
+        /// `hasSocket` is true during a connection attempt and false in the pause between attempts.
+        case opening(Opening, hasSocket: Bool)
         case open(client: String)
     }
 
@@ -93,7 +93,7 @@ package struct RemoteConnection: Sendable {
     private var awaitsSuccessor = false
     private var hasSuccessor = false
     /// The connection on which the daemon last requested shutdown. Repeated requests on it are ignored.
-    private var shutdownLine: RemoteLineID?
+    private var shutdownLine: RemoteSocketID?
 
     /// - Parameters:
     ///   - node: The name of the remote node, which is also the ID of its connection resource.
@@ -109,19 +109,19 @@ package struct RemoteConnection: Sendable {
         switch event {
         case .operationRequested(let run, let request): return operate(run, request)
         case .executionRequested(let run, let request): return execute(run, request)
-        case .lineChanged(let change):
+        case .socketChanged(let change):
             guard change.line == line else { return [] }
             switch change {
-            case .opened: return lineOpened()
+            case .opened: return socketOpened()
             case .received(_, let element): return take(RemoteMessage(element))
-            case .closed(_, let reason): return lineClosed(reason)
+            case .closed(_, let reason): return socketClosed(reason)
             }
         case .timerFired(let timer): return elapse(timer)
         case .answered(let element): return isOpen ? [.line(.send(line, numbered(element)))] : []
         }
     }
 
-    private var line: RemoteLineID { RemoteLineID(node: node, number: lastLine) }
+    private var line: RemoteSocketID { RemoteSocketID(node: node, number: lastLine) }
 
     // MARK: - Operations on the connection resource
 
@@ -170,21 +170,21 @@ package struct RemoteConnection: Sendable {
 
     private mutating func dial(_ opening: Opening) -> [Effect] {
         lastLine += 1
-        phase = .opening(opening, hasLine: true)
+        phase = .opening(opening, hasSocket: true)
         return [.line(.open(line, opening.address)), .arm(.attempt, after: Self.attemptLimit)]
     }
 
-    private mutating func lineOpened() -> [Effect] {
+    private mutating func socketOpened() -> [Effect] {
         guard case .opening = phase else { return [] }
         return [send(.registration) { $0.register(as: "lockstep") }]
     }
 
-    private mutating func lineClosed(_ reason: String) -> [Effect] {
+    private mutating func socketClosed(_ reason: String) -> [Effect] {
         switch phase {
         case .closed: return []
         case .opening(var opening, _):
             opening.reason = reason
-            phase = .opening(opening, hasLine: false)
+            phase = .opening(opening, hasSocket: false)
             return [.arm(.attempt, after: Self.pause)]
         case .open: return [.lost(reason: reason)] + close()
         }
@@ -213,17 +213,17 @@ package struct RemoteConnection: Sendable {
 
     private mutating func elapse(_ timer: Timer) -> [Effect] {
         switch (timer, phase) {
-        case (.attempt, .opening(var opening, let hasLine)):
+        case (.attempt, .opening(var opening, let hasSocket)):
             var effects: [Effect] = []
-            if hasLine {
+            if hasSocket {
                 effects.append(.line(.close(line)))
                 opening.reason = "no response"
             }
             return effects + dial(opening)
         case (.attempt, _): return []
-        case (.operation(let run), .opening(let opening, let hasLine)) where opening.run == run:
+        case (.operation(let run), .opening(let opening, let hasSocket)) where opening.run == run:
             phase = .closed
-            return (hasLine ? [.line(.close(line))] : []) + [
+            return (hasSocket ? [.line(.close(line))] : []) + [
                 .cancel(.attempt),
                 .operated(
                     run,
@@ -314,7 +314,7 @@ package struct RemoteConnection: Sendable {
             guard shutdownLine != line else { return [] }
             shutdownLine = line
             return [.shutdownWanted]
-        case .program(let element): return [.programAsked(element)]
+        case .program(let element): return [.remoteClientRequested(element)]
         case .unknown: return []
         }
     }

@@ -4,16 +4,16 @@ internal import RemoteExecution
 
 extension HostAddress {
     /// Resolves the address of a remote node; see `all(of:port:isNumber:)`.
-    static func all(of address: RemoteAddress, isNumber: Bool = false) throws(LineFailure) -> [HostAddress] {
+    static func all(of address: RemoteAddress, isNumber: Bool = false) throws(RemoteSocketError) -> [HostAddress] {
         do throws(AddressFailure) { return try all(of: address.host, port: address.port, isNumber: isNumber) } catch {
-            throw LineFailure("cannot resolve \"\(address.host)\": \(error)")
+            throw RemoteSocketError("cannot resolve \"\(address.host)\": \(error)")
         }
     }
 
     /// Starts connecting to the address, and returns a non-blocking socket with keepalives enabled.
-    func open() throws(LineFailure) -> Int32 {
+    func open() throws(RemoteSocketError) -> Int32 {
         do throws(AddressFailure) { return try connect(Self.watchOverSilence) } catch {
-            throw LineFailure(error.description)
+            throw RemoteSocketError(error.description)
         }
     }
 

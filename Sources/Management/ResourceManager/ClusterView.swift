@@ -48,7 +48,7 @@ struct ClusterView {
 
     /// Returns the `lrm_resource` elements of the resources that `shutdown-lock` keeps for a node.
     func lockedResources(of node: some NodeStateOwner) -> [XMLElement] {
-        options.locksAtShutdown ? document.reservedResources(of: node) : []
+        options.locksAtShutdown ? document.shutdownLockedResources(of: node) : []
     }
 
     // MARK: - Node names
@@ -59,7 +59,7 @@ struct ClusterView {
         return settings.name(of: node) ?? document.nodeEntry(of: node)?["uname"] ?? node.description
     }
 
-    func name(of place: OperationPlace) -> String { place.remote ?? name(of: place.member) }
+    func name(of place: OperationTarget) -> String { place.remote ?? name(of: place.member) }
 
     func named(_ node: NodeID) -> NamedNode { NamedNode(id: node, name: name(of: node)) }
 

@@ -9,7 +9,7 @@ struct PendingCIBChanges: Sendable {
         /// Like `controller`, for a change that marks a node as lost, departed or fenced. Other members may know
         /// better, so the change is dropped when the group changes, and the next DC decides again.
         case verdict
-        /// A change of this node's operation history, with the number that `OwnHistory` gave it.
+        /// A change of this node's operation history, with the number that `LocalHistory` gave it.
         case ownHistory(UInt64)
         /// Nothing waits for the change.
         case unattended

@@ -52,7 +52,7 @@ extension ResourceManagerNode {
 
     mutating func submit(_ change: CIBChange, for requester: PendingCIBChanges.Requester) {
         let id = pendingChanges.add(for: requester)
-        tellReplica(.changeRequested(id, change, isForPresentGroup: requester == .verdict))
+        tellReplica(.changeRequested(id, change, isForCurrentGroup: requester == .verdict))
     }
 
     private mutating func acknowledged(_ id: CIBRequestID, _ outcome: CIBOutcome) {
@@ -100,7 +100,7 @@ extension ResourceManagerNode {
     /// Rules depend on the time and on node attributes, so this is repeated before each scheduler run and each fencing.
     mutating func evaluateRules() {
         let section = configuration.running.plain.configuration
-        let rules = PresentRules(section, clock: cluster.clock)
+        let rules = StandaloneRuleEvaluator(section, clock: cluster.clock)
         perform(configuration.readOptions { rules.passes($0) })
         alerts.subscribe(AlertSubscription.all(in: section) { rules.passes($0) }, document: document)
         tellFencer(.configurationChanged(fencing.configuration(in: cluster)))

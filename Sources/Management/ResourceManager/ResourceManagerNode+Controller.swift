@@ -13,7 +13,7 @@ extension ResourceManagerNode {
             dependencies: configuration.dependencies, inFlight: transitions.inFlight,
             pace: fencing.fencer.pace, now: now, wallTime: wallTime, isSettled: isSettledController,
             awaitsChanges: pendingChanges.blocksController, loads: health.loads,
-            memberCount: membership.members.count, isBesidePacemaker: !pacemaker.nodes.isEmpty,
+            memberCount: membership.members.count, hasPacemakerNodes: !pacemaker.nodes.isEmpty,
             fencingTargets: fencing.fencer.targets)
         var effects: [Controller.Effect] = []
         controller.receive(event, in: surroundings, into: &effects)
@@ -36,7 +36,7 @@ extension ResourceManagerNode {
             send(.shutDown(node))
         case .clearFailCount(let resource, let name):
             guard let node = cluster.stateOwner(named: name) else { return }
-            let edits = ForgettingHistory.clearFailCounts(ofInstancesOf: resource, node: node, in: document)
+            let edits = ResourceCleanup.clearFailCounts(ofInstancesOf: resource, node: node, in: document)
             guard !edits.isEmpty else { return }
             change(edits, for: .controller)
             // A resource that was banned from the node because of its failures may return.

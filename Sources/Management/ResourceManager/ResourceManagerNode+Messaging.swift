@@ -105,7 +105,7 @@ extension ResourceManagerNode {
         case .secret(let secret, let number):
             let client = sender == settings.member ? requests.removeClient(awaiting: number) : nil
             emit(.storeSecret(secret, isCopy: number == 0, for: client))
-        case .deviceCheckWanted(let check): tellFencer(.checkRequested(check))
+        case .deviceCheckRequested(let check): tellFencer(.checkRequested(check))
         case .deviceChecked(let check, let complaint):
             guard check.origin == settings.nodeName else { return }
             perform(requests.complete(check.number, failure: complaint))
@@ -117,7 +117,7 @@ extension ResourceManagerNode {
         }
     }
 
-    mutating func updateAttribute(_ order: AttributeOrder, from sender: GroupMember) {
+    mutating func updateAttribute(_ order: AttributeUpdate, from sender: GroupMember) {
         guard isSettled else { return attributes.deferUpdate(order, from: sender) }
         perform(attributes.update(order, in: cluster))
         confirm(order.number, from: sender)

@@ -111,8 +111,8 @@ package struct ResourceManagerNode: Sendable {
         case .agentFinished(.fencer(let run), let outcome): tellFencer(.agentFinished(run, outcome))
         case .agentFinished(.alert(let run), let outcome): perform(alerts.agentFinished(run, outcome))
         case .scheduleComputed(let id, let outcome): control(.computed(id, outcome))
-        case .remoteLineChanged(let change): tellConnection(to: change.line.node, .lineChanged(change))
-        case .remoteProgramTold(let message, let name): tellConnection(to: name, .answered(message))
+        case .remoteLineChanged(let change): tellConnection(to: change.line.node, .socketChanged(change))
+        case .remoteClientReply(let message, let name): tellConnection(to: name, .answered(message))
         case .secretsRead(let secrets):
             if channel.view != nil { for secret in secrets { send(.secret(secret, number: 0)) } }
         case .filesChanged(let order, let refusal):

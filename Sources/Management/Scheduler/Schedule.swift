@@ -8,7 +8,7 @@ package func schedule(_ input: SchedulerInput) -> SchedulerOutput {
     var notes = Notes(input)
     let cluster: ClusterState = readCluster(input, &notes)
     let constraints: ConstraintSet = readConstraints(cluster, &notes)
-    let chores: ActionPlan = planChores(cluster, constraints, &notes)
+    let chores: ActionPlan = planRequiredActions(cluster, constraints, &notes)
     let placement: Placement = place(cluster, constraints, &notes)
     let plan: ActionPlan = planActions(cluster, placement, chores, &notes)
     let graph: TransitionGraph = buildGraph(cluster, plan, &notes)

@@ -38,7 +38,7 @@ package struct SchedulerOptions: Sendable, Equatable {
     package var reportsDetails: Bool
 
     /// Whether to fill `SchedulerOutput.pictured`.
-    package var picturesGraph: Bool
+    package var drawsGraph: Bool
 
     /// Whether the CIB's secrets were masked, as is common for simulations. If so, the digests without private
     /// parameters are used.
@@ -47,15 +47,15 @@ package struct SchedulerOptions: Sendable, Equatable {
     /// Whether to reproduce Pacemaker's behavior even where it prevents progress, for comparison tests (see
     /// docs/differences.md). Actions that can never run stay in the graph, stale history hides current history, and
     /// actions are routed through dead hosts.
-    package var repeatsIncumbent = false
+    package var matchesPacemaker = false
 
     package init(
         transitionID: Int = 1, explains: Bool = false, collectsScores: Bool = false,
         collectsUtilization: Bool = false, reportsStatus: Bool = false, reportsDetails: Bool = false,
-        picturesGraph: Bool = false, isSanitized: Bool = false
+        drawsGraph: Bool = false, isSanitized: Bool = false
     ) {
         self.isSanitized = isSanitized
-        self.picturesGraph = picturesGraph
+        self.drawsGraph = drawsGraph
         self.transitionID = transitionID
         self.explains = explains
         self.collectsScores = collectsScores

@@ -24,7 +24,7 @@ package struct SchedulerOutput: Sendable {
     package var notices: [SchedulerNotice]
     /// The series in which to save the input. `seriesLimit` is the number of inputs to keep: negative for all, or `nil`
     /// if it is not configured.
-    package var series = InputSeries.ordinary
+    package var series = SchedulerInputSeries.ordinary
     package var seriesLimit: Int?
     /// The names of unclean nodes that cannot be fenced.
     package var unfenceable: [String] = []
@@ -32,14 +32,14 @@ package struct SchedulerOutput: Sendable {
     package var stalledCount = 0
 
     /// All actions that were considered, with their names and whether they are in the graph, for rendering.
-    package var pictured: PicturedGraph
+    package var pictured: DrawableGraph
     /// The reasons for every decision, or `nil` unless requested.
     package var ledger: Ledger?
 
     init(
         placement: [PlacedResource], graph: TransitionGraph, summary: TransitionSummary, scores: [ReportEntry],
         recheckAt: WallTime?, notices: [SchedulerNotice], status: ClusterStatus?, recordedNames: Set<String>,
-        pictured: PicturedGraph, ledger: Ledger?
+        pictured: DrawableGraph, ledger: Ledger?
     ) {
         self.recordedNames = recordedNames
         self.placement = placement

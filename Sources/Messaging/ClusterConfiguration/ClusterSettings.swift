@@ -25,7 +25,7 @@ package struct ClusterSettings: Sendable, Equatable {
     /// - Returns: the settings, and any warnings in line order.
     /// - Throws: all problems, including warnings, if at least one is an error.
     package static func parse(
-        _ text: String, file: String, changes: LiveChanges = LiveChanges(),
+        _ text: String, file: String, changes: RuntimeOverrides = RuntimeOverrides(),
         logging: LoggingSettings = LoggingSettings(),
         lookUp: @escaping HostLookup = { _ in [] }
     ) throws(ConfigurationFailure) -> (settings: ClusterSettings, warnings: [ConfigurationProblem]) {

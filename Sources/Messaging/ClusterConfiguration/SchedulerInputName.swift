@@ -9,14 +9,14 @@ package enum SchedulerInputName {
     /// cluster.
     package static let kept = 500
 
-    package static func path(in folder: String, series: InputSeries, number: UInt64) -> String {
-        "\(folder)/pe-\(series.rawValue)-\(number).bz2"
+    package static func path(in directory: String, series: SchedulerInputSeries, number: UInt64) -> String {
+        "\(directory)/pe-\(series.rawValue)-\(number).bz2"
     }
 
     /// Parses the name of a saved input, compressed or not. Returns `nil` for any other file name.
-    package static func parse(_ name: String) -> (series: InputSeries, number: UInt64)? {
+    package static func parse(_ name: String) -> (series: SchedulerInputSeries, number: UInt64)? {
         let parts = name.split(separator: "-", omittingEmptySubsequences: false)
-        guard parts.count == 3, parts[0] == "pe", let series = InputSeries(rawValue: String(parts[1])),
+        guard parts.count == 3, parts[0] == "pe", let series = SchedulerInputSeries(rawValue: String(parts[1])),
             parts[2].hasSuffix(".bz2") || parts[2].hasSuffix(".xml"), let number = UInt64(parts[2].dropLast(4))
         else { return nil }
         return (series, number)

@@ -17,7 +17,7 @@ package final class GroupClient {
 
     package init(over channel: any ServiceChannel) { connection = channel }
 
-    package convenience init(at place: ServicePlace = .machine) throws(ServiceError) {
+    package convenience init(at place: ServiceSocketLocation = .machine) throws(ServiceError) {
         self.init(over: try ServiceConnection(.processGroups, at: place))
     }
 
@@ -34,7 +34,7 @@ package final class GroupClient {
             })
         let iterator = try begun.read { try $0.uint64() }
         var found: [Member] = []
-        while found.count < AnswerLimit.steps {
+        while found.count < ResponseLimit.steps {
             let answer = try connection.ask(ServiceRequest(6) { $0.uint64(iterator) })
             if answer.error == .noSections { break }
             if answer.error != .ok { throw answer.error }

@@ -28,7 +28,7 @@ package final class MapClient {
     package var descriptor: Int32 { connection.descriptor }
 
     package convenience init(
-        _ map: Map = .configuration, at place: ServicePlace = .machine
+        _ map: Map = .configuration, at place: ServiceSocketLocation = .machine
     ) throws(ServiceError) {
         try self.init(map, over: try ServiceConnection(.configurationMap, at: place))
     }
@@ -81,7 +81,7 @@ package final class MapClient {
         let iterator = try begun.read { try $0.uint64() }
         var entries: [Entry] = []
         let step = ServiceRequest(5) { $0.uint64(iterator) }
-        while entries.count < AnswerLimit.steps, let answer = try? connection.demand(step) {
+        while entries.count < ResponseLimit.steps, let answer = try? connection.demand(step) {
             let entry = try answer.read { reader in
                 let key = String(decoding: try reader.mapName().prefix { $0 != 0 }, as: UTF8.self)
                 let length = Int(exactly: try reader.uint64())

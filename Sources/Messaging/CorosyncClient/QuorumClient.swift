@@ -18,7 +18,7 @@ package final class QuorumClient {
     /// False if no quorum provider is configured.
     package let hasProvider: Bool
 
-    package convenience init(at place: ServicePlace = .machine) throws(ServiceError) {
+    package convenience init(at place: ServiceSocketLocation = .machine) throws(ServiceError) {
         try self.init(over: try ServiceConnection(.quorum, at: place))
     }
 

@@ -6,15 +6,15 @@ package protocol ServiceChannel: AnyObject {
     var descriptor: Int32 { get }
 
     /// Sends a request and waits for the response. An error code in the response is returned, not thrown.
-    func ask(_ request: ServiceRequest) throws(ServiceError) -> ServiceAnswer
+    func ask(_ request: ServiceRequest) throws(ServiceError) -> ServiceResponse
 
     /// Returns the next event, or `nil` on timeout. A timeout of -1 waits indefinitely.
-    func nextEvent(milliseconds: Int32) throws(ServiceError) -> ServiceAnswer?
+    func nextEvent(milliseconds: Int32) throws(ServiceError) -> ServiceResponse?
 }
 
 extension ServiceChannel {
     /// Sends a request and waits for the response, throwing any error code that it contains.
-    package func demand(_ request: ServiceRequest) throws(ServiceError) -> ServiceAnswer {
+    package func demand(_ request: ServiceRequest) throws(ServiceError) -> ServiceResponse {
         let answer = try ask(request)
         if answer.error != .ok { throw answer.error }
         return answer
@@ -22,7 +22,7 @@ extension ServiceChannel {
 }
 
 /// Sanity limits on a daemon's responses.
-enum AnswerLimit {
+enum ResponseLimit {
     /// The maximum number of steps in one iteration. Real maps and groups have a few hundred entries.
     static let steps = 1_000_000
 }

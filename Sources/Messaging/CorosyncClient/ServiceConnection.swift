@@ -12,7 +12,7 @@ internal import Messaging
 /// - Source: the client side of libqb's shared-memory IPC (qbipcc.h).
 package final class ServiceConnection: ServiceChannel {
     package let descriptor: Int32
-    private let rings: JoinedRings
+    private let rings: ClientRingBuffers
     private let chunkLimit: Int
 
     /// The maximum message size to request. It easily fits the largest cmap value with its headers.
@@ -26,7 +26,7 @@ package final class ServiceConnection: ServiceChannel {
     /// - Parameter place: the location of the sockets. If a node directory has none, the system-wide sockets are tried.
     /// - Throws: the same errors as Corosync's libraries: `library` if no daemon is running, or `access` if it denies
     ///   access.
-    package init(_ service: LocalServiceKind, at place: ServicePlace = .machine) throws(ServiceError) {
+    package init(_ service: LocalServiceKind, at place: ServiceSocketLocation = .machine) throws(ServiceError) {
         let isThere = place.file(of: service).map { Glibc.access($0, F_OK) == 0 } ?? true
         descriptor = try Self.open(service, isThere ? place : .machine)
         do {
@@ -38,7 +38,7 @@ package final class ServiceConnection: ServiceChannel {
                 throw ServiceError.notSupported
             }
             chunkLimit = limit
-            rings = try JoinedRings(agreed.names, chunkLimit: limit)
+            rings = try ClientRingBuffers(agreed.names, chunkLimit: limit)
         } catch {
             close(descriptor)
             throw error as? ServiceError ?? .library
@@ -47,7 +47,7 @@ package final class ServiceConnection: ServiceChannel {
 
     deinit { close(descriptor) }
 
-    private static func open(_ service: LocalServiceKind, _ place: ServicePlace) throws(ServiceError) -> Int32 {
+    private static func open(_ service: LocalServiceKind, _ place: ServiceSocketLocation) throws(ServiceError) -> Int32 {
         guard var address = place.socket(of: service).address else { throw .nameTooLong }
         let descriptor = socket(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
         if descriptor < 0 { throw ServiceError(systemError: errno) }
@@ -104,7 +104,7 @@ package final class ServiceConnection: ServiceChannel {
     ///
     /// - Throws: `library` if the daemon disconnects, or `tryAgain` on timeout. An error code in the response is not
     ///   thrown.
-    package func ask(_ request: ServiceRequest) throws(ServiceError) -> ServiceAnswer {
+    package func ask(_ request: ServiceRequest) throws(ServiceError) -> ServiceResponse {
         try write(request.bytes)
         try Self.send([0], on: descriptor)
         let step: Int32 = 1000
@@ -112,7 +112,7 @@ package final class ServiceConnection: ServiceChannel {
             let bytes: [UInt8]?
             do { bytes = try rings.response.read(limit: chunkLimit, waitingAtMost: step) } catch { throw .library }
             if let bytes {
-                guard let answer = ServiceAnswer(bytes) else { throw .library }
+                guard let answer = ServiceResponse(bytes) else { throw .library }
                 return answer
             }
             if hasEnded { throw .library }
@@ -138,13 +138,13 @@ package final class ServiceConnection: ServiceChannel {
     /// Returns the next event, or `nil` on timeout. A timeout of -1 waits indefinitely.
     ///
     /// - Throws: `library` if the daemon has disconnected.
-    package func nextEvent(milliseconds: Int32) throws(ServiceError) -> ServiceAnswer? {
+    package func nextEvent(milliseconds: Int32) throws(ServiceError) -> ServiceResponse? {
         guard Self.wait(descriptor, milliseconds: milliseconds) != .timedOut else { return nil }
         var byte: UInt8 = 0
         let count = recv(descriptor, &byte, 1, Int32(MSG_DONTWAIT))
         if count < 0, errno == EAGAIN || errno == EINTR { return nil }
         guard count > 0, let bytes = try? rings.event.read(limit: chunkLimit, waitingAtMost: 1000),
-            let event = ServiceAnswer(bytes)
+            let event = ServiceResponse(bytes)
         else { throw .library }
         return event
     }

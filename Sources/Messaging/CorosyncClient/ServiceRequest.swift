@@ -19,7 +19,7 @@ package struct ServiceRequest: Sendable, Equatable {
 }
 
 /// A response or an event: a `struct qb_ipc_response_header`, followed by a body.
-package struct ServiceAnswer: Sendable {
+package struct ServiceResponse: Sendable {
     package let function: UInt32
     package let error: ServiceError
     /// A bounds-checked reader for the body.

@@ -25,7 +25,7 @@ package final class VoteClient {
 
     package init(over channel: any ServiceChannel) { connection = channel }
 
-    package convenience init(at place: ServicePlace = .machine) throws(ServiceError) {
+    package convenience init(at place: ServiceSocketLocation = .machine) throws(ServiceError) {
         self.init(over: try ServiceConnection(.voteQuorum, at: place))
     }
 

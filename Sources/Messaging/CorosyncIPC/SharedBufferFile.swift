@@ -37,7 +37,7 @@ final class SharedBufferFile {
     private let size: Int
     private let guardTicket: Int32
 
-    private static let folders = ["/dev/shm/", "/var/run/", "/run/"]
+    private static let directories = ["/dev/shm/", "/var/run/", "/run/"]
     /// The size of the header, which contains the buffer size and the ticket.
     private static let headerSize = 16
     /// The size of the request fields that precede the payload. The payload size is at `messageSizeOffset`.
@@ -48,7 +48,7 @@ final class SharedBufferFile {
     init?(path: [UInt8], size: UInt64, user: UInt32, ticket: UInt64) {
         guard let name = String(validating: path, as: UTF8.self), let count = Int(exactly: size),
             count >= Self.headerSize + Self.requestSize,
-            let folder = Self.folders.first(where: { name.hasPrefix($0) }), !name.dropFirst(folder.count).contains("/")
+            let directory = Self.directories.first(where: { name.hasPrefix($0) }), !name.dropFirst(directory.count).contains("/")
         else { return nil }
         let descriptor = open(name, O_RDWR | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK)
         if descriptor < 0 { return nil }

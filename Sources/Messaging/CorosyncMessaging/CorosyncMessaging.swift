@@ -50,7 +50,7 @@ package final class CorosyncMessaging {
     private let loop: EventLoop
     private let outlets: Outlets
     private var connection: CorosyncConnection?
-    private var alignment: RingAlignment?
+    private var alignment: CorosyncEventOrdering?
     /// The requests that corosync has not accepted yet, in order.
     private var requests: [MessagingRequest] = []
     private var watched: [Int32] = []
@@ -88,7 +88,7 @@ package final class CorosyncMessaging {
         do throws(CorosyncFailure) {
             let connection = try CorosyncConnection()
             self.connection = connection
-            alignment = RingAlignment(group: settings.group, votes: settings.votes, hasQuorum: connection.hasQuorum)
+            alignment = CorosyncEventOrdering(group: settings.group, votes: settings.votes, hasQuorum: connection.hasQuorum)
             try begin(connection)
             pollPacemaker()
             sendRequests()

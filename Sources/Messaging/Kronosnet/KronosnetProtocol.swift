@@ -14,7 +14,7 @@ package struct KronosnetProtocol {
         package var node: UInt16
         package var peers: [Peer] = []
         package var linkMode = TotemSettings.LinkMode.passive
-        package var envelope = Envelope.plain
+        package var envelope = CryptoOverhead.plain
         /// A node is unreachable after this much silence: the token timeout.
         package var silenceLimit: Duration = .seconds(1)
         /// The time between path MTU discoveries.
@@ -56,7 +56,7 @@ package struct KronosnetProtocol {
         /// A link came up or went down. Any resulting reachability change was reported first.
         case linkChanged
         /// The node has been reachable over a configured link for long enough that its old links can be removed.
-        case formerLinksUnneeded(NodeID)
+        case oldLinksUnneeded(NodeID)
         /// The largest fragment payload that reaches every node, in bytes.
         case mtuChanged(Int)
         /// An informational log message.
@@ -75,8 +75,8 @@ package struct KronosnetProtocol {
     var lap: UInt16?
     /// The payload size of a fragment, in bytes. It is a safe minimum until a link's MTU is known.
     package internal(set) var fragmentLength: Int
-    var lossLook: Instant
-    var patience = PingPatience()
+    var nextLossCheck: Instant
+    var patience = LinkLossDetector()
 
     /// - Parameter lap: a random value for each run of the daemon. `nil` sends no lap, like libknet.
     package init(_ settings: Settings, lap: UInt16? = nil, now: Instant) {
@@ -85,7 +85,7 @@ package struct KronosnetProtocol {
         peers = settings.peers.map { PeerState($0, now: now) }
         places = Self.places(settings.peers)
         fragmentLength = Self.smallestFragment(settings.envelope)
-        lossLook = now + Self.lossLookInterval
+        nextLossCheck = now + Self.lossCheckInterval
     }
 
     static func places(_ peers: [Peer]) -> [UInt16: Int] {
@@ -93,7 +93,7 @@ package struct KronosnetProtocol {
     }
 
     /// Returns the payload size that works on any IP network: a 576-byte datagram minus the longest headers.
-    static func smallestFragment(_ envelope: Envelope) -> Int { envelope.contentLength(inDatagram: 576 - 60) }
+    static func smallestFragment(_ envelope: CryptoOverhead) -> Int { envelope.contentLength(inDatagram: 576 - 60) }
 
     // MARK: Sending
 
@@ -155,7 +155,7 @@ package struct KronosnetProtocol {
     ) {
         let bytes = packet.bytes(length: length)
         peers[index.peer].links[index.link].counters[keyPath: kind.counters].sent.add(
-            settings.envelope.sealedLength(bytes.count))
+            settings.envelope.encryptedLength(bytes.count))
         effects.append(.transmit(bytes, kind, over: index))
     }
 

@@ -5,12 +5,12 @@ internal import ClusterTypes
 /// - Source: threads_heartbeat.c and threads_rx.c of kronosnet 1.25.
 /// - Deviation: pings are sent when they are due, not on a 200 ms tick. Time during which this node was paused does not
 ///   count as the peer's silence. An ICMP error triggers an immediate ping. A new link gets a longer timeout only while
-///   no other link works. If `patientPingTimeout` is set, lost pongs do not take the link down before it expires, as
+///   no other link works. If `lossyPingTimeout` is set, lost pongs do not take the link down before it expires, as
 ///   long as other traffic arrives.
 struct LinkHealth: Equatable {
     /// A link that has just come up or failed gets ten times the normal timeout. The factor decreases by one each
     /// second.
-    static let initialPatience = 10
+    static let initialTimeoutFactor = 10
     /// A wake-up that is later than this means that this node was paused.
     static let oversleep: Duration = .milliseconds(100)
 
@@ -47,7 +47,7 @@ struct LinkHealth: Equatable {
     /// Returns how long the link may be silent before it is considered down.
     func timeout(_ parameters: LinkParameters, now: Instant) -> Duration {
         let seconds = (now - patientSince).milliseconds / 1000
-        let factor = isBackedUp ? 1 : max(1, Int64(Self.initialPatience) - seconds)
+        let factor = isBackedUp ? 1 : max(1, Int64(Self.initialTimeoutFactor) - seconds)
         return parameters.effectiveTimeout * Double(factor) + latency * 2
     }
 
@@ -91,7 +91,7 @@ struct LinkHealth: Equatable {
         guard let lastPong else { return nil }
         let timeout = timeout(parameters, now: now)
         let end = lastPong + timeout
-        guard isConnected, let patient = parameters.patientPingTimeout, let lastHeard else { return end }
+        guard isConnected, let patient = parameters.lossyPingTimeout, let lastHeard else { return end }
         return max(end, min(lastHeard + timeout, lastPong + patient))
     }
 

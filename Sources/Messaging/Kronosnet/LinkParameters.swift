@@ -10,7 +10,7 @@ package struct LinkParameters: Sendable, Equatable {
     package var pingInterval: Duration
     package var pingTimeout: Duration
     /// The longer timeout to use while the link is losing packets; `nil` if the timeout is fixed.
-    package var patientPingTimeout: Duration?
+    package var lossyPingTimeout: Duration?
     /// The number of pings over which the latency is averaged.
     package var pingPrecision: UInt32 = 2048
     /// The link comes up on the first pong after this many.
@@ -21,7 +21,7 @@ package struct LinkParameters: Sendable, Equatable {
 
     /// Whether the link is currently losing packets.
     var isPatient = false
-    var effectiveTimeout: Duration { isPatient ? patientPingTimeout ?? pingTimeout : pingTimeout }
+    var effectiveTimeout: Duration { isPatient ? lossyPingTimeout ?? pingTimeout : pingTimeout }
 
     package init(
         number: UInt8, local: Endpoint? = nil, remote: Endpoint, pingInterval: Duration, pingTimeout: Duration

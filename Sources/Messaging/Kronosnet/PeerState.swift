@@ -13,7 +13,7 @@ struct PeerState {
     var isReachable = false
     /// The largest fragment payload that all working links can carry, in bytes; `nil` if no link works.
     private(set) var fragmentLimit: Int?
-    private var silence: NodeSilence
+    private var silence: PeerSilenceTimer
     /// The current position in round-robin mode.
     private var turn = 0
 
@@ -32,7 +32,7 @@ struct PeerState {
     init(_ peer: KronosnetProtocol.Peer, now: Instant) {
         node = peer.node
         links = peer.links.map { LinkState($0, now: now) }
-        silence = NodeSilence(now: now)
+        silence = PeerSilenceTimer(now: now)
     }
 
     /// Records that a packet arrived from the node.
@@ -87,7 +87,7 @@ struct PeerState {
     }
 
     /// Returns whether a configured link has worked for long enough that the old links are no longer needed.
-    func hasOutgrownFormerLinks(after time: Duration, now: Instant) -> Bool {
+    func canRemoveOldLinks(after time: Duration, now: Instant) -> Bool {
         guard links.contains(where: \.parameters.isFormer) else { return false }
         return links.allSatisfy { link in link.formerSince.map { now - $0 >= time } ?? true }
             && links.contains { link in
@@ -122,7 +122,7 @@ struct PeerState {
 struct LinkState {
     var parameters: LinkParameters
     var health: LinkHealth
-    var path = PathDiscovery()
+    var path = PathMTUDiscovery()
     var counters = LinkCounters()
     /// When the link was removed from the configuration.
     var formerSince: Instant?

@@ -22,8 +22,8 @@ package final class DatagramTransport: PacketTransport {
     /// The socket that receives multicast or broadcast packets.
     private let shared: DatagramSocket?
     private let arrivals = ReceiveBuffers()
-    private var complaints = ComplaintLimiter()
-    private var refusedLinks: RefusedLinks
+    private var complaints = LogRateLimiter()
+    private var refusedLinks: PortUnreachableDetector
     private var traffic: [NodeID: Traffic] = [:]
 
     private struct Traffic {
@@ -46,7 +46,7 @@ package final class DatagramTransport: PacketTransport {
         self.settings = settings
         self.loop = loop
         receiver = Receiver(receive)
-        refusedLinks = RefusedLinks(settings.peers)
+        refusedLinks = PortUnreachableDetector(settings.peers)
         own = try DatagramSocket(address)
         own.allowFragments()
         if let group = settings.datagrams?.shared {
@@ -148,7 +148,7 @@ package final class DatagramTransport: PacketTransport {
             changed.ownAddresses = settings.ownAddresses
         }
         settings = changed
-        refusedLinks = RefusedLinks(changed.peers)
+        refusedLinks = PortUnreachableDetector(changed.peers)
         return failures
     }
 

@@ -25,9 +25,9 @@ struct Keyring {
         }
     }
 
-    var envelope: Envelope {
+    var envelope: CryptoOverhead {
         guard let active else { return .plain }
-        return Envelope(blockSize: active.blockSize, saltSize: active.saltSize, digestSize: active.digestSize)
+        return CryptoOverhead(blockSize: active.blockSize, saltSize: active.saltSize, digestSize: active.digestSize)
     }
 
     // MARK: Changing

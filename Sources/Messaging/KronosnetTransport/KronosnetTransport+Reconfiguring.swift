@@ -30,7 +30,7 @@ extension KronosnetTransport {
             engine.reconfigure(next, now: .now(), into: &effects)
             settings = changed
         } catch { failures.append(error) }
-        refusedLinks = RefusedLinks(settings.peers)
+        refusedLinks = PortUnreachableDetector(settings.peers)
         updateRoutes()
         closeUnused()
         for socket in sockets.values { socket.mark(settings.serviceClass) }
@@ -40,14 +40,14 @@ extension KronosnetTransport {
     }
 
     /// Removes the old links to a node that now uses the new ones.
-    func forgetFormerLinks(to node: NodeID) {
+    func removeOldLinks(to node: NodeID) {
         guard let place = settings.peers.firstIndex(where: { $0.node == node }) else { return }
         var changed = settings
         changed.peers[place].links.removeAll(where: \.isFormer)
         guard changed != settings, let next = try? changed.protocolSettings(keyring.envelope) else { return }
         engine.reconfigure(next, now: .now(), into: &effects)
         settings = changed
-        refusedLinks = RefusedLinks(settings.peers)
+        refusedLinks = PortUnreachableDetector(settings.peers)
         updateRoutes()
         closeUnused()
     }
@@ -62,7 +62,7 @@ extension KronosnetTransport {
 
     package func changeKeys(phase: UInt32) throws(TransportFailure) {
         keyring.change(phase: phase)
-        engine.changeEnvelope(keyring.envelope, now: .now(), into: &effects)
+        engine.changeCryptoOverhead(keyring.envelope, now: .now(), into: &effects)
         perform()
         armWake()
     }
@@ -84,7 +84,7 @@ extension TransportSettings {
     }
 
     /// Returns the settings that the protocol core needs.
-    func protocolSettings(_ envelope: Envelope) throws(TransportFailure) -> KronosnetProtocol.Settings {
+    func protocolSettings(_ envelope: CryptoOverhead) throws(TransportFailure) -> KronosnetProtocol.Settings {
         var result = KronosnetProtocol.Settings(node: try Self.hostNumber(node))
         for peer in peers {
             result.peers.append(.init(node: try Self.hostNumber(peer.node), links: peer.links.map(\.parameters)))
@@ -104,7 +104,7 @@ extension TransportSettings.Link {
             number: UInt8(clamping: number), local: local.endpoint, remote: remote.endpoint,
             pingInterval: max(.milliseconds(1), pingInterval), pingTimeout: max(.milliseconds(1), pingTimeout))
         parameters.priority = priority
-        parameters.patientPingTimeout = patientPingTimeout
+        parameters.lossyPingTimeout = lossyPingTimeout
         parameters.pingPrecision = max(1, pingPrecision)
         parameters.pongCount = max(1, pongCount)
         parameters.isFormer = isFormer

@@ -17,15 +17,15 @@ package final class KronosnetTransport: PacketTransport {
     let receiver: Receiver
     var engine: KronosnetProtocol
     var keyring: Keyring
-    var statistics = SealingStatistics()
+    var statistics = CryptoStatistics()
     /// One socket per local address, keyed by the address bytes.
     var sockets: [[UInt8]: DatagramSocket] = [:]
     /// The socket and remote address of each link, indexed like the protocol's peers and links.
     var routes: [[Route]] = []
     /// All remote addresses, without ports.
     var listedAddresses: Set<Endpoint> = []
-    var complaints = ComplaintLimiter()
-    var refusedLinks: RefusedLinks
+    var complaints = LogRateLimiter()
+    var refusedLinks: PortUnreachableDetector
     private let fragments = FragmentBuffer()
     private let arrivals = ReceiveBuffers()
     private let opened = UnsafeMutableRawBufferPointer.allocate(byteCount: 65536, alignment: 64)
@@ -51,7 +51,7 @@ package final class KronosnetTransport: PacketTransport {
         self.settings = settings
         self.loop = loop
         receiver = Receiver(receive)
-        refusedLinks = RefusedLinks(settings.peers)
+        refusedLinks = PortUnreachableDetector(settings.peers)
         keyring = try Keyring(settings.protection)
         engine = KronosnetProtocol(
             try settings.protocolSettings(keyring.envelope), lap: .random(in: .min ... .max), now: .now())
@@ -251,7 +251,7 @@ package final class KronosnetTransport: PacketTransport {
         case .reachabilityChanged(let node, let isReachable):
             receiver.pass(.reachabilityChanged(node, isReachable: isReachable))
         case .linkChanged: receiver.pass(.linkChanged)
-        case .formerLinksUnneeded(let node): forgetFormerLinks(to: node)
+        case .oldLinksUnneeded(let node): removeOldLinks(to: node)
         case .mtuChanged(let bytes): receiver.pass(.mtuChanged(bytes))
         case .report(let text): receiver.pass(.reported(.info, text))
         case .complain(let text): complain(text, .error, .now())

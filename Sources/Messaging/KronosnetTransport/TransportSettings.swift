@@ -20,7 +20,7 @@ package struct TransportSettings: Sendable, Equatable {
         package var pingTimeout: Duration
         /// The longer timeout to use while the link is losing packets; `nil` if the timeout is configured or there are
         /// other links.
-        package var patientPingTimeout: Duration?
+        package var lossyPingTimeout: Duration?
         package var pingPrecision: UInt32
         package var pongCount: UInt8
         package var protocolName: LinkSettings.TransportProtocol
@@ -146,7 +146,7 @@ extension TransportSettings {
     }
 
     private static func datagrams(_ settings: ClusterSettings) throws(TransportFailure) -> Datagrams {
-        guard let shared = settings.totem.sharedAddress else { return Datagrams() }
+        guard let shared = settings.totem.multicastAddress else { return Datagrams() }
         let port = settings.links.first?.port ?? UInt16(LinkSettings.defaultPort)
         return Datagrams(shared: try .resolve(shared.address, port: port, family: .ipv4), hops: shared.hops)
     }
@@ -183,14 +183,14 @@ extension TransportSettings {
                     local: try SocketAddress.resolve(here.address, port: link.port, family: family),
                     remote: try SocketAddress.resolve(there.address, port: link.port, family: family),
                     priority: link.priority,
-                    pingInterval: link.pingInterval ?? PingRhythm.interval(token: token, pongCount: link.pongCount),
+                    pingInterval: link.pingInterval ?? DefaultPingInterval.interval(token: token, pongCount: link.pongCount),
                     pingTimeout: link.effectivePingTimeout(token: token),
                     pingPrecision: link.pingPrecision, pongCount: link.pongCount, protocolName: link.protocolName))
         }
         if links.count == 1, settings.links.allSatisfy({ $0.pingTimeout == nil }) {
             // This exceeds the token timeout, so a silent node is detected before its link times out.
-            links[0].patientPingTimeout = settings.effectiveToken * 3
-            let relaxed = PingRhythm.relaxed(
+            links[0].lossyPingTimeout = settings.effectiveToken * 3
+            let relaxed = DefaultPingInterval.relaxed(
                 links[0].pingInterval, token: settings.effectiveToken, nodeCount: settings.nodes.count)
             if relaxed != links[0].pingInterval, settings.links.allSatisfy({ $0.pingInterval == nil }) {
                 (links[0].pingInterval, links[0].pingTimeout) = (relaxed, settings.effectiveToken)

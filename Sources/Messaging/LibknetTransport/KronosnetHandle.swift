@@ -31,7 +31,7 @@ final class KronosnetHandle {
             throw .latest("knet_handle_new failed for node \(node)")
         }
         self.handle = handle
-        EqualPages.share(in: UnsafeMutableRawPointer(handle))
+        PageDeduplication.share(in: UnsafeMutableRawPointer(handle))
     }
 
     deinit { close() }

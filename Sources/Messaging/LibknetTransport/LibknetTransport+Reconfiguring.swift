@@ -44,7 +44,7 @@ extension LibknetTransport {
             attempt { () throws(TransportFailure) in try handle.stage(changed.protection) }
         }
         settings = changed
-        refusedLinks = RefusedLinks(settings.peers)
+        refusedLinks = PortUnreachableDetector(settings.peers)
         return failures
     }
 

@@ -18,8 +18,8 @@ package final class LibknetTransport: PacketTransport {
     private let log: KronosnetLog
     private let relay: CallbackRelay
     let handle: KronosnetHandle
-    private var complaints = ComplaintLimiter()
-    var refusedLinks: RefusedLinks
+    private var complaints = LogRateLimiter()
+    var refusedLinks: PortUnreachableDetector
     private var buffer = [UInt8](repeating: 0, count: TransportSettings.packetLimit)
 
     /// Opens all links and starts sending and receiving.
@@ -32,7 +32,7 @@ package final class LibknetTransport: PacketTransport {
         let settings = settings.patient
         self.settings = settings
         self.loop = loop
-        refusedLinks = RefusedLinks(settings.peers)
+        refusedLinks = PortUnreachableDetector(settings.peers)
         let receiver = Receiver(receive)
         self.receiver = receiver
         log = try KronosnetLog()
@@ -158,7 +158,7 @@ extension TransportSettings {
         var result = self
         for peer in peers.indices {
             for (link, each) in peers[peer].links.enumerated() {
-                result.peers[peer].links[link].pingTimeout = each.patientPingTimeout ?? each.pingTimeout
+                result.peers[peer].links[link].pingTimeout = each.lossyPingTimeout ?? each.pingTimeout
             }
         }
         return result

@@ -11,7 +11,7 @@ package struct MessagingDaemon: Sendable {
     package enum Event: Sendable {
         case messaging(MessagingNode.Event)
         /// A batch of requests from an in-process client, such as the resource manager, in order.
-        case residentRequested([MessagingRequest], processID: UInt32)
+        case inProcessClientRequested([MessagingRequest], processID: UInt32)
         case clientConnected(LocalClient)
         /// A batch of requests from a local client, in order.
         case clientRequested(ByteStrings, by: LocalClient)
@@ -41,7 +41,7 @@ package struct MessagingDaemon: Sendable {
         package var ring: RingSettings
         package var quorum: QuorumRules
         package var version: UInt64
-        /// `WatchdogTimes.grace`; `nil` without `watchdog_fencing`.
+        /// `WatchdogTimeouts.grace`; `nil` without `watchdog_fencing`.
         package var watchdogGrace: Duration?
 
         package init(
@@ -67,26 +67,26 @@ package struct MessagingDaemon: Sendable {
     private var quorum: QuorumService
     private var voteQuorum: VoteQuorumService
     package private(set) var configurationMap: ConfigurationMapService
-    private var configuration: ConfigurationService
+    private var configuration: AdministrationService
     private var resources: ResourceServices
-    private var figures = ClientFigures()
+    private var figures = ClientStatistics()
     /// Reused between events to avoid allocations.
     private var nodeEffects: [MessagingNode.Effect] = []
     private var asked: [ServiceEffect] = []
 
     /// - Parameters:
-    ///   - residentProcessID: the PID that the daemon itself uses in process groups.
+    ///   - daemonProcessID: the PID that the daemon itself uses in process groups.
     ///   - map: the initial configuration map.
     ///   - lease: `nil` without `watchdog_fencing`.
     package init(
-        _ node: MessagingNode, localNode: NodeID, residentProcessID: UInt32,
+        _ node: MessagingNode, localNode: NodeID, daemonProcessID: UInt32,
         map: ConfigurationMap = ConfigurationMap(), lease: WatchdogLease? = nil
     ) {
         self.node = node
         resources = ResourceServices(lease: lease)
         configurationMap = ConfigurationMapService(localNode: localNode, map: map)
-        configuration = ConfigurationService(localNode: localNode)
-        processGroups = ProcessGroupService(localNode: localNode, residentProcessID: residentProcessID)
+        configuration = AdministrationService(localNode: localNode)
+        processGroups = ProcessGroupService(localNode: localNode, daemonProcessID: daemonProcessID)
         quorum = QuorumService()
         voteQuorum = VoteQuorumService(localNode: localNode)
     }
@@ -115,7 +115,7 @@ package struct MessagingDaemon: Sendable {
         case .messaging(let event):
             if case .started = event { resources.start(&configurationMap, at: now, into: &asked) }
             process(event, at: now, into: &effects)
-        case .residentRequested(let requests, let processID):
+        case .inProcessClientRequested(let requests, let processID):
             asked += GroupRequest.joining(requests, of: processID).map { .messaging(.groupRequested($0)) }
         case .clientConnected(let client): connect(client)
         case .clientRequested(let requests, let client): answer(requests, client)
@@ -212,7 +212,7 @@ package struct MessagingDaemon: Sendable {
                 tell(.groupEvent(event, processID: processID), at: now)
             case .deliverMessages(let messages, let processIDs):
                 tell(.groupMessages(messages, processIDs: processIDs), at: now)
-            case .deliverPiece(let piece, let processID): tell(.groupPiece(piece, processID: processID), at: now)
+            case .deliverFragment(let piece, let processID): tell(.groupFragment(piece, processID: processID), at: now)
             case .synchronised(let membership):
                 tell(.synchronised(membership), at: now)
                 effects.append(.messaging(effect))
@@ -242,7 +242,7 @@ package struct MessagingDaemon: Sendable {
     /// Notifies the services in the order of their IDs, as Corosync does.
     private mutating func tell(_ notice: ServiceNotice, at now: Instant) {
         switch notice {
-        case .groupEvent, .groupMessages, .groupPiece, .bufferRead:
+        case .groupEvent, .groupMessages, .groupFragment, .bufferRead:
             processGroups.received(notice, node: node, at: now, into: &asked)
             return
         case .synchronised, .votingBegan, .quorumChanged, .flowControlChanged, .administration, .configurationVersion,

@@ -8,7 +8,7 @@ extension MessagingNode {
     mutating func delivered(
         _ messages: ByteStrings, from sender: NodeID, at now: Instant, into effects: inout [Effect]
     ) {
-        var run: DeliveryRun?
+        var run: DeliveryBatch?
         for range in messages.ranges {
             if observations != nil { observeDelivery(messages.block[range], from: sender) }
             if run?.take(range) == true { continue }
@@ -19,7 +19,7 @@ extension MessagingNode {
         end(&run, into: &effects)
     }
 
-    private mutating func end(_ run: inout DeliveryRun?, into effects: inout [Effect]) {
+    private mutating func end(_ run: inout DeliveryBatch?, into effects: inout [Effect]) {
         guard let ended = run.take() else { return }
         traffic.received(ended.count - 1, like: ended.block[ended.first])
         if let delivery = ended.delivery { deliver(delivery, to: ended.processIDs, into: &effects) }
@@ -30,7 +30,7 @@ extension MessagingNode {
     private mutating func delivered(
         _ range: Range<Int>, in block: ArraySlice<UInt8>, from sender: NodeID, at now: Instant,
         into effects: inout [Effect]
-    ) -> DeliveryRun? {
+    ) -> DeliveryBatch? {
         let message: ServiceMessage
         do { message = try ServiceMessage(block[range]) } catch {
             effects.append(.report(.init(.warning, "dropped a malformed message from node \(sender): \(error)")))
@@ -41,7 +41,7 @@ extension MessagingNode {
             synchronise(.messageDelivered(message, sender: sender), at: now, into: &effects)
         case .processGroups(let message):
             let asked = groups.delivered(message, sender: sender)
-            if let run = DeliveryRun(beginningWith: range, in: block, message, asked) { return run }
+            if let run = DeliveryBatch(beginningWith: range, in: block, message, asked) { return run }
             perform(asked, lane: .application, at: now, into: &effects)
         case .voteQuorum(let message):
             guard serviceIDs.contains(UInt32(ServiceID.voteQuorum)) else { return nil }

@@ -53,7 +53,7 @@ extension MessagingNode {
         /// Delivers messages to local processes other than in-process clients.
         case deliverMessages(GroupDelivery, processIDs: [UInt32])
         /// Delivers a fragment of a message that exceeds the atomic size limit. The client reassembles it.
-        case deliverPiece(GroupMessagePiece, processID: UInt32)
+        case deliverFragment(GroupMessageFragment, processID: UInt32)
         /// All services have synchronised the new ring, and the resulting group changes have been delivered.
         case synchronised(NodeMembership)
         /// The members of a new ring are exchanging votes and consulting the quorum device. `quorumChanged` follows.

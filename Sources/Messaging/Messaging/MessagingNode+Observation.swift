@@ -17,7 +17,7 @@ extension MessagingNode {
         GroupAddress.prefix(for: Array("lockstep.probe".utf8)) + payload
     }
 
-    mutating func observeSending(_ run: MessageRun, _ guarantee: Guarantee, _ lane: PackedRing.Lane) {
+    mutating func observeSending(_ run: MessageBatch, _ guarantee: Guarantee, _ lane: PackedRing.Lane) {
         guard observations != nil else { return }
         for index in 0..<run.count {
             let digest = RingObservation.digest(of: run.head(index), run.payloads[index])

@@ -324,11 +324,11 @@ extension MessagingNode {
         _ message: [UInt8], tail: ArraySlice<UInt8> = [], _ guarantee: Guarantee = .agreed, lane: PackedRing.Lane,
         at now: Instant
     ) {
-        send(MessageRun(message, tail: tail), guarantee, lane: lane, at: now)
+        send(MessageBatch(message, tail: tail), guarantee, lane: lane, at: now)
     }
 
     private mutating func send(
-        _ run: MessageRun, _ guarantee: Guarantee = .agreed, lane: PackedRing.Lane, at now: Instant
+        _ run: MessageBatch, _ guarantee: Guarantee = .agreed, lane: PackedRing.Lane, at now: Instant
     ) {
         if lane == .synchronisation, ring.configuration?.ring != synchronisation.ring { return }
         traffic.sent(run.count, like: run.heads[...])
@@ -347,7 +347,7 @@ extension MessagingNode {
                 send(message.head(source: localNode), tail: message.tail, lane: lane, at: now)
             case .deliver(let processID, let event):
                 deliver(.deliver(event, processID: processID), to: processID, into: &effects)
-            case .multicastRun(let group, let processID, let payloads):
+            case .multicastBatch(let group, let processID, let payloads):
                 let run = ProcessGroupMessage.run(group, processID: processID, payloads, source: localNode)
                 send(run, lane: lane, at: now)
             case .pacemakerGroupChanged:
@@ -355,8 +355,8 @@ extension MessagingNode {
                 let event = MessagingEvent.pacemakerNodesChanged(groups.pacemakerNodes)
                 for client in clients { effects.append(.deliver(event, processID: client)) }
             case .deliverMessages(let processIDs, let messages): deliver(messages, to: processIDs, into: &effects)
-            case .deliverPiece(let processID, let piece):
-                deliver(.deliverPiece(piece, processID: processID), to: processID, into: &effects)
+            case .deliverFragment(let processID, let piece):
+                deliver(.deliverFragment(piece, processID: processID), to: processID, into: &effects)
             case .report(let report): effects.append(.report(report))
             }
         }

@@ -23,7 +23,7 @@ package enum Daemon {
                 // The worker is the same executable, so `kill $(pidof lockstepd)` signals it too. It must survive,
                 // because a clean shutdown needs the scheduler.
                 try? EventLoop.blockSignals(Node.signals)
-                return WorkerProgram.run(inputFolder: options.inputFolder)
+                return WorkerProgram.run(inputDirectory: options.inputDirectory)
             case .check: try check(options)
             case .run: return try run(options)
             }
@@ -41,7 +41,7 @@ package enum Daemon {
             throw DaemonFailure(.unavailable, "\(settings.cluster.file): \(error)")
         }
         for (link, address) in settings.transport?.missingAddresses ?? [] {
-            complain(AddressWatch.warning(link: link, address))
+            complain(LinkAddressMonitor.warning(link: link, address))
         }
         let count = settings.cluster.nodes.count
         let protection = settings.transport?.protection.map {
@@ -86,7 +86,7 @@ package enum Daemon {
         let logging = settings.cluster.logging
         var log = Log.Settings(node: settings.local.name)
         log.file = logging.toLogFile ? logging.logFile ?? settings.directory.logFile : nil
-        log.fileMode = IncumbentVariables.present.logFileMode
+        log.fileMode = PacemakerEnvironment.present.logFileMode
         log.timeline = settings.directory.timeline
         log.timestamp = logging.timestamp
         log.syslogFacility = logging.syslogFacility

@@ -12,33 +12,33 @@ extension Node {
     /// Builds the settings for the resource manager and its agents on this node.
     func managerSettings() -> ManagerSettings {
         let (cluster, name, root) = (settings.cluster, settings.local.name, settings.directory.root)
-        let directories = AgentPlaces.directories(cluster.lockstep)
-        let hasTools = AgentToolFolder.make(settings.directory.agentTools)
+        let directories = AgentSearchPaths.directories(cluster.lockstep)
+        let hasTools = AgentToolDirectory.make(settings.directory.agentTools)
         if !hasTools {
             log.warning(
                 "cannot provide crm_attribute and other tools to agents: the lockstep program is not installed "
                     + "with lockstepd, or \(settings.directory.agentTools) is not writable")
         }
         let environment =
-            IncumbentVariables.present.inherited
-            + (hasTools ? AgentTools.environment(folder: settings.directory.agentTools) : [])
+            PacemakerEnvironment.present.inherited
+            + (hasTools ? AgentTools.environment(directory: settings.directory.agentTools) : [])
         // Agents log to syslog themselves. `HA_LOGFILE` makes their messages appear in the daemon's log file as well.
         let agentLog = Daemon.logSettings(settings).file.map { [AgentInvocation.Variable("HA_LOGFILE", $0)] } ?? []
         var managerSettings = ManagerSettings(
             member: GroupMember(node: settings.local.id, processID: UInt32(getpid())), nodeName: name,
             nodes: Self.nodes(settings), clusterName: cluster.totem.clusterName, seed: UInt64.random(in: .min ... .max),
             executor: ExecutorSettings(
-                nodeName: name, directories: directories, stateFolder: settings.directory.agentState, root: root,
+                nodeName: name, directories: directories, stateDirectory: settings.directory.agentState, root: root,
                 extraEnvironment: environment + agentLog),
             fencer: FencerSettings(
                 nodeName: name, directories: directories, root: root, extraEnvironment: environment),
-            lastSchedule: InputArchive(folder: settings.directory.schedulerInputs).lastNumber ?? 0)
+            lastSchedule: SchedulerInputArchive(directory: settings.directory.schedulerInputs).lastNumber ?? 0)
         managerSettings.watchdog = settings.watchdogLimits
         managerSettings.replication.release = Daemon.version
         managerSettings.replication.memberTimeout = cluster.lockstep.memberTimeout
         managerSettings.processors = max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN)))
-        managerSettings.startsInStandby = IncumbentVariables.present.startsInStandby
-        managerSettings.remotePort = IncumbentVariables.present.remotePort ?? managerSettings.remotePort
+        managerSettings.startsInStandby = PacemakerEnvironment.present.startsInStandby
+        managerSettings.remotePort = PacemakerEnvironment.present.remotePort ?? managerSettings.remotePort
         managerSettings.alertAccount = AlertAccount.present
         return managerSettings
     }

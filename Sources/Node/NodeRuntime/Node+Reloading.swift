@@ -30,7 +30,7 @@ extension Node {
         do {
             let changed = try result.get()
             adopt(changed)
-            liveChanges = LiveChanges()
+            runtimeOverrides = RuntimeOverrides()
             if let reloaded = Self.reloaded(changed) { messaging?.reloaded(.success(reloaded), requester) }
             manager?.post(.configured(Self.nodes(changed), watchdog: changed.watchdogLimits))
             log.notice("\(changed.cluster.file) was read again, and the new configuration is in effect")
@@ -42,13 +42,13 @@ extension Node {
     }
 
     /// Applies settings that clients have changed in the configuration map. They override corosync.conf.
-    func tune(_ changes: LiveChanges) {
+    func tune(_ changes: RuntimeOverrides) {
         do {
             let changed = try settings.tuned(by: changes)
             adopt(changed)
             messaging?.tuned(Self.reloaded(changed))
-            log.notice("a client changed settings at run time: \(changes.changes(since: liveChanges))")
-            liveChanges = changes
+            log.notice("a client changed settings at run time: \(changes.changes(since: runtimeOverrides))")
+            runtimeOverrides = changes
         } catch {
             log.error("a client requested a settings change that is not possible:")
             for problem in error.description.split(separator: "\n") { log.error(String(problem)) }
@@ -57,16 +57,16 @@ extension Node {
     }
 
     /// Applies a cluster-wide change to this node's corosync.conf or key, and reloads. A dry run changes nothing.
-    func changeFiles(_ order: ClusterFileOrder) {
+    func changeFiles(_ order: ClusterFileRequest) {
         let reply = loop.makeMailbox { [unowned self] (refusal: String?) in
             if let refusal { log.error("cannot update corosync.conf or the key on this node: \(refusal)") }
             let answer: () -> Void = { [manager] in manager?.post(.filesChanged(order, refusal: refusal)) }
-            if refusal == nil, !order.isRehearsal { reload(requester: 0, completion: answer) } else { answer() }
+            if refusal == nil, !order.isDryRun { reload(requester: 0, completion: answer) } else { answer() }
         }
         configurationDisk.submit { [settings] in
             do {
                 let (path, content, isKey) = try Self.file(changedBy: order.change, settings)
-                if order.isRehearsal {
+                if order.isDryRun {
                     // Checks that the file could be written.
                     try File.replace(
                         path + ".rehearsal", with: content, permissions: .preserved(orNew: 0o600, isSecret: true))
@@ -89,8 +89,8 @@ extension Node {
                 "this cluster uses Corosync for messaging. Edit \(file) on all nodes, then run: corosync-cfgtool -R")
         }
         if case .setAddresses(let node, let addresses) = change.step, node.id == settings.local.id {
-            let own = Set(LocalMachine.addresses)
-            let missing = addresses.filter { !own.contains($0) && own.isDisjoint(with: LocalMachine.addresses(of: $0)) }
+            let own = Set(LocalHost.addresses)
+            let missing = addresses.filter { !own.contains($0) && own.isDisjoint(with: LocalHost.addresses(of: $0)) }
             guard missing.isEmpty else {
                 throw ClusterFileFailure(
                     "no interface has \(missing.joined(separator: ", ")): add the new address first, and keep the current one"

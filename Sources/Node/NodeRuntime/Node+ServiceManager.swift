@@ -15,7 +15,7 @@ extension Node {
 
     func report(ring: String) {
         serviceManager.knowsRing = true
-        if !hasBeenAskedToEnd { serviceManager.isReady(ring) }
+        if !isShutdownRequested { serviceManager.isReady(ring) }
     }
 
     /// Pings the messaging, resource manager and agent threads, and sends the systemd watchdog keep-alive once all have

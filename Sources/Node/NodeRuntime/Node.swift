@@ -46,7 +46,7 @@ final class Node {
         case asked(NodeRequest)
         case ringFormed(String)
         case threadAnswered
-        case changeFiles(ClusterFileOrder)
+        case changeFiles(ClusterFileRequest)
     }
 
     /// The signals that the node handles as events. Administrators send the last three to Corosync and Pacemaker to get
@@ -67,14 +67,14 @@ final class Node {
     var manager: Mailbox<ManagerDriver.Message>?
     private var stopAgents: (@Sendable () -> Void)?
     private var server: LocalServer?
-    private var programs: Mailbox<PacemakerPrograms.Message>?
+    private var programs: Mailbox<PacemakerIPCServer.Message>?
     private var threads: [EventLoopThread] = []
     /// Settings that clients have changed since the configuration was last read.
-    var liveChanges = LiveChanges()
+    var runtimeOverrides = RuntimeOverrides()
     private var failure: DaemonFailure?
     private var hangDetector: HangDetector?
     private var isEnding = false
-    private(set) var hasBeenAskedToEnd = false
+    private(set) var isShutdownRequested = false
     var serviceManager = ServiceManager()
 
     init(_ settings: NodeSettings, options: DaemonOptions, log: Log) throws(DaemonFailure) {
@@ -124,7 +124,7 @@ final class Node {
             messaging.start()
             return beginReporting(to: own)
         }
-        let station = try Station<ManagerDriver.Message>()
+        let station = try LoopWorker<ManagerDriver.Message>()
         let manager = station.mailbox
         let messaging =
             if let transport = settings.transport {
@@ -147,19 +147,19 @@ final class Node {
 
     /// Starts the resource manager, the CIB store and the local API.
     private func startManagement(
-        _ station: sending Station<ManagerDriver.Message>, _ messaging: MessagingHandle, _ own: Mailbox<Message>
+        _ station: sending LoopWorker<ManagerDriver.Message>, _ messaging: MessagingHandle, _ own: Mailbox<Message>
     ) throws {
         let manager = station.mailbox
         let server = makeServer(manager)
-        let store = DocumentStore(directory: settings.directory.cib)
+        let store = CIBFileStore(directory: settings.directory.cib)
         let loaded = store.load()
         for note in loaded.notes { log.warning(note) }
         let disk = try startDocumentDisk(store, manager)
-        let variables = IncumbentVariables.present
+        let variables = PacemakerEnvironment.present
         let keys = [variables.remoteKey, settings.directory.remoteKey].compactMap { $0 }
         let remotes = try RemoteNodeThreads(
             keys: keys,
-            security: LineSecurity(priorities: variables.securityPriorities, shortestPrime: variables.shortestPrime),
+            security: TLSPolicy(priorities: variables.securityPriorities, minimumPrimeBits: variables.minimumPrimeBits),
             manager: manager)
         threads += remotes.threads
         let remoteLines = remotes.mailbox
@@ -168,7 +168,7 @@ final class Node {
         threads.append(programThread.thread)
         let programs = programThread.mailbox
         let respond: @Sendable (RequestID, ClientResponse) -> Void = { id, response in
-            if id.isOfPrograms { programs.post(.responded(id, response)) } else { server.respond(id, response) }
+            if id.isOfPacemakerClient { programs.post(.responded(id, response)) } else { server.respond(id, response) }
         }
         let (agents, stopAgents) = try startAgents(
             AgentDriver.Outlets(
@@ -178,7 +178,7 @@ final class Node {
             station, managerSettings,
             ManagerDriver.Outlets(
                 send: { messaging.send($0) },
-                store: { disk.post(DocumentToStore(id: $0, document: $1, lineage: $2)) },
+                store: { disk.post(CIBWriteRequest(id: $0, document: $1, lineage: $2)) },
                 agents: agents, remoteLine: { remoteLines.post($0) }, respond: respond,
                 publish: {
                     server.publish($0)
@@ -205,23 +205,23 @@ final class Node {
     }
 
     private func startDocumentDisk(
-        _ store: DocumentStore, _ manager: Mailbox<ManagerDriver.Message>
-    ) throws -> Mailbox<DocumentToStore> {
-        let station = try Station<DocumentToStore>()
+        _ store: CIBFileStore, _ manager: Mailbox<ManagerDriver.Message>
+    ) throws -> Mailbox<CIBWriteRequest> {
+        let station = try LoopWorker<CIBWriteRequest>()
         let mailbox = station.mailbox
-        DocumentToStore.serve(station, in: store, answering: manager)
-        threads.append(try Station.start(station, name: "CIB disk"))
+        CIBWriteRequest.serve(station, in: store, answering: manager)
+        threads.append(try LoopWorker.start(station, name: "CIB disk"))
         return mailbox
     }
 
     private func startManager(
-        _ station: sending Station<ManagerDriver.Message>, _ managerSettings: ManagerSettings,
+        _ station: sending LoopWorker<ManagerDriver.Message>, _ managerSettings: ManagerSettings,
         _ outlets: ManagerDriver.Outlets
     ) throws {
-        let worker = SchedulerWorker.Settings(inputFolder: settings.directory.schedulerInputs)
+        let worker = SchedulerWorker.Settings(inputDirectory: settings.directory.schedulerInputs)
         let driver = ManagerDriver(managerSettings, worker: worker, loop: station.loop, log: log, outlets: outlets)
         station.settle { driver.receive($0) }
-        threads.append(try Station.start(station, name: "manager"))
+        threads.append(try LoopWorker.start(station, name: "manager"))
     }
 
     /// Starts the agent thread. Returns its mailbox, and a function that any thread can call to stop all running and
@@ -229,16 +229,16 @@ final class Node {
     private func startAgents(
         _ outlets: AgentDriver.Outlets
     ) throws -> (Mailbox<AgentDriver.Message>, stop: @Sendable () -> Void) {
-        let station = try Station<AgentDriver.Message>()
+        let station = try LoopWorker<AgentDriver.Message>()
         let mailbox = station.mailbox
-        let secrets = SecretFolder(path: settings.directory.secrets)
+        let secrets = SecretDirectory(path: settings.directory.secrets)
         let driver = try AgentDriver(secrets: secrets, loop: station.loop, log: log, outlets: outlets)
         let stop: @Sendable () -> Void = { [ending = driver.ending] in
             ending.begin()
             mailbox.post(.killAll)
         }
         station.settle { driver.receive($0) }
-        threads.append(try Station.start(station, name: "agents"))
+        threads.append(try LoopWorker.start(station, name: "agents"))
         return (mailbox, stop)
     }
 
@@ -258,12 +258,12 @@ final class Node {
     }
 
     private func leave() {
-        if hasBeenAskedToEnd {
+        if isShutdownRequested {
             log.warning("second shutdown signal received: exiting without stopping resources. This node may be fenced.")
             failure = DaemonFailure(.failure, "exited before all resources had stopped or moved")
             end()
         } else {
-            hasBeenAskedToEnd = true
+            isShutdownRequested = true
             serviceManager.isEnding("Stopping or moving resources before leaving the cluster")
             if let manager {
                 log.notice("shutdown requested: stopping or moving resources before leaving the cluster")
@@ -281,7 +281,7 @@ final class Node {
         case .asked(.tune(let changes)): tune(changes)
         case .changeFiles(let order): changeFiles(order)
         case .asked(.reopenLogs): log.reopen()
-        case .asked(.leave): if !hasBeenAskedToEnd { leave() }
+        case .asked(.leave): if !isShutdownRequested { leave() }
         case .messagingFailed(let reason):
             failure = DaemonFailure(.unavailable, reason)
             end()
@@ -289,9 +289,9 @@ final class Node {
         case .managerExited(.fenced(let peer, let resetsMachine)):
             if resetsMachine {
                 log.error("this node was fenced by \(peer) but is still running: resetting it now")
-                let reset = MachineReset(
+                let reset = EmergencyReset(
                     trigger: settings.directory.machineReset,
-                    action: settings.cluster.lockstep.panicAction ?? IncumbentVariables.present.panicAction ?? .reboot,
+                    action: settings.cluster.lockstep.panicAction ?? PacemakerEnvironment.present.panicAction ?? .reboot,
                     ownsMachine: settings.directory.root == nil)
                 log.error("cannot reset this node: \(reset.perform())")
             }

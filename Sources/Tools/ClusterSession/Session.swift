@@ -14,13 +14,13 @@ package final class Session {
     /// For look-ups only.
     package let environment: [String: String]
     package var options = GlobalOptions()
-    package let facilities: Facilities
+    package let facilities: SessionServices
     /// The configuration being edited by a batch of commands; `nil` outside one.
     package var draft: ConfigurationDraft?
     /// Whether changes of the configuration wait for `commit`.
     package var isBatch = false
     /// The CIB that `cib use` has chosen for the commands that follow.
-    package var chosenPlace: CIBPlace?
+    package var chosenPlace: CIBSource?
     /// How an incumbents' program was called: its documents repeat it.
     package var commandLine: [String] = []
     /// Whether more commands follow this one.
@@ -28,10 +28,10 @@ package final class Session {
     /// Whether commands say what a change will do to services: who finds that out in another way wants it once.
     package var foretells = true
     /// Whether something was changed that `--confirm-within` can take back.
-    package var hasTrial = false
+    package var hasUnconfirmedChange = false
     /// What the running command has told: a change that is made again, because somebody was faster, needs no second word.
     package var told: Set<String> = []
-    private var openConnection: (place: CIBPlace, root: String?, user: String?, connection: any ClusterConnection)?
+    private var openConnection: (place: CIBSource, root: String?, user: String?, connection: any ClusterConnection)?
     /// What the running command has read, so that it looks at and changes one and the same document, read once.
     private var document: CIBDocument?
 
@@ -43,7 +43,7 @@ package final class Session {
     package private(set) lazy var agents = facilities.agents(root)
 
     package init(
-        programName: String, console: Console, environment: [String: String] = [:], facilities: Facilities,
+        programName: String, console: Console, environment: [String: String] = [:], facilities: SessionServices,
         dispatcher: any CommandDispatcher, hosted: [HostedProgram] = []
     ) {
         self.dispatcher = dispatcher
@@ -55,12 +55,12 @@ package final class Session {
     }
 
     /// The CIB that commands work on.
-    package var place: CIBPlace { options.place ?? chosenPlace ?? CIBPlace { environment[$0] } }
+    package var place: CIBSource { options.place ?? chosenPlace ?? CIBSource { environment[$0] } }
 
     /// The cluster or file that commands work on; opened at first use.
     package func connection() throws(CommandFailure) -> any ClusterConnection { try connection(to: place) }
 
-    package func connection(to place: CIBPlace) throws(CommandFailure) -> any ClusterConnection {
+    package func connection(to place: CIBSource) throws(CommandFailure) -> any ClusterConnection {
         if let openConnection, openConnection.place == place, openConnection.root == options.root,
             openConnection.user == options.user
         {
@@ -79,7 +79,7 @@ package final class Session {
 }
 
 /// What a session needs from the world besides its console: replaced in tests.
-package struct Facilities {
+package struct SessionServices {
     /// Opens the place that the options name: a file, or the local API of a node.
     package var connect: (GlobalOptions) throws(CommandFailure) -> any ClusterConnection
     /// Those that a node with this directory finds, `nil` for the system's own places.
@@ -94,10 +94,10 @@ package struct Facilities {
     /// Has the node in a directory, or of this machine, have quorum without having seen all others.
     package var endWaiting: (_ root: String?) throws(CommandFailure) -> Void
     /// Supervises a command until it is over; its exit status.
-    package var supervise: (SupervisionOrder) -> Int32
+    package var supervise: (SupervisionRequest) -> Int32
     package var interruptions: Interruptions
     /// What this machine tells of how it can be switched off.
-    package var machineTraits: () -> MachineTraits
+    package var fencingHardware: () -> FencingHardware
 
     package init(
         connect: @escaping (GlobalOptions) throws(CommandFailure) -> any ClusterConnection,
@@ -108,11 +108,11 @@ package struct Facilities {
             throw CommandFailure(.disconnected, "the messaging layer is not available")
         },
         endWaiting: @escaping (String?) throws(CommandFailure) -> Void = { _ in },
-        supervise: @escaping (SupervisionOrder) -> Int32 = { _ in ExitCode.unavailable.rawValue },
+        supervise: @escaping (SupervisionRequest) -> Int32 = { _ in ExitCode.unavailable.rawValue },
         interruptions: Interruptions = Interruptions(),
-        machineTraits: @escaping () -> MachineTraits = { MachineTraits() }
+        fencingHardware: @escaping () -> FencingHardware = { FencingHardware() }
     ) {
-        self.machineTraits = machineTraits
+        self.fencingHardware = fencingHardware
         self.connect = connect
         self.agents = agents
         self.now = now
@@ -143,13 +143,13 @@ extension Session {
     }
 
     /// Reads the document again when it is next wanted: another command begins, or somebody has changed it.
-    package func forgetDocument() { document = nil }
+    package func invalidateCachedCIB() { document = nil }
 
     /// Makes a change of the configuration: at once, or in a batch as part of the draft.
     ///
     /// When somebody else changed the configuration meanwhile, the change is made again on the new one.
     package func edit(
-        checks: Bool = true, consequences: Announcement = .none,
+        checks: Bool = true, consequences: ImpactNotice = .none,
         _ change: (inout ConfigurationDraft) throws(CommandFailure) -> Void
     ) throws(CommandFailure) {
         if isBatch {
@@ -166,14 +166,14 @@ extension Session {
                 return
             } catch {
                 guard error.code == .outdated, attempt < 5 else { throw error }
-                forgetDocument()
+                invalidateCachedCIB()
             }
         }
     }
 
     /// Brings a draft to the cluster, after checking it; waits when the options say so.
     package func commit(
-        _ draft: ConfigurationDraft, checks: Bool = true, consequences: Announcement = .none
+        _ draft: ConfigurationDraft, checks: Bool = true, consequences: ImpactNotice = .none
     ) throws(CommandFailure) {
         for note in draft.notes { once(note, console.note) }
         // Who waits wants to see the end of what is under way, also when it was asked for before.
@@ -184,8 +184,8 @@ extension Session {
         if checks { try check(draft) }
         try announce(draft, consequences)
         let plan = draft.plan
-        forgetDocument()
-        try changeOnTrial(plan.operations, expecting: plan.needsSameVersion ? draft.base.version : nil)
+        invalidateCachedCIB()
+        try changeWithRollback(plan.operations, expecting: plan.needsSameVersion ? draft.base.version : nil)
         if !checks {
             // What was there before is not the doing of this change.
             let vain = { CIBProblem.withoutEffect(in: $0) + CIBProblem.withoutFencing(in: $0) }
@@ -197,13 +197,13 @@ extension Session {
 
     /// Makes a change that was given as it is: what of it has no effect is stored all the same, and named unless its maker does so.
     package func store(
-        _ operation: CIBOperation, consequences: Announcement = .asked, namesWithoutEffect: Bool = true
+        _ operation: CIBOperation, consequences: ImpactNotice = .asked, namesWithoutEffect: Bool = true
     ) throws(CommandFailure) {
         // Who may see only a part of the document cannot know what follows.
         if commandLine.isEmpty, let present = try? connection().document() {
             try announce([operation], insteadOf: present, consequences)
         }
-        try changeOnTrial([operation], expecting: nil)
+        try changeWithRollback([operation], expecting: nil)
         if namesWithoutEffect, let document = try? connection().document() {
             warn(of: CIBProblem.withoutEffect(of: operation, in: document))
         }

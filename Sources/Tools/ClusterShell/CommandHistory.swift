@@ -37,16 +37,16 @@ struct CommandHistory {
     /// Adds a line, unless it tells a password. A history that cannot be written is no reason to disturb anybody.
     mutating func add(_ line: String) {
         unfinished += line
-        let tellsPassword = Self.tellsPassword(unfinished)
+        let containsPassword = Self.containsPassword(unfinished)
         if line.hasSuffix("\\") { unfinished += " " } else { unfinished = "" }
-        guard !tellsPassword, !line.isEmpty, line != last else { return }
+        guard !containsPassword, !line.isEmpty, line != last else { return }
         last = line
-        if let end = path.lastIndex(of: "/") { try? makeFolder(String(path[..<end])) }
+        if let end = path.lastIndex(of: "/") { try? makeDirectory(String(path[..<end])) }
         try? appendToFile(path, Array((line + "\n").utf8), mode: 0o600)
     }
 
     /// Whether a command sets a secret (`resource secret web set user VALUE`) or a parameter that is called like a password.
-    static func tellsPassword(_ command: String) -> Bool {
+    static func containsPassword(_ command: String) -> Bool {
         let words = command.lowercased().split { $0.isWhitespace || "\"'\\".contains($0) }
         let isAboutPasswords = words.contains { $0.contains("secret") || $0.contains("passw") }
         return isAboutPasswords && words.contains("set")

@@ -14,7 +14,7 @@ package let commandLevels: [CommandLevel] = [
 package let plainCommands: [Command] = [
     statusCommand, explainCommand, placementCommand, pictureCommand, verifyCommand, eventsCommand, messagingCommand,
     reportCommand, superviseCommand, keygenCommand,
-    completionCommand, completeCommand, namesCommand, manualCommand, takeBackCommand,
+    completionCommand, completeCommand, namesCommand, manualCommand, rollbackCommand,
     helpCommand,
     stopCommand,
 ]

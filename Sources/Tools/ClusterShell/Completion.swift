@@ -40,7 +40,7 @@ let completeCommand = Command(
 
 /// `__names`: the incumbents' programs that this one answers for, each with its folder, for the installation.
 let namesCommand = Command("__names", "Print the command names that this program provides") { session, _ in
-    for tool in IncumbentTool.allCases { session.console.print(tool.folder.rawValue + "/" + tool.rawValue) }
+    for tool in CompatibleTool.allCases { session.console.print(tool.directory.rawValue + "/" + tool.rawValue) }
 }
 
 /// What may stand where the last word is, beginning with what it is so far.
@@ -92,8 +92,8 @@ private func offers(
     case .file:
         // Other shells find files themselves.
         guard session.isShell else { return [] }
-        let folder = prefix.lastIndex(of: "/").map { String(prefix[...$0]) } ?? ""
-        return folderEntries(folder + ".").map { folder + $0 + (fileExists(folder + $0 + "/") ? "/" : "") }
+        let directory = prefix.lastIndex(of: "/").map { String(prefix[...$0]) } ?? ""
+        return directoryEntries(directory + ".").map { directory + $0 + (fileExists(directory + $0 + "/") ? "/" : "") }
     case .choice(let choices): return choices
     case .statement: return statementCompletions(command.name, Array(words), prefix, session)
     case .copy: return session.shadows.names

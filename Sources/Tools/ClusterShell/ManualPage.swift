@@ -98,7 +98,7 @@ let manualCommand = Command("__man", "Print a manual page", words: [.anything]) 
     // What the table does not know says in a sentence what it is.
     let sentence = lines.first { $0.hasSuffix(".") && !$0.hasPrefix(" ") }.map { String($0.dropLast()) }
     let summary =
-        session.hosted.first { $0.answers(to: name) }?.summary ?? incumbentPrograms.first { $0.name == name }?.summary
+        session.hosted.first { $0.answers(to: name) }?.summary ?? pacemakerTools.first { $0.name == name }?.summary
         ?? sentence
     guard let summary, !lines.isEmpty else {
         throw CommandFailure.usage("__man \(name): expected the program's help text on standard input")

@@ -31,8 +31,8 @@ package func runProgram(
         programName: name, console: console, environment: environment,
         facilities: machineFacilities(programName: name, environment, console, streams), dispatcher: CommandTable(),
         hosted: hosted)
-    if let program = incumbentPrograms.first(where: { $0.name == name }) {
-        return runIncumbentProgram(program, Array(arguments.dropFirst()), session)
+    if let program = pacemakerTools.first(where: { $0.name == name }) {
+        return runPacemakerTool(program, Array(arguments.dropFirst()), session)
     }
     return runCommandLine(Array(arguments.dropFirst()), session)
 }
@@ -66,8 +66,8 @@ private func standardConsole(
 
 private func machineFacilities(
     programName: String, _ environment: [String: String], _ console: Console, _ streams: StandardStreams
-) -> Facilities {
-    Facilities(
+) -> SessionServices {
+    SessionServices(
         connect: { options throws(CommandFailure) in
             if case .file(let path)? = options.place {
                 let origin = CIBOrigin(
@@ -82,16 +82,16 @@ private func machineFacilities(
             return LiveConnection(
                 client: NodeClient(
                     socketPath: NodeDirectory(root: root).socket, clientName: programName, user: options.user),
-                silence: SilentDaemon(programName: programName, root: root), warn: { console.warning($0) })
+                silence: DaemonDownAdvice(programName: programName, root: root), warn: { console.warning($0) })
         },
-        agents: { MachineAgents.ofThisMachine(root: $0) },
+        agents: { InstalledAgents.ofLocalHost(root: $0) },
         now: { WallTime(seconds: Int64(time(nil))) },
         pause: { _ = poll(nil, 0, Int32(clamping: $0.milliseconds)) },
         hostName: localHostName(),
         observeMessaging: { root throws(CommandFailure) in try observeMessaging(root: root) },
         endWaiting: { root throws(CommandFailure) in try endWaitingForAll(root: root) },
         supervise: { order in superviseOnThisMachine(order, environment) }, interruptions: .ofThisProcess(streams),
-        machineTraits: { .ofThisMachine() })
+        fencingHardware: { .ofLocalHost() })
 }
 
 private func localHostName() -> String {

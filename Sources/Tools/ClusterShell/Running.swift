@@ -86,8 +86,8 @@ func runWords(_ words: [String], _ session: Session) throws {
         try run(command, words.dropFirst(), session, subject: command.name)
     } else if let program = session.hosted.first(where: { $0.answers(to: first) }) {
         try program.run(words.dropFirst(), session)
-    } else if let program = incumbentPrograms.first(where: { $0.name == first }) {
-        throw ProgramEnd(status: runIncumbentProgram(program, Array(words.dropFirst()), session))
+    } else if let program = pacemakerTools.first(where: { $0.name == first }) {
+        throw ProgramExit(status: runPacemakerTool(program, Array(words.dropFirst()), session))
     } else if let advice = elsewhere[first] {
         throw CommandFailure(.unavailable, "the crmsh command \"\(first)\" is not supported", advice: advice)
     } else {
@@ -135,12 +135,12 @@ private func run(_ command: Command, _ words: ArraySlice<String>, _ session: Ses
     }
     if arguments.has("help") { return session.console.write(help(for: command, subject: subject, session)) }
     let before = session.options
-    session.forgetDocument()
+    session.invalidateCachedCIB()
     session.told = []
     defer { session.options = before }
     try session.options.take(arguments)
     try command.run(session, arguments)
-    if session.options.trialLimit != nil, !session.hasTrial, !session.isShell {
+    if session.options.confirmTimeout != nil, !session.hasUnconfirmedChange, !session.isShell {
         session.once(
             "--confirm-within had no effect: the command made no change that can be rolled back",
             session.console.warning)

@@ -142,7 +142,7 @@ struct Shell {
             enter(next)
         } else if let level, !session.topLevelWords.contains(first) {
             try ClusterShell.run(words[...], in: level, session)
-        } else if session.console.isTerminal, session.place == .cluster, isEndless(words) {
+        } else if session.console.isTerminal, session.place == .cluster, runsUntilInterrupted(words) {
             runUntilInterrupted(words, session)
         } else {
             // A line of another level; its change is made at once, as everywhere outside a batch.

@@ -66,7 +66,7 @@ private func writeFailure(_ failure: SystemCallFailure) -> CommandFailure {
 /// Makes a folder, and those above it, unless it is there.
 ///
 /// - Throws: `.cannotCreate` with path and reason.
-package func makeFolder(_ path: String) throws(CommandFailure) {
+package func makeDirectory(_ path: String) throws(CommandFailure) {
     do { try Directory.create(path, mode: 0o750, parentMode: 0o750) } catch {
         throw CommandFailure(.cannotCreate, error.description)
     }
@@ -75,7 +75,7 @@ package func makeFolder(_ path: String) throws(CommandFailure) {
 package func fileExists(_ path: String) -> Bool { access(path, F_OK) == 0 }
 
 /// The names in a folder, sorted; empty when it cannot be read.
-package func folderEntries(_ path: String) -> [String] {
+package func directoryEntries(_ path: String) -> [String] {
     Directory.names(in: path).filter { !$0.hasPrefix(".") }
 }
 

@@ -5,12 +5,12 @@ internal import LocalServices
 
 /// Finds the display names of nodes, from the nodelist or else from their addresses.
 struct NodeNames {
-    private let order: QuorumToolOrder
+    private let order: QuorumToolOptions
     private let list: NodeListKeys?
     private let administration: AdministrationClient
     private let streams: ToolStreams
 
-    init(_ order: QuorumToolOrder, _ map: MapClient, _ administration: AdministrationClient, _ streams: ToolStreams) {
+    init(_ order: QuorumToolOptions, _ map: MapClient, _ administration: AdministrationClient, _ streams: ToolStreams) {
         self.order = order
         self.administration = administration
         self.streams = streams

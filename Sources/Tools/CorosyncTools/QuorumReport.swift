@@ -4,7 +4,7 @@ internal import LocalServices
 
 /// Formats the output of `corosync-quorumtool`.
 struct QuorumReport {
-    let order: QuorumToolOrder
+    let order: QuorumToolOptions
     /// `nil` when no quorum is configured.
     let provider: String?
     let localNode: UInt32

@@ -7,18 +7,18 @@ internal import LocalServices
 /// Runs `corosync-quorumtool`, which shows quorum, votes and members, and changes votes.
 ///
 /// - Source: corosync-quorumtool(8) of corosync 3.1.
-package func runQuorumTool(_ arguments: [String], program: String, place: ServicePlace) -> Int32 {
+package func runQuorumTool(_ arguments: [String], program: String, place: ServiceSocketLocation) -> Int32 {
     let streams = ToolStreams(program: program, place: place)
     do {
-        let order = try QuorumToolOrder(arguments, streams)
+        let order = try QuorumToolOptions(arguments, streams)
         return try QuorumTool(order, streams).carryOut()
-    } catch { return (error as? ToolEnd)?.status ?? 1 }
+    } catch { return (error as? ToolExit)?.status ?? 1 }
 }
 
 private struct QuorumTool {
     private static let notQuorate: Int32 = 2
 
-    let order: QuorumToolOrder
+    let order: QuorumToolOptions
     let streams: ToolStreams
     let map: MapClient
     let quorum: QuorumClient
@@ -28,13 +28,13 @@ private struct QuorumTool {
     let votes: VoteClient?
     var localNode: UInt32 = 0
 
-    init(_ order: QuorumToolOrder, _ streams: ToolStreams) throws {
+    init(_ order: QuorumToolOptions, _ streams: ToolStreams) throws {
         self.order = order
         self.streams = streams
         func connecting<Client>(_ failure: String, _ connect: () throws -> Client) throws -> Client {
             do { return try connect() } catch {
                 streams.complain(failure)
-                throw ToolEnd.failure
+                throw ToolExit.failure
             }
         }
         map = try connecting("Cannot initialize CMAP service") { try MapClient(at: streams.place) }

@@ -8,12 +8,12 @@ final class ToolStreams {
     /// The program name exactly as it was invoked.
     let program: String
     /// The location of the daemon's sockets.
-    let place: ServicePlace
+    let place: ServiceSocketLocation
     private var waiting = ""
     private let sink: (_ isError: Bool, String) -> Void
 
     init(
-        program: String, place: ServicePlace = .machine,
+        program: String, place: ServiceSocketLocation = .machine,
         sink: @escaping (_ isError: Bool, String) -> Void = ToolStreams.toTerminal
     ) {
         self.program = program
@@ -49,11 +49,11 @@ final class ToolStreams {
 }
 
 /// Thrown to exit a tool after any message has been printed.
-struct ToolEnd: Error {
+struct ToolExit: Error {
     var status: Int32
 
-    static let success = ToolEnd(status: 0)
-    static let failure = ToolEnd(status: 1)
+    static let success = ToolExit(status: 0)
+    static let failure = ToolExit(status: 1)
 }
 
 /// Returns the description of the current `errno`.

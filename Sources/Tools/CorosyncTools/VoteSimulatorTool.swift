@@ -15,11 +15,11 @@ package func runVoteSimulator(_ arguments: [String], program: String, defaultCon
         try tool.read(arguments)
         try tool.simulate()
         return 0
-    } catch { return (error as? ToolEnd)?.status ?? 1 }
+    } catch { return (error as? ToolExit)?.status ?? 1 }
 }
 
 private struct VoteSimulatorTool {
-    private static let outputFailed = ToolEnd(status: 3)
+    private static let outputFailed = ToolExit(status: 3)
 
     var configuration: String
     let streams: ToolStreams
@@ -41,12 +41,12 @@ private struct VoteSimulatorTool {
             case .option("n", _): printsAtOnce = true
             case .option("h", _):
                 usage()
-                throw ToolEnd.success
+                throw ToolExit.success
             case .option: break
             case .mistake(let text):
                 streams.complain(text)
                 usage()
-                throw ToolEnd.success
+                throw ToolExit.success
             }
         }
     }
@@ -82,13 +82,13 @@ private struct VoteSimulatorTool {
         let bytes: [UInt8]
         do { bytes = try File.input(configuration).readAll() } catch {
             streams.complain("\(configuration): \(error.reason)")
-            throw ToolEnd.failure
+            throw ToolExit.failure
         }
         do {
             return try ClusterSettings.parse(String(decoding: bytes, as: UTF8.self), file: configuration).settings
         } catch {
             streams.complain("\(error)")
-            throw ToolEnd.failure
+            throw ToolExit.failure
         }
     }
 

@@ -17,10 +17,10 @@ struct DemoCluster: Sendable {
         let programs = try DemoPrograms()
         directory = try makeTemporaryDirectory()
         let number = Int(getpid())
-        let folder = directory
+        let stateDirectory = directory
         nodes = (1...2).map { id in
             DemoNode(
-                name: "n\(id)", id: id, directory: NodeDirectory(root: "\(folder)/n\(id)"),
+                name: "n\(id)", id: id, directory: NodeDirectory(root: "\(stateDirectory)/n\(id)"),
                 address: "127.\(66 + number / 62_500 % 60).\(number / 250 % 250).\(1 + number % 125 * 2 + id - 1)",
                 programs: programs, messaging: messaging)
         }

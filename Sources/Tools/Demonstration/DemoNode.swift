@@ -68,8 +68,8 @@ struct DemoPrograms: Sendable {
             throw DemoFailure("cannot locate lockstepd because /proc/self/exe is not readable")
         }
         command = String(decoding: buffer[0..<count].map { UInt8(bitPattern: $0) }, as: UTF8.self)
-        let folder = command.split(separator: "/").dropLast().map { "/" + $0 }.joined()
-        let candidates = [folder + "/lockstepd", folder + "/../sbin/lockstepd"]
+        let binDirectory = command.split(separator: "/").dropLast().map { "/" + $0 }.joined()
+        let candidates = [binDirectory + "/lockstepd", binDirectory + "/../sbin/lockstepd"]
         guard let found = candidates.first(where: { access($0, X_OK) == 0 }) else {
             throw DemoFailure("cannot find lockstepd at \(candidates.joined(separator: " or "))")
         }

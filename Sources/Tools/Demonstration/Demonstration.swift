@@ -88,7 +88,7 @@ struct Demonstration {
         var timeline = FailoverTimeline(death: MonotonicClock.wallSeconds())
         let death = MonotonicClock.now()
         first.kill()
-        var answer: ServiceAnswer
+        var answer: ServiceResponse
         repeat {
             if Interruption.happened { throw DemoFailure("interrupted") }
             guard MonotonicClock.now() - death < .seconds(60) else {
@@ -145,8 +145,8 @@ struct Demonstration {
         try write(key, to: second.directory.authKey)
     }
 
-    private func waitForAnswer(from node: String, _ limit: Duration) throws(DemoFailure) -> ServiceAnswer {
-        var answer = ServiceAnswer(body: nil, at: MonotonicClock.now())
+    private func waitForAnswer(from node: String, _ limit: Duration) throws(DemoFailure) -> ServiceResponse {
+        var answer = ServiceResponse(body: nil, at: MonotonicClock.now())
         try wait("the service to respond from \(node)", limit, every: .milliseconds(5)) {
             answer = probe.ask()
             return answer.body?.contains("Served by \(node)") == true

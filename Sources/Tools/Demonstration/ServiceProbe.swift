@@ -2,7 +2,7 @@ internal import ClusterTypes
 internal import Glibc
 
 /// The result of one request to the service.
-struct ServiceAnswer: Equatable, Sendable {
+struct ServiceResponse: Equatable, Sendable {
     /// The page, which contains the node name; `nil` if the request failed.
     var body: String?
     var at: Instant
@@ -15,9 +15,9 @@ struct ServiceProbe: Sendable {
     let timeout = Duration.milliseconds(250)
 
     /// Sends `GET /`, blocking for at most the timeout.
-    func ask() -> ServiceAnswer {
+    func ask() -> ServiceResponse {
         let body = exchange()
-        return ServiceAnswer(body: body, at: MonotonicClock.now())
+        return ServiceResponse(body: body, at: MonotonicClock.now())
     }
 
     private func exchange() -> String? {

@@ -21,7 +21,7 @@ func answerAgentQuery(
     _ session: Session, _ arguments: Arguments, _ output: inout ToolOutput
 ) throws(CommandFailure) -> Bool {
     // Looking for all agents takes longer than any other answer.
-    var catalogue: AgentCatalogue { session.agents.catalogue }
+    var catalogue: AgentCatalog { session.agents.catalogue }
     func list(_ names: [String], _ list: XMLElement, _ item: String) {
         output.begin(nil, list)
         for name in names { output.item(name, XMLElement(item, text: name)) }

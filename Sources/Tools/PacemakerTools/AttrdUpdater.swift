@@ -41,7 +41,7 @@ let attrdUpdaterProgram = Command(
         CommandOption("quiet", "q", "Ignored (accepted for compatibility)"),
         CommandOption("verbose", "V", "Ignored (accepted for compatibility)"),
         CommandOption("version", "$", "Show the version"),
-    ] + formOptions
+    ] + outputFormatOptions
 ) { session, arguments in
     var output = session.toolOutput(arguments)
     try updateAttribute(session, arguments, &output)
@@ -83,7 +83,7 @@ private func updateAttribute(_ session: Session, _ arguments: Arguments, _ outpu
         for (name, value) in [("pattern", pattern), ("lifetime", "reboot")] { same.set(name, value) }
         if let node = arguments.value("node") { same.set("node", node) }
         if let update { same.set("update", update) } else if arguments.has("delete") { same.set("delete", "") }
-        for (option, value) in arguments.values where formOptions.contains(where: { $0.long == option }) {
+        for (option, value) in arguments.values where outputFormatOptions.contains(where: { $0.long == option }) {
             same.set(option, value)
         }
         output = ToolOutput(.none)
@@ -111,7 +111,7 @@ private func updateAttribute(_ session: Session, _ arguments: Arguments, _ outpu
     do throws(CommandFailure) { change.node = try session.nodeElement(asked).name } catch {
         guard error.code == .noSuchObject else { throw error }
         // It may come yet.
-        change.mayBeForStranger = true
+        change.allowsUnknownNode = true
     }
     // One that nobody has heard of is known from then on.
     if update == nil,

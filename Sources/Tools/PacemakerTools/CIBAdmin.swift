@@ -40,7 +40,7 @@ let cibadminProgram = Command(
             "With -Q and -U: show the user's ACL permissions; FORM is color, text, namespace or auto"
         ).withOptionalValue,
         CommandOption("timeout", "t", value: "SECONDS", "Time limit for --wait"),
-    ] + commonIncumbentOptions
+    ] + commonToolOptions
 ) { session, arguments in
     let verbs = [
         "query", "create", "replace", "modify", "delete-all", "delete", "patch", "upgrade", "erase", "bump", "md5-sum",
@@ -81,7 +81,7 @@ let cibadminProgram = Command(
         if arguments.has("xml-pipe") { words += ["--xml-file", "-"] }
     }
     session.options.forces = session.options.forces || verb == "erase" && arguments.has("force")
-    try judgingConfiguration { try session.run(["cib"] + words) }
+    try reportingConfigurationErrors { try session.run(["cib"] + words) }
 }
 
 /// Prints the CIB with what a user may do in it, whether access is restricted now or not.
@@ -91,8 +91,8 @@ private func showAccess(_ session: Session, _ arguments: Arguments, verb: String
     }
     let word = arguments.value("show-access") ?? ""
     let isAutomatic = word.isEmpty || word == "auto"
-    let usual = session.console.usesColour ? AccessPicture.Form.colour : .text
-    guard let form = isAutomatic ? usual : AccessPicture.Form(rawValue: word) else {
+    let usual = session.console.usesColour ? AnnotatedCIB.Form.colour : .text
+    guard let form = isAutomatic ? usual : AnnotatedCIB.Form(rawValue: word) else {
         throw CommandFailure.usage("Unrecognized value for --show-access: \"\(word)\"")
     }
     guard let subject = AccessSubject(restricted: user, groups: Account(name: user)?.memberships ?? []) else {
@@ -103,11 +103,11 @@ private func showAccess(_ session: Session, _ arguments: Arguments, verb: String
         document.root, try AccessRules(evaluating: document, for: subject).access(to: document.root)
     )
     for part in arguments.value("scope").flatMap(CIBSection.init(rawValue:))?.path ?? [] {
-        guard let index = element.childIndex(part) else { throw CommandFailure.nothingThere }
+        guard let index = element.childIndex(part) else { throw CommandFailure.noSuchDevice }
         (element, access) = (element.children[index], access.children[index])
     }
     session.console.write(
-        "<!-- ACLs as evaluated for user \(user) -->\n" + AccessPicture(element, access, form: form).text)
+        "<!-- ACLs as evaluated for user \(user) -->\n" + AnnotatedCIB(element, access, form: form).text)
 }
 
 /// Prints what an expression selects; several elements in one, so that programs can read them.
@@ -116,12 +116,12 @@ private func showMatches(_ session: Session, _ arguments: Arguments) throws {
     if arguments.has("node-path") {
         let root = try session.connection().root()
         let places = try root.select(xpath: path)
-        guard !places.isEmpty else { throw CommandFailure.nothingThere }
+        guard !places.isEmpty else { throw CommandFailure.noSuchDevice }
         for place in places { session.console.print(root.way(along: place)) }
         return
     }
     var elements = try found(path, session)
-    guard let first = elements.first else { throw CommandFailure.nothingThere }
+    guard let first = elements.first else { throw CommandFailure.noSuchDevice }
     if arguments.has("no-children") {
         for index in elements.indices { elements[index].nodes = [] }
     }

@@ -25,7 +25,7 @@ let crmAdminProgram = Command(
         CommandOption("timeout", "t", value: "TIME", "Ignored: the daemon replies immediately"),
         CommandOption("ipc-name", "i", value: "NAME", "Ignored (accepted for compatibility)"),
         CommandOption("quiet", "q", "Print only the requested value"),
-    ] + formOptions + commonIncumbentOptions
+    ] + outputFormatOptions + commonToolOptions
 ) { session, arguments in
     var output = session.toolOutput(arguments)
     let isQuiet = arguments.has("quiet")

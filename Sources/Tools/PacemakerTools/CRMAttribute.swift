@@ -47,7 +47,7 @@ let crmAttributeProgram = Command(
         CommandOption("quiet", "q", "Print only the value"),
         CommandOption("list-options", value: "SET", "List the available options; SET is cluster"),
         CommandOption("all", "a", "Ignored: --list-options always shows all options"),
-    ] + formOptions + commonIncumbentOptions
+    ] + outputFormatOptions + commonToolOptions
 ) { session, arguments in
     var output = session.toolOutput(arguments)
     if try !OptionList.answer(OptionList.ofAttributes, arguments, &output) {
@@ -207,7 +207,7 @@ private func runAttributeProgram(
     switch request.action {
     case .query: try show(present, session, request, &output)
     case .update(let text):
-        if present.isEmpty, request.pattern == nil { throw .nothingThere }
+        if present.isEmpty, request.pattern == nil { throw .noSuchDevice }
         for pair in present { try change(pair.name, to: text, session, request) }
     case .delete:
         if request.pattern == nil, present.count > 1 {
@@ -270,7 +270,7 @@ private func show(
     if present.isEmpty, let fallback = request.fallback, let name = request.name {
         present = [NameValue(name: name, value: fallback)]
     }
-    guard !present.isEmpty else { throw .nothingThere }
+    guard !present.isEmpty else { throw .noSuchDevice }
     let id = request.id.map { "id=\($0) " } ?? " "
     for pair in present {
         output.item(
@@ -340,7 +340,7 @@ private func changeStanding(
         return true
     }
     do {
-        try session.changeOnTrial([.modify(XMLElement("nvpair", ["id": id, "value": value]))], expecting: nil)
+        try session.changeWithRollback([.modify(XMLElement("nvpair", ["id": id, "value": value]))], expecting: nil)
         return true
     } catch {
         // The attribute was removed meanwhile, or the value is not allowed: the full edit handles both.

@@ -22,7 +22,7 @@ let crmDiffProgram = Command(
         CommandOption("no-version", "u", "Omit version information from the patch"),
         CommandOption("stdin", "s", "Read the unspecified input from standard input"),
         CommandOption("cib", "c", "Ignored (accepted for compatibility)"),
-    ] + commonIncumbentOptions
+    ] + commonToolOptions
 ) { session, arguments in
     guard var old = try configuration("original", arguments) else {
         throw CommandFailure.usage("no original configuration specified: use --original FILE")
@@ -45,7 +45,7 @@ let crmDiffProgram = Command(
     guard patch.changes.contains(where: { !$0.isMove || ordersCount }) else { return }
     if arguments.has("no-version") { (patch.source, patch.target) = (nil, nil) }
     session.console.write(patch.xml.formatted())
-    throw ProgramEnd(status: ExitCode.failure.rawValue)
+    throw ProgramExit(status: ExitCode.failure.rawValue)
 }
 
 /// A configuration that is named or given; `nil` when it is neither.

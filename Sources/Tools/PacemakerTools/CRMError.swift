@@ -13,7 +13,7 @@ let crmErrorProgram = Command(
         CommandOption("list", "l", "List all known codes (default without NUMBER)"),
         CommandOption("exit", "X", "Interpret the numbers as exit statuses"),
         CommandOption("rc", "r", "Interpret the numbers as function return codes"),
-    ] + formOptions + commonIncumbentOptions
+    ] + outputFormatOptions + commonToolOptions
 ) { session, arguments in
     let kind: ErrorMeaning.Kind = arguments.has("exit") ? .exitStatus : arguments.has("rc") ? .returnCode : .legacy
     let showsNames = arguments.has("name")

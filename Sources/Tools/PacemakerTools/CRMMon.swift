@@ -34,7 +34,7 @@ let crmMonProgram = Command(
         CommandOption("text-fancy", "Use formatted text output (default)"),
         CommandOption("pending", "j", "Show pending operations (default)"),
         CommandOption("xml-file", "x", value: "FILE", "Read the CIB from FILE"),
-    ] + pageOptions + commonIncumbentOptions, run: monitor)
+    ] + pageOptions + commonToolOptions, run: monitor)
 
 private func monitor(_ session: Session, _ arguments: Arguments) throws {
     if let path = arguments.value("xml-file") { session.options.place = .file(path) }

@@ -21,7 +21,7 @@ let crmNodeProgram = Command(
         CommandOption("remove", "R", value: "NAME", "Permanently remove a node from the CIB"),
         CommandOption("force", "f", "Confirm --remove, even if the node is online"),
         CommandOption("corosync", "C", "Ignored (accepted for compatibility)"),
-    ] + commonIncumbentOptions
+    ] + commonToolOptions
 ) { session, arguments in
     let questions = ["name", "cluster-id", "list", "partition", "quorum", "name-for-id", "remove"]
     // Of several questions the last one counts: agents ask `crm_node -l -p` for the names of the members.
@@ -31,7 +31,7 @@ let crmNodeProgram = Command(
     case "name-for-id":
         guard let node = try session.status().nodes.first(where: { $0.id == subject }) else {
             session.console.plainError("Node is not known to cluster")
-            throw ProgramEnd(status: ExitCode.noHost.rawValue)
+            throw ProgramExit(status: ExitCode.noHost.rawValue)
         }
         session.console.print(node.name)
     case "remove":
@@ -49,7 +49,7 @@ let crmNodeProgram = Command(
     case "name": session.console.print(try session.localNodeName())
     default:
         session.console.write(session.dispatcher.help(for: crmNodeProgram, in: session))
-        throw ProgramEnd(status: ExitCode.usage.rawValue)
+        throw ProgramExit(status: ExitCode.usage.rawValue)
     }
 }
 

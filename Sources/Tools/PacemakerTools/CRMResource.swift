@@ -63,7 +63,7 @@ let crmResourceProgram = Command(
         CommandOption("host-uname", "H", value: "NODE", "Legacy alias for --node"),
         CommandOption("force", "f", "Proceed despite warnings"),
         CommandOption("timeout", "T", value: "SECONDS", "Time limit for --wait"),
-    ] + agentQueries + operationQueries + forcedOperations + commonIncumbentOptions, run: runResourceProgram)
+    ] + agentQueries + operationQueries + forcedOperations + commonToolOptions, run: runResourceProgram)
 
 private func runResourceProgram(_ session: Session, _ arguments: Arguments) throws {
     if !arguments.words.isEmpty, !arguments.has("digests") {
@@ -138,7 +138,7 @@ private let detailOptions: Set<String> = [
 
 /// Whether an option only says how an answer looks.
 private func isForm(_ option: String) -> Bool {
-    formOptions.contains { $0.long == option } || commonIncumbentOptions.contains { $0.long == option }
+    outputFormatOptions.contains { $0.long == option } || commonToolOptions.contains { $0.long == option }
 }
 
 extension Session {
@@ -204,7 +204,7 @@ private func workOnResource(_ session: Session, _ arguments: Arguments, _ output
             if let node, ["clone", "master", "bundle"].contains(element.name) {
                 try restartInstance(of: id, on: node, session)
             } else {
-                try restartResources([id], session, wantedAsBefore: true)
+                try restartResources([id], session, restoresTargetRole: true)
             }
         }
     } else if arguments.has("query-xml") || arguments.has("query-xml-raw") {
@@ -216,7 +216,7 @@ private func workOnResource(_ session: Session, _ arguments: Arguments, _ output
             throw CommandFailure(.noSuchObject, "You need to specify a resource type with -t")
         }
         let deletion = CIBOperation.delete(XMLElement(type, ["id": id]), in: .section(.resources))
-        try judgingConfiguration { _ = try session.connection().change([deletion], expecting: nil) }
+        try reportingConfigurationErrors { _ = try session.connection().change([deletion], expecting: nil) }
     } else {
         try workOnValue(of: element, id: id, session, arguments, &output)
     }
@@ -279,7 +279,7 @@ private func move(
         }
     }
     let ids = { () throws(CommandFailure) in
-        session.forgetDocument()
+        session.invalidateCachedCIB()
         return try session.currentDraft().configuration.child("constraints")?.children.compactMap(\.id) ?? []
     }
     let before = try ids()

@@ -30,7 +30,7 @@ let crmShadowProgram = Command(
         CommandOption("batch", "b", "Do not start a new shell"),
         CommandOption("all", "a", "With --commit: include the status section"),
         CommandOption("validate-with", "v", value: "SCHEMA", "With --create-empty: the schema to use"),
-    ] + commonIncumbentOptions
+    ] + commonToolOptions
 ) { session, arguments in
     let active = session.environment["CIB_shadow"].flatMap { $0.isEmpty ? nil : $0 }
     if let query = ["which", "display", "edit", "diff", "file"].first(where: arguments.has) {
@@ -42,7 +42,7 @@ let crmShadowProgram = Command(
     let commands = ["create", "create-empty", "commit", "delete", "reset", "switch"]
     guard let command = commands.first(where: arguments.has), let name = arguments.value(command) else {
         session.console.write(session.dispatcher.help(for: crmShadowProgram, in: session))
-        throw ProgramEnd(status: ExitCode.usage.rawValue)
+        throw ProgramExit(status: ExitCode.usage.rawValue)
     }
     let isForced = session.options.forces
     if !isForced, command == "commit" || command == "delete" {
@@ -77,7 +77,7 @@ private func answer(_ query: String, _ name: String, _ session: Session) throws 
     let shadows = session.shadows
     switch query {
     case "which": session.console.print(name)
-    case "file": session.console.print(shadows.folder.file(of: name))
+    case "file": session.console.print(shadows.directory.file(of: name))
     case "display": session.console.write(try shadows.read(name).root.formatted())
     case "edit":
         guard let editor = session.environment["EDITOR"] else {
@@ -90,7 +90,7 @@ private func answer(_ query: String, _ name: String, _ session: Session) throws 
         let patch = try session.changes(ofShadow: name)
         guard !patch.changes.isEmpty else { return }
         session.console.write(patch.text)
-        throw ProgramEnd(status: ExitCode.failure.rawValue)
+        throw ProgramExit(status: ExitCode.failure.rawValue)
     }
 }
 

@@ -32,7 +32,7 @@ package let crmTicketProgram = Command(
         CommandOption("force", "f", "Confirm a grant, revocation or cleanup"),
         CommandOption("set-name", "n", value: "ID", "Ignored (accepted for compatibility)"),
         CommandOption("nvpair", "i", value: "ID", "Ignored (accepted for compatibility)"),
-    ] + commonIncumbentOptions
+    ] + commonToolOptions
 ) { session, arguments in
     let isQuery = ["info", "details", "raw", "query-xml", "constraints"].contains { arguments.has($0) }
     if isQuery { return try showTickets(session, arguments) }
@@ -45,7 +45,7 @@ package let crmTicketProgram = Command(
     let state = try session.ticketStates().first { $0.id == ticket }
     if let name = arguments.value("get-attr") {
         guard let value = state?[name] ?? arguments.value("default") else {
-            throw ProgramEnd(status: ExitCode.noSuchObject.rawValue)
+            throw ProgramExit(status: ExitCode.noSuchObject.rawValue)
         }
         session.console.print(value)
     } else if isForgotten {
@@ -68,7 +68,7 @@ extension Session {
 private func showTickets(_ session: Session, _ arguments: Arguments) throws {
     let wanted = arguments.value("ticket")
     func show(_ title: String, _ elements: [XMLElement]) throws(CommandFailure) {
-        guard let first = elements.first else { throw CommandFailure.nothingThere }
+        guard let first = elements.first else { throw CommandFailure.noSuchDevice }
         let shown = elements.count == 1 ? first : XMLElement("xpath-query", children: elements)
         session.console.write("\(title) XML:\n\n" + shown.formatted())
     }

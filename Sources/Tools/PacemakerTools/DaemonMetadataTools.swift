@@ -13,11 +13,11 @@ internal import XMLTree
 let optionDocumentPrograms: [Command] = daemonOptions.map { daemon in
     Command(
         daemon.tool.rawValue, "Show the options of \(daemon.subject)", usage: ["metadata", "version"],
-        options: commonIncumbentOptions
+        options: commonToolOptions
     ) { session, arguments in
         // Shells that collect reports ask the controller for the version of everything.
         if arguments.word(0) == "version" {
-            return session.console.print("CRM Version: \(incumbentVersion) (lockstep)")
+            return session.console.print("CRM Version: \(compatiblePacemakerVersion) (lockstep)")
         }
         guard arguments.word(0) == "metadata" else {
             throw CommandFailure.usage(

@@ -104,7 +104,7 @@ private struct ForcedOperation {
         let exit = ExitCode(rawValue: answer.status) ?? .failure
         if exit != .ok { output.problem("crm_resource: Error performing operation: \(exit.message)") }
         try session.show(&output, arguments, ending: exit)
-        throw ProgramEnd(status: exit.rawValue)
+        throw ProgramExit(status: exit.rawValue)
     }
 }
 
@@ -165,7 +165,7 @@ extension Session {
         guard let agent = sources.lazy.compactMap(AgentReference.init(of:)).first else {
             throw CommandFailure(.configuration, "resource \(id) has no agent")
         }
-        let secrets = SecretFolder(path: NodeDirectory(root: root).secrets)
+        let secrets = SecretDirectory(path: NodeDirectory(root: root).secrets)
         var known: Set<String> = []
         var parameters: [(name: String, value: String)] = []
         for value in sources.flatMap({ $0.values(in: "instance_attributes") }) where known.insert(value.name).inserted {

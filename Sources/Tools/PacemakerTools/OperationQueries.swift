@@ -14,7 +14,7 @@ let operationQueries =
     [
         CommandOption("list-operations", "O", "List operations of active resources; filter with -r and -N"),
         CommandOption("list-all-operations", "o", "Like -O, but include operations before the last start"),
-    ] + formOptions
+    ] + outputFormatOptions
 
 /// Answers such a query; `false` when it is none.
 func answerOperationQuery(_ session: Session, _ arguments: Arguments) throws(CommandFailure) -> Bool {
@@ -55,7 +55,7 @@ private func element(
         "operation",
         [
             "op": operation["operation_key"] ?? operation.id, "node": node, "call": operation["call-id"],
-            "rc": operation["rc-code"], "status": OperationJudgement(recorded: operation).status.description, "rsc": id,
+            "rc": operation["rc-code"], "status": OperationEvaluation(recorded: operation).status.description, "rsc": id,
             "agent": name, "last-rc-change": time, "exec-time": time == nil ? nil : operation["exec-time"] ?? "0",
         ])
 }

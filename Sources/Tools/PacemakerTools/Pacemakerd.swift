@@ -16,7 +16,7 @@ let pacemakerdProgram = Command(
         CommandOption("foreground", "f", "Ignored (accepted for compatibility)"),
         CommandOption("pid-file", "p", value: "FILE", "Ignored (accepted for compatibility)"),
         CommandOption("standby", "s", "Not supported: set PCMK_node_start_state=standby in /etc/default/pacemaker"),
-    ] + formOptions + commonIncumbentOptions
+    ] + outputFormatOptions + commonToolOptions
 ) { session, arguments in
     if arguments.has("features") {
         var output = session.toolOutput(arguments)

@@ -26,7 +26,7 @@ struct ResourceRelations {
 
     init(_ configuration: XMLElement, isRecursive: Bool, at time: WallTime) {
         let constraints = configuration.child("constraints")
-        let rules = PresentRules(configuration, clock: CivilClock(now: time, offset: 0))
+        let rules = StandaloneRuleEvaluator(configuration, clock: CivilClock(now: time, offset: 0))
         let nodes = configuration.child("nodes")?.children.compactMap { $0["uname"] } ?? []
         // The newest comes first, as the incumbent lists them.
         let locations: [XMLElement] = (constraints?.children("rsc_location") ?? []).reversed()

@@ -53,7 +53,7 @@ let stonithAdminProgram = Command(
         CommandOption(
             "output-as", value: "FORMAT", choices: ["text", "xml", "html", "none"],
             "Output format: text, xml, html or none"),
-    ] + formOptions.filter { $0.long != "output-as" } + pageOptions
+    ] + outputFormatOptions.filter { $0.long != "output-as" } + pageOptions
 ) { session, arguments in
     var output = session.toolOutput(arguments)
     if try !fence(session, arguments), try !registerFencing(session, arguments),

@@ -26,7 +26,7 @@ package final class ProcessSupervisor {
         loop: loop, commandEnded: { [unowned self] in checks.killAll() }, report: { [unowned self] in receive($0) })
     private lazy var checks = AgentRunner<Int>(loop: loop) { [unowned self] in checkEnded($0, $1) }
     private var lastCheck = 0
-    private var link: Mailbox<ClusterLink.Message>?
+    private var link: Mailbox<SupervisorDaemonConnection.Message>?
     private var hasBegun = false
     private var status: Int32?
 
@@ -39,7 +39,7 @@ package final class ProcessSupervisor {
     ///   - complain: receives messages for the user.
     /// - Returns: the command's exit status, as a shell would report it.
     package static func run(
-        _ command: [String], _ settings: SupervisionSettings, environment: [String: String], place: ServicePlace,
+        _ command: [String], _ settings: SupervisionSettings, environment: [String: String], place: ServiceSocketLocation,
         complain: @escaping (String) -> Void
     ) -> Int32 {
         do {
@@ -63,7 +63,7 @@ package final class ProcessSupervisor {
         loop = try EventLoop()
     }
 
-    private func run(_ place: ServicePlace) throws -> Int32 {
+    private func run(_ place: ServiceSocketLocation) throws -> Int32 {
         if lockstep_adopt_orphans() != 0 { throw SystemCallFailure.latest("prctl") }
         // Do this before starting any thread, so that signals are delivered to this loop.
         try loop.watchSignals(Self.signals) { [unowned self] in signalCame($0) }
@@ -82,17 +82,17 @@ package final class ProcessSupervisor {
 
     // MARK: - The daemon
 
-    private func startLink(_ place: ServicePlace) throws -> EventLoopThread {
-        let own = loop.makeMailbox { [unowned self] (notice: ClusterLink.Notice) in noticeCame(notice) }
-        let station = try Station<ClusterLink.Message>()
-        let link = ClusterLink(place: place, settings: settings, loop: station.loop) { own.post($0) }
+    private func startLink(_ place: ServiceSocketLocation) throws -> EventLoopThread {
+        let own = loop.makeMailbox { [unowned self] (notice: SupervisorDaemonConnection.Notice) in noticeCame(notice) }
+        let station = try LoopWorker<SupervisorDaemonConnection.Message>()
+        let link = SupervisorDaemonConnection(place: place, settings: settings, loop: station.loop) { own.post($0) }
         station.settle { link.receive($0) }
         self.link = station.mailbox
         if settings.followsQuorum { station.loop.schedule(after: .zero) { link.connect() } }
-        return try Station.start(station, name: "cluster")
+        return try LoopWorker.start(station, name: "cluster")
     }
 
-    private func noticeCame(_ notice: ClusterLink.Notice) {
+    private func noticeCame(_ notice: SupervisorDaemonConnection.Notice) {
         switch notice {
         case .quorum(let isQuorate) where hasBegun: receive(.quorumChanged(isQuorate: isQuorate))
         case .quorum(let isQuorate): begin(isQuorate: isQuorate)
@@ -105,7 +105,7 @@ package final class ProcessSupervisor {
 
     // MARK: - Signals
 
-    private func signalCame(_ signal: ArrivedSignal) {
+    private func signalCame(_ signal: ReceivedSignal) {
         switch signal.number {
         case SIGCHLD:
             Children.reap(except: checks.processIDs + (instance.process.map { [$0] } ?? []))
@@ -177,9 +177,9 @@ package final class ProcessSupervisor {
 
     /// Returns the health check's invocation, which uses the command's working directory and environment.
     private func checkInvocation(_ text: String) -> AgentInvocation {
-        let folder = getcwd(nil, 0)
-        defer { free(folder) }
-        let path = folder.map { String(cString: $0) } ?? "/"
+        let directory = getcwd(nil, 0)
+        defer { free(directory) }
+        let path = directory.map { String(cString: $0) } ?? "/"
         var variables = environment
         variables["LOCKSTEP_PID"] = String(instance.process ?? 0)
         return AgentInvocation(

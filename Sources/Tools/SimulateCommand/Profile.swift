@@ -13,7 +13,7 @@ func profile(_ directory: String, _ options: SimulateOptions, _ output: inout To
     let paths = Directory.regularFiles(in: directory).filter { $0.hasSuffix(".xml") && !$0.hasPrefix(directory + "/.") }
     for path in paths.reversed() {
         do throws(InputFailure) {
-            let document = CIBDocument.presentRoot(of: try readInput(.file(path)))
+            let document = CIBDocument.upgradedRoot(of: try readInput(.file(path)))
             let start = clock()
             for _ in 0..<max(0, options.repetitions) { schedule(document, options, &output) }
             let seconds = Double(clock() - start) / Double(CLOCKS_PER_SEC)

@@ -148,15 +148,15 @@ private struct SimulationRun {
 
     private func input(_ clock: EffectiveClock) -> SchedulerInput {
         var choices = SchedulerOptions(
-            collectsScores: options.showsScores, picturesGraph: options.dotFile != nil,
+            collectsScores: options.showsScores, drawsGraph: options.dotFile != nil,
             isSanitized: options.source != .live)
         choices.transitionID = 0
-        choices.repeatsIncumbent = options.source != .live && !options.showsLockstepPlan
+        choices.matchesPacemaker = options.source != .live && !options.showsLockstepPlan
         choices.collectsUtilization = options.showsUtilization
         choices.reportsDetails =
             options.showsAttributes || options.showsFailCounts || !options.injections.operations.isEmpty
         // Upgrade only the scheduler's copy, so that saved CIBs keep the user's original syntax.
-        return SchedulerInput(cib: CIBDocument.presentRoot(of: cib.document), now: clock.now, options: choices)
+        return SchedulerInput(cib: CIBDocument.upgradedRoot(of: cib.document), now: clock.now, options: choices)
     }
 
     private func report(

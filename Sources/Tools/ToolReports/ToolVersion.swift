@@ -4,7 +4,7 @@ internal import ClusterTypes
 /// expect.
 package enum ToolVersion {
     package static let program = "Pacemaker"
-    package static let number = incumbentVersion
+    package static let number = compatiblePacemakerVersion
     package static let author = "Andrew Beekhof and the Pacemaker project contributors"
     package static let build = "lockstep"
     /// The Pacemaker features that Lockstep supports, under Pacemaker's names.

@@ -57,12 +57,12 @@ struct WebAction {
     /// Performs a dry run: returns the effects of the action, or throws the reason why it would be refused.
     ///
     /// - Parameter isBrief: only check that the action is allowed, and return an empty plan.
-    func rehearse(for user: String, _ desk: ClusterDesk, isBrief: Bool = false) throws -> Plan {
-        let whole = try desk.session(for: nil, ClusterDesk.Said()).connection().document()
-        let live = try desk.session(for: user, ClusterDesk.Said()).connection()
+    func rehearse(for user: String, _ desk: ClusterWebBackend, isBrief: Bool = false) throws -> Plan {
+        let whole = try desk.session(for: nil, ClusterWebBackend.Said()).connection().document()
+        let live = try desk.session(for: user, ClusterWebBackend.Said()).connection()
         let subject = AccessSubject(restricted: user, groups: Account(name: user)?.memberships ?? [])
-        let stage = RehearsalConnection(whole, live: live, subject: subject)
-        let said = ClusterDesk.Said()
+        let stage = DryRunConnection(whole, live: live, subject: subject)
+        let said = ClusterWebBackend.Said()
         let session = desk.session(for: user, said, connection: stage)
         let before = try stage.document()
         // The effects of a cleanup cannot be derived from the resulting CIB, so the command reports them itself.

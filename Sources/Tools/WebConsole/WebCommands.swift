@@ -22,25 +22,25 @@ package let webLevel = CommandLevel(
                   web enable --certificate /etc/ssl/node.pem --key /etc/ssl/node.key
                 """,
             options: [
-                CommandOption("port", value: "PORT", "TCP port (default: \(WebFolder.Settings.standardPort))"),
+                CommandOption("port", value: "PORT", "TCP port (default: \(WebDirectory.Settings.standardPort))"),
                 CommandOption("address", value: "ADDRESS", "Listen only on this address (default: all)"),
                 CommandOption(
                     "certificate", value: "FILE", "PEM certificate chain (default: self-signed)"),
                 CommandOption("key", value: "FILE", "PEM private key for --certificate"),
             ], run: enableWeb),
         Command("disable", "Stop and disable the web UI on this node") { session, _ in
-            let folder = WebFolder(root: session.root)
-            guard try folder.settings() != nil else { return session.console.note("the web UI is already disabled") }
-            try stopServing(session, folder)
-            folder.forgetSettings()
+            let directory = WebDirectory(root: session.root)
+            guard try directory.settings() != nil else { return session.console.note("the web UI is already disabled") }
+            try stopServing(session, directory)
+            directory.removeSettings()
         },
         Command("status", "Show the URLs of the web UI and the Prometheus metrics") { session, _ in
-            let folder = WebFolder(root: session.root)
-            guard let settings = try folder.settings() else {
+            let directory = WebDirectory(root: session.root)
+            guard let settings = try directory.settings() else {
                 session.console.print("The web UI is disabled")
                 return session.console.hint("To enable it, run: \(session.programName) web enable")
             }
-            try tellWeb(session, folder, settings)
+            try printWebStatus(session, directory, settings)
         },
         Command(
             "serve", "Run the web server in the foreground (for lockstep-web.service)", run: serveWeb),
@@ -50,8 +50,8 @@ private func enableWeb(_ session: Session, _ arguments: Arguments) throws {
     guard geteuid() == 0 else {
         throw CommandFailure(.insufficientPrivileges, "only root can enable the web UI")
     }
-    let folder = WebFolder(root: session.root)
-    var settings = try folder.settings() ?? WebFolder.Settings()
+    let directory = WebDirectory(root: session.root)
+    var settings = try directory.settings() ?? WebDirectory.Settings()
     if let text = arguments.value("port") {
         guard let port = UInt16(text), port > 0 else {
             throw CommandFailure.usage("--port must be a number from 1 to 65535, not \"\(text)\"")
@@ -67,32 +67,32 @@ private func enableWeb(_ session: Session, _ arguments: Arguments) throws {
         settings.key = key.isEmpty ? nil : key
     }
     do { try WebServer.loadLibrary() } catch { throw CommandFailure(.notInstalled, error.description) }
-    try folder.store(settings)
-    try folder.prepare(names: reachableNames(session, settings))
-    try stopServing(session, folder)
-    try startServing(session, folder)
-    try tellWeb(session, folder, settings)
+    try directory.store(settings)
+    try directory.prepare(names: reachableNames(session, settings))
+    try stopServing(session, directory)
+    try startServing(session, directory)
+    try printWebStatus(session, directory, settings)
 }
 
 /// Returns the host names and addresses that browsers may use to reach this node, the most likely one first.
-private func reachableNames(_ session: Session, _ settings: WebFolder.Settings) -> [String] {
+private func reachableNames(_ session: Session, _ settings: WebDirectory.Settings) -> [String] {
     if let address = settings.address { return [address] }
-    let present = try? PresentCluster(session).settings
+    let present = try? LocalCorosyncConfiguration(session).settings
     let own = (try? session.connection().activity())?.node
     let addresses = own.flatMap { present?.node(named: $0)?.addresses.map(\.address) } ?? []
     return ([session.facilities.hostName] + addresses + ["localhost"]).uniqued
 }
 
-private func tellWeb(_ session: Session, _ folder: WebFolder, _ settings: WebFolder.Settings) throws {
+private func printWebStatus(_ session: Session, _ directory: WebDirectory, _ settings: WebDirectory.Settings) throws {
     let name = reachableNames(session, settings).first ?? "localhost"
     let place = "https://\(name.contains(":") ? "[\(name)]" : name):\(settings.port)/"
     let console = session.console
-    let fingerprint = try? folder.certificate(settings).fingerprint()
+    let fingerprint = try? directory.certificate(settings).fingerprint()
     for (title, text) in [
         ("Web UI", place),
         ("Log in as", "root or a member of the haclient group, with the account's password on this node"),
         ("Fingerprint", fingerprint ?? "unknown (the certificate cannot be read)"),
-        ("Metrics", "\(place)metrics (the bearer token is in \(folder.metricsWord))"),
+        ("Metrics", "\(place)metrics (the bearer token is in \(directory.metricsToken))"),
     ] {
         let line = (title + ":").padded(to: 15) + " " + text
         // A fingerprint contains no spaces, so it must be wrapped by hand.
@@ -113,7 +113,7 @@ private func tellWeb(_ session: Session, _ folder: WebFolder, _ settings: WebFol
 
 private let unit = "lockstep-web.service"
 
-private func startServing(_ session: Session, _ folder: WebFolder) throws(CommandFailure) {
+private func startServing(_ session: Session, _ directory: WebDirectory) throws(CommandFailure) {
     if hasServiceManager(session) {
         guard runShellLine("systemctl enable --quiet --now \(unit)") else {
             throw CommandFailure(
@@ -121,18 +121,18 @@ private func startServing(_ session: Session, _ folder: WebFolder) throws(Comman
                 advice: "For details, run: journalctl -u \(unit) -n 20")
         }
     } else {
-        try BackgroundProcess.start(Errand.serveWords(session), pidFile: folder.processFile)
+        try BackgroundProcess.start(PrivilegedRequest.serveArguments(session), pidFile: directory.processFile)
     }
-    guard let settings = try folder.settings() else { return }
+    guard let settings = try directory.settings() else { return }
     for _ in 0..<100 where !isServing(settings) { session.facilities.pause(.milliseconds(50)) }
 }
 
-private func stopServing(_ session: Session, _ folder: WebFolder) throws(CommandFailure) {
+private func stopServing(_ session: Session, _ directory: WebDirectory) throws(CommandFailure) {
     if hasServiceManager(session) {
         _ = runShellLine("systemctl disable --quiet --now \(unit) 2>/dev/null")
         return
     }
-    guard let text = try? readFile(folder.processFile),
+    guard let text = try? readFile(directory.processFile),
         let process = BackgroundProcess.number(in: text), process > 1
     else { return }
     // The PID may have been reused by another process.
@@ -143,11 +143,11 @@ private func stopServing(_ session: Session, _ folder: WebFolder) throws(Command
         kill(process, SIGTERM)
         for _ in 0..<100 where kill(process, 0) == 0 { session.facilities.pause(.milliseconds(50)) }
     }
-    unlink(folder.processFile)
+    unlink(directory.processFile)
 }
 
 /// Returns whether the port accepts connections. It uses IP addresses because the name `localhost` may not resolve.
-private func isServing(_ settings: WebFolder.Settings) -> Bool {
+private func isServing(_ settings: WebDirectory.Settings) -> Bool {
     (settings.address.map { [$0] } ?? ["127.0.0.1", "::1"]).contains { host in
         let places = (try? HostAddress.all(of: host, port: settings.port)) ?? []
         return places.contains { address in

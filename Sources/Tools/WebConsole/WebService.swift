@@ -9,25 +9,25 @@ internal import WebServer
 
 /// Runs `web serve`. The web server is a separate process, so that HTTP clients cannot harm the daemon.
 func serveWeb(_ session: Session, _ arguments: Arguments) throws {
-    if Errand.isServed(session) { return }
-    let folder = WebFolder(root: session.root)
-    guard let settings = try folder.settings() else {
+    if PrivilegedRequest.isServed(session) { return }
+    let directory = WebDirectory(root: session.root)
+    guard let settings = try directory.settings() else {
         throw CommandFailure(
             .configuration, "the web UI is disabled", advice: "To enable it, run: \(session.programName) web enable")
     }
-    let certificate = try folder.certificate(settings)
-    let word = String(decoding: try readFile(folder.metricsWord).filter { $0 > 0x20 }, as: UTF8.self)
+    let certificate = try directory.certificate(settings)
+    let word = String(decoding: try readFile(directory.metricsToken).filter { $0 > 0x20 }, as: UTF8.self)
     let listener = try listen(settings)
     // The daemon creates this directory too. It must be accessible to every client of the daemon.
     mkdir(NodeDirectory(root: session.root).run, 0o755)
-    try Errand.startKeeper(at: folder.errands, Errand.serveWords(session))
+    try PrivilegedRequest.startHelper(at: directory.errands, PrivilegedRequest.serveArguments(session))
     // The cluster daemon has priority over the web server.
     setpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0, 10)
-    try giveUpRights(root: session.root)
-    let desk = ClusterDesk(
-        root: session.root, programName: session.programName, dispatcher: session.dispatcher, errands: folder.errands,
-        metricsWord: word)
-    let site = WebSite(desk)
+    try dropPrivileges(root: session.root)
+    let desk = ClusterWebBackend(
+        root: session.root, programName: session.programName, dispatcher: session.dispatcher, errands: directory.errands,
+        metricsToken: word)
+    let site = WebRouter(desk)
     do throws(WebServerError) {
         try WebServer(certificate: certificate) { site.answer($0) }.run(listener: listener)
     } catch { throw CommandFailure(.unavailable, error.description) }
@@ -38,20 +38,20 @@ func serveWeb(_ session: Session, _ arguments: Arguments) throws {
 ///
 /// The process keeps its identity if `hacluster` could not read the node's timeline, for example under a private
 /// `--root` directory.
-private func giveUpRights(root: String?) throws(CommandFailure) {
-    var folder = stat()
+private func dropPrivileges(root: String?) throws(CommandFailure) {
+    var directory = stat()
     guard geteuid() == 0, let account = Account(name: "hacluster"), let group = Account.groupNumber(named: "haclient"),
-        stat(NodeDirectory(root: root).logs, &folder) == 0,
-        [group, Account.groupNumber(named: "lockstep-log")].contains(folder.st_gid)
+        stat(NodeDirectory(root: root).logs, &directory) == 0,
+        [group, Account.groupNumber(named: "lockstep-log")].contains(directory.st_gid)
     else { return }
-    var groups = [group, folder.st_gid]
+    var groups = [group, directory.st_gid]
     guard setgroups(groups.count, &groups) == 0, setgid(group) == 0, setuid(account.number) == 0 else {
         throw CommandFailure(
             .insufficientPrivileges, "the web server could not switch to user hacluster: \(systemError())")
     }
 }
 
-private func listen(_ settings: WebFolder.Settings) throws(CommandFailure) -> Int32 {
+private func listen(_ settings: WebDirectory.Settings) throws(CommandFailure) -> Int32 {
     var reason = "no usable address was found"
     // The IPv6 wildcard address also accepts IPv4. The second address is the fallback for hosts without IPv6.
     for host in settings.address.map({ [$0] }) ?? ["::", "0.0.0.0"] {

@@ -27,7 +27,7 @@ while let text = entry.pointee {
     let typed = CommandLine.arguments.first ?? name
     return typed == name || typed.hasSuffix("/" + name) ? typed : name
 }
-var console = ToolConsole.ofThisMachine { [environment] in
+var console = ToolConsole.ofLocalHost { [environment] in
     Result { () throws(CommandFailure) in try readClusterCIB(environment) }
         .mapError { failure in
             switch failure.code {
@@ -40,10 +40,10 @@ var console = ToolConsole.ofThisMachine { [environment] in
 console.program = CommandLine.arguments.first ?? ""
 /// Asked when a program runs: `--root` sets it.
 @Sendable func root() -> String? { getenv("LOCKSTEP_ROOT").map { String(cString: $0) } }
-@Sendable func place() -> ServicePlace { root().map { .folder(NodeDirectory(root: $0).run) } ?? .machine }
+@Sendable func place() -> ServiceSocketLocation { root().map { .directory(NodeDirectory(root: $0).run) } ?? .machine }
 let hosted = [
     HostedProgram("iso8601", "Parse ISO 8601 dates, durations and periods", tool: .iso8601) {
-        [console] in runDateTool($0, console)
+        [console] in runISO8601Tool($0, console)
     },
     HostedProgram(
         "crm_verify", "Check a configuration (Pacemaker-compatible)", tool: .crmVerify, readsCIB: true
@@ -60,16 +60,16 @@ let hosted = [
     },
     HostedProgram(
         .corosyncCmapctl, "Access the configuration map (Corosync-compatible)"
-    ) { runMapTool($0, program: programName("corosync-cmapctl"), place: place()) },
+    ) { runCmapctlTool($0, program: programName("corosync-cmapctl"), place: place()) },
     HostedProgram(
         .corosyncCfgtool, "Show links, reload or shut down (Corosync-compatible)"
-    ) { runLinkTool($0, program: programName("corosync-cfgtool"), place: place()) },
+    ) { runCfgTool($0, program: programName("corosync-cfgtool"), place: place()) },
     HostedProgram(
         .corosyncQuorumtool, "Show quorum and change votes (Corosync-compatible)"
     ) { runQuorumTool($0, program: programName("corosync-quorumtool"), place: place()) },
     HostedProgram(
         .corosyncCpgtool, "Show process groups (Corosync-compatible)"
-    ) { runGroupTool($0, program: programName("corosync-cpgtool"), place: place()) },
+    ) { runCpgTool($0, program: programName("corosync-cpgtool"), place: place()) },
     HostedProgram(
         .corosyncVqsim, "Simulate quorum and partitions (Corosync-compatible)"
     ) {
@@ -81,7 +81,7 @@ let hosted = [
         .corosyncKeygen, "Generate a cluster key (Corosync-compatible)"
     ) {
         let directory = NodeDirectory(root: root())
-        return runKeyTool($0, program: programName("corosync-keygen"), defaultPath: directory.authKey)
+        return runKeygenTool($0, program: programName("corosync-keygen"), defaultPath: directory.authKey)
     },
     HostedProgram(
         "demo", "Demonstrate a failover in a temporary two-node cluster",

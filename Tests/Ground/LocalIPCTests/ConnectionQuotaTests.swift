@@ -32,7 +32,7 @@ import Testing
     }
 
     @Test(arguments: [true, false]) func theHolderOfANameIsFound(isListening: Bool) throws {
-        let place = SocketPlace.abstract("lockstep-test-\(getpid())-\(isListening)")
+        let place = UnixSocketAddress.abstract("lockstep-test-\(getpid())-\(isListening)")
         #expect(place.holder == nil)
         var address = try #require(place.address)
         let descriptor = socket(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)

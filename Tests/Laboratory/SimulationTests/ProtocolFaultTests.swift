@@ -4,9 +4,9 @@ import Testing
 
 @Suite struct ProtocolFaultTests {
     @Test(arguments: [
-        (Sabotage.hidePayloadLimit, Violation.Promise.messagesFit), (.waitForSilentMember, .noMemberBlocks),
+        (CheckerSelfTest.hidePayloadLimit, Violation.Promise.messagesFit), (.waitForSilentMember, .noMemberBlocks),
     ])
-    func theCheckerCanFail(sabotage: Sabotage, promise: Violation.Promise) {
+    func theCheckerCanFail(selfTest: CheckerSelfTest, promise: Violation.Promise) {
         let seeds = (UInt64(1)...40).filter { seed in
             let faults = ProtocolFaults(seed: seed, isHard: true)
             return promise == .messagesFit ? faults.payloadLimit < 1000 : faults.hangsManagers
@@ -17,7 +17,7 @@ import Testing
             options.isMild = false
             options.nodeCount = 2
             options.faultTime = .seconds(1)
-            options.sabotage = sabotage
+            options.selfTest = selfTest
             return simulate(options).violations.contains { $0.promise == promise }
         }
         #expect(isNoticed)

@@ -180,12 +180,12 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
 }
 
 @Suite struct WideAreaTests {
-    private func options(_ minutes: Int, _ lie: Sabotage? = nil) -> SimulationOptions {
+    private func options(_ minutes: Int, _ lie: CheckerSelfTest? = nil) -> SimulationOptions {
         var options = SimulationOptions(seed: 1)
         options.scope = .wideArea
         options.nodeCount = 2
         options.faultTime = .seconds(60 * minutes)
-        options.sabotage = lie
+        options.selfTest = lie
         return options
     }
 
@@ -205,7 +205,7 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
         let arguments = try SimulatorArguments(["--seeds", "5..9", "--jobs", "2", "--sabotage", "swap-deliveries"])
         #expect(arguments.seeds == 5...9)
         #expect(arguments.jobCount == 2)
-        #expect(arguments.sabotage == .swapDeliveries)
+        #expect(arguments.selfTest == .swapDeliveries)
     }
 
     @Test(arguments: [

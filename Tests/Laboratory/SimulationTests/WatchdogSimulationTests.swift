@@ -22,11 +22,11 @@ import Testing
         #expect(isAnyFenced)
     }
 
-    @Test(arguments: [(Sabotage.jamWatchdog, false), (.shortenWatchdogWait, true)])
-    func aNodeThatIsStillRunningIsNoticed(lie: Sabotage, hasDevice: Bool) {
+    @Test(arguments: [(CheckerSelfTest.jamWatchdog, false), (.shortenWatchdogWait, true)])
+    func aNodeThatIsStillRunningIsNoticed(lie: CheckerSelfTest, hasDevice: Bool) {
         let isNoticed = (UInt64(1)...100).contains { seed in
             var options = options(seed, hasDevice: hasDevice)
-            options.sabotage = lie
+            options.selfTest = lie
             options.soughtPromise = .fencedMeansOff
             return simulate(options).violations.contains { $0.promise == .fencedMeansOff }
         }

@@ -12,7 +12,7 @@ private let element = XMLElement("primitive", ["id": "web"])
 private func attribute() -> NodeAttributeChange {
     var change = NodeAttributeChange(node: "a b", name: "x", value: nil, lifetime: .reboot)
     (change.part, change.delay, change.set) = (.both, .milliseconds(1500), "extra")
-    (change.isPrivate, change.isUtilization, change.mayBeForStranger) = (true, true, true)
+    (change.isPrivate, change.isUtilization, change.allowsUnknownNode) = (true, true, true)
     return change
 }
 

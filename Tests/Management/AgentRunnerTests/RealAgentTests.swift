@@ -25,9 +25,9 @@ private final class Node {
         state = String(decoding: template.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
         loop = try EventLoop()
         let own = #filePath.split(separator: "/").dropLast(4).map { "/" + $0 }.joined() + "/resource-agents"
-        let directories = AgentDirectories(ownFolder: own)
+        let directories = AgentDirectories(ownDirectory: own)
         executor = OperationExecutor(
-            settings: ExecutorSettings(nodeName: "n1", directories: directories, stateFolder: state, root: state))
+            settings: ExecutorSettings(nodeName: "n1", directories: directories, stateDirectory: state, root: state))
         fencer = Fencer(
             settings: FencerSettings(nodeName: "n1", directories: directories), generator: SeededGenerator(seed: 1))
         executorRuns = AgentRunner(loop: loop) { [unowned self] id, outcome in send(.agentFinished(id, outcome)) }

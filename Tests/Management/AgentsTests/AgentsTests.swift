@@ -59,13 +59,13 @@ import XMLTree
 }
 
 @Suite struct AgentCatalogueTests {
-    private let catalogue = AgentCatalogue(
+    private let catalogue = AgentCatalog(
         providers: [
-            .init(folder: "/usr/lib/ocf/resource.d/heartbeat", names: ["IPaddr2", "Dummy", ".ocf-shellfuncs"]),
-            .init(folder: "/usr/lib/ocf/resource.d/pacemaker/", names: ["Dummy"]),
-            .init(folder: "/opt/resource-agents/lockstep", names: ["Dummy"]),
+            .init(directory: "/usr/lib/ocf/resource.d/heartbeat", names: ["IPaddr2", "Dummy", ".ocf-shellfuncs"]),
+            .init(directory: "/usr/lib/ocf/resource.d/pacemaker/", names: ["Dummy"]),
+            .init(directory: "/opt/resource-agents/lockstep", names: ["Dummy"]),
         ],
-        fenceFolders: [.init(folder: "/usr/sbin", names: ["fence_ipmilan", "sshd", "fence_apc"])],
+        fenceDirectories: [.init(directory: "/usr/sbin", names: ["fence_ipmilan", "sshd", "fence_apc"])],
         initScripts: ["cron", "README", ".depend"], units: ["nginx.service", "nginx.service", "x.mount"])
 
     @Test func agentsAreListedByStandardAndProvider() {
@@ -84,8 +84,8 @@ import XMLTree
 
 @Suite struct AgentOutcomeTests {
     @Test("what a fence agent complained of, without the time before it and the advice after it")
-    func lastComplaint() {
-        func complaint(_ text: String) -> String? { AgentOutcome(.exited(1), errorOutput: text).lastComplaint }
+    func lastErrorLine() {
+        func complaint(_ text: String) -> String? { AgentOutcome(.exited(1), errorOutput: text).lastErrorLine }
         let time = "2026-12-23 20:59:33,604 ERROR: "
         let advice = "\n\n\(time)Please use '-h' for usage\n\n"
         #expect(

@@ -8,7 +8,7 @@ import XMLTree
     private func call(_ request: OperationRequest, root: String? = nil) throws -> AgentInvocation {
         var executor = OperationExecutor(
             settings: ExecutorSettings(
-                nodeName: "a", directories: AgentDirectories(ownFolder: "/opt/agents"), stateFolder: "/n/run",
+                nodeName: "a", directories: AgentDirectories(ownDirectory: "/opt/agents"), stateDirectory: "/n/run",
                 root: root))
         for effect in executor.receive(.executionRequested(request), at: .origin, wallTime: .init(seconds: 0)) {
             if case .run(_, let call) = effect, call.arguments == [request.operation] { return call }

@@ -211,7 +211,7 @@ func request(
         #expect(bench.results.map(\.exitReason) == ["no such device"])
     }
 
-    @Test func aNameThatWouldLeaveTheAgentFolderIsNeverRun() {
+    @Test func aNameThatWouldLeaveTheAgentDirectoryIsNeverRun() {
         var bench = Bench()
         for agent in [
             AgentReference(.ocf, provider: "..", "Dummy"), AgentReference(.ocf, provider: "x", "../../bin/sh"),

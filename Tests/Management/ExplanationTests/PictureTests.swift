@@ -34,10 +34,10 @@ import XMLTree
 
     @Test("points in the order make way for what they were between")
     func contracts() {
-        let points = OrderPoints(inputs: [[], [0], [1], [2]], isPoint: [false, true, true, false])
+        let points = PseudoActionRemoval(inputs: [[], [0], [1], [2]], isPoint: [false, true, true, false])
         #expect(points.kept == [0, 3])
         #expect(points.inputs[3] == [0])
-        let many = OrderPoints(
+        let many = PseudoActionRemoval(
             inputs: [[], [], [], [], [0, 1, 2, 3], [4], [4], [4], [4]],
             isPoint: [false, false, false, false, true, false, false, false, false])
         #expect(many.kept.contains(4), "a point between four and four stays")
@@ -50,7 +50,7 @@ import XMLTree
             id: .init(1), kind: .resource, operation: "start", operationKey: "\(name)_start_0", node: name,
             resource: .init(id: name, standard: "ocf", provider: "x", type: "y"))
         let graph = TransitionGraph(actions: [action], synapses: [.init(id: 0, actions: [.init(1)], inputs: [])])
-        let picture = TransitionPicture(graph, title: "<script>")
+        let picture = TransitionDiagram(graph, title: "<script>")
         let document = try XMLElement(parsing: Array(picture.svg.utf8))
         #expect(document.name == "svg")
         var names: Set<String> = []
@@ -62,7 +62,7 @@ import XMLTree
     func draws(seed: UInt64) throws {
         let input = GeneratedCluster(seed: seed).input
         let graph = schedule(input).graph
-        let document = try XMLElement(parsing: Array(TransitionPicture(graph, title: "plan").svg.utf8))
+        let document = try XMLElement(parsing: Array(TransitionDiagram(graph, title: "plan").svg.utf8))
         let width = try #require(document["width"].flatMap { Double($0) })
         let height = try #require(document["height"].flatMap { Double($0) })
         for box in document.children("rect") {
@@ -72,7 +72,7 @@ import XMLTree
             #expect(x >= 0 && y >= 0 && x + right <= width && y + bottom <= height)
         }
         let table = try PlacementTable(input)
-        #expect(try XMLElement(parsing: Array(PlacementPicture(table, title: "t").svg.utf8)).name == "svg")
+        #expect(try XMLElement(parsing: Array(PlacementDiagram(table, title: "t").svg.utf8)).name == "svg")
         #expect(PlacementText(table).render().contains("RESOURCE"))
     }
 }

@@ -5,18 +5,18 @@ import XMLTree
 
 /// Recorded CIBs of the incumbent's scheduler, beside the checkout (`../shared/scheduler-cases`); without them there is no case.
 enum SharedCase {
-    private static let folder =
+    private static let directory =
         #filePath.split(separator: "/").dropLast(5).map { "/" + $0 }.joined() + "/shared/scheduler-cases/xml"
 
     /// The names of all cases, or of those that begin with one of some words.
     static func names(beginning words: [String] = []) -> [String] {
-        guard let files = try? FileManager.default.contentsOfDirectory(atPath: folder) else { return [] }
+        guard let files = try? FileManager.default.contentsOfDirectory(atPath: directory) else { return [] }
         return files.filter { $0.hasSuffix(".xml") }.map { String($0.dropLast(4)) }
             .filter { name in words.isEmpty || words.contains { name.hasPrefix($0) } }.sorted()
     }
 
     static func input(_ name: String) throws -> SchedulerInput {
-        let text = try Data(contentsOf: URL(filePath: "\(folder)/\(name).xml"))
+        let text = try Data(contentsOf: URL(filePath: "\(directory)/\(name).xml"))
         var cib = try XMLElement(parsing: Array(text))
         if cib.child("status") == nil { cib.children.append(XMLElement("status")) }
         let now = cib["execution-date"].flatMap { Int64($0) } ?? 1_700_000_000

@@ -49,7 +49,7 @@ struct Site {
     /// The members are these now; the first is designated controller. What others have said and nobody heard is lost. Who joins has started
     /// anew, or was only cut off.
     mutating func change(to new: [String], isQuorate: Bool = true, wereCutOff: Bool = false) {
-        var knowledge = FencingKnowledge()
+        var knowledge = FencingSyncState()
         for name in new {
             // Who was no member has not followed what the others began.
             let operations = members.contains(name) ? fencers[name]?.operations : nil
@@ -65,7 +65,7 @@ struct Site {
         let event = Fencer.Event.membersChanged(
             new.map { FencingMember($0, life: lives[$0] ?? 0) }, controller: new.first ?? "", isQuorate: isQuorate)
         for name in new {
-            send(name, .operationsTold(knowledge))
+            send(name, .operationsSynced(knowledge))
             send(name, event)
         }
     }
@@ -159,7 +159,7 @@ struct Site {
         purpose: FencingRequest.Purpose = .safety,
         delay: Duration? = .zero
     ) {
-        let life = members.first.flatMap { fencers[$0]?.life(of: target) } ?? TargetLife()
+        let life = members.first.flatMap { fencers[$0]?.life(of: target) } ?? TargetIncarnation()
         tell(
             .fencingRequested(
                 FencingRequest(

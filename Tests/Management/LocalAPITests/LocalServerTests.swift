@@ -142,7 +142,7 @@ private let status = NodeStatus(
         let asked = Mutex<[Bool]>([])
         let server = try TestServer { request, identity in
             if request == .shutDown { asked.withLock { $0.append(identity.hasGroups) } }
-            return request == .shutDown && areWanted.withLock { $0 } && !identity.hasGroups ? .groupsWanted : .done
+            return request == .shutDown && areWanted.withLock { $0 } && !identity.hasGroups ? .groupsRequired : .done
         }
         defer { server.stop() }
         let client = NodeClient(socketPath: server.path, clientName: "tester/1", timeout: .seconds(10), user: "guest")

@@ -40,7 +40,7 @@ import XMLTree
         let message = (compressed.head + compressed.rest)[...]
         let size = MessageReading().textSize(with: message)
         #expect(size == Self.root.compact().utf8.count + 1)
-        var gate = MessageGate()
+        var gate = LargeMessageGate()
         let verdicts = [gate.take([1], textSize: 1), gate.take(message, textSize: size), gate.take([2], textSize: 1)]
         #expect(verdicts == [.open, .ask(bytes: size), .held])
         #expect(gate.permit() == [Array(message), [2]])

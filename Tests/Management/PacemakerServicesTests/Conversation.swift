@@ -21,7 +21,7 @@ struct Conversation {
     /// The programs whose announced messages may be parsed.
     private(set) var permitted: [UInt64] = []
     /// What programs have ordered for themselves, until somebody takes it.
-    var work: [ProgramWork] = []
+    var work: [ClientJob] = []
     private var waiting: [(id: RequestID, version: CIBVersion)] = []
 
     init(_ configuration: String = "") throws {

@@ -75,7 +75,7 @@ import XMLTree
     }
 
     @Test func norHasAnybodyOnARemoteNode() {
-        var remotes = RemotePrograms()
+        var remotes = RemoteClients()
         for service in ["lrmd", "pengine"] {
             let hello = XMLElement("m", ["lrmd_ipc_session": "s", "lrmd_ipc_op": "new", "lrmd_ipc_server": service])
             if case .events = remotes.take(hello, of: "r1") { Issue.record("\(service) is served") }

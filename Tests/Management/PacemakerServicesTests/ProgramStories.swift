@@ -142,7 +142,7 @@ import XMLTree
         try conversation.say("<op task='update' attr_regex='^lo' attr_value='9' attr_host='n2'/>", by: 1)
         let changes = [("n1", "ping", "value+=3"), ("n2", "load", "9")].map { node, name, value in
             var change = NodeAttributeChange(node: node, name: name, value: value, lifetime: .reboot)
-            change.mayBeForStranger = true
+            change.allowsUnknownNode = true
             return ClientRequest.setAttribute(change)
         }
         #expect(conversation.requests == changes)

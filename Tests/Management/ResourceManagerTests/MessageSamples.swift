@@ -40,11 +40,11 @@ enum MessageSamples {
                 [.bump], isFromClient: true, subject: AccessSubject(user: "ann", groups: ["ops"]), origin: origin),
         ]
         return [
-            .copy(ReportedCopy(version: version, lineage: CIBLineage(9), digest: "d41d")),
+            .copy(ReplicaVersion(version: version, lineage: CIBLineage(9), digest: "d41d")),
             .document(element), .stable(.max, CIBLineage(7, drawn: .max)), .notStored(3, "full"),
         ]
             + changes.map {
-                .change(.init(request: CIBRequestID(5), change: $0, isForPresentGroup: $0.subject != nil))
+                .change(.init(request: CIBRequestID(5), change: $0, isForCurrentGroup: $0.subject != nil))
             }
     }
 
@@ -68,8 +68,8 @@ enum MessageSamples {
         return hello
     }
 
-    private static func order(_ step: ClusterFileChange.Step) -> ClusterFileOrder {
-        ClusterFileOrder(change: ClusterFileChange(step, basis: 9), asker: NodeID(1), number: 2, isRehearsal: false)
+    private static func order(_ step: ClusterFileChange.Step) -> ClusterFileRequest {
+        ClusterFileRequest(change: ClusterFileChange(step, basis: 9), asker: NodeID(1), number: 2, isDryRun: false)
     }
 
     private static let managerMessages: [ManagerMessage] = [
@@ -85,11 +85,11 @@ enum MessageSamples {
                 history: [XMLElement("lrm_resource", ["id": "web"], children: [XMLElement("lrm_rsc_op", ["id": "x"])])])
         ),
         .attribute(
-            AttributeOrder(
+            AttributeUpdate(
                 node: NodeID(2), change: NodeAttributeChange(node: "n2", name: "a", value: "1", lifetime: .reboot),
                 number: 3)),
         .execute(
-            ExecutionOrder(
+            ActionRequest(
                 node: NodeID(2), transition: 3, action: 4,
                 request: OperationRequest(
                     resource: "web", agent: AgentReference(.ocf, provider: "heartbeat", "Dummy"), operation: "start",
@@ -108,20 +108,20 @@ enum MessageSamples {
         .secret(Secret(resource: "d", parameter: "p", value: nil, changed: WallTime(seconds: 5)), number: 0),
         .fencingRegistered(XMLElement("primitive", ["id": "d"]), number: 7), .fencingForgotten(target: "n2"),
         .fencingForgotten(target: nil),
-        .deviceCheckWanted(DeviceCheck(device: "d", target: "n2", executor: "n1", origin: "n3", number: 5)),
+        .deviceCheckRequested(DeviceCheck(device: "d", target: "n2", executor: "n1", origin: "n3", number: 5)),
         .deviceChecked(
             DeviceCheck(device: "d", target: "n2", executor: "n1", origin: "n3", number: 5), complaint: "no"),
         .changeFiles(
-            ClusterFileOrder(
+            ClusterFileRequest(
                 change: ClusterFileChange(
                     .add(NamedNode(id: NodeID(3), name: "n3"), addresses: ["10.0.0.3", "fd00::3"]), basis: 9),
-                asker: NodeID(1), number: 2, isRehearsal: true)),
+                asker: NodeID(1), number: 2, isDryRun: true)),
         .changeFiles(order(.setAddresses(NamedNode(id: NodeID(3), name: "n3"), ["10.0.0.4"]))),
         .changeFiles(order(.setName("pair"))), .changeFiles(order(.setKey([0, 255, 7]))),
         .changedFiles(
-            ClusterFileOrder(
+            ClusterFileRequest(
                 change: ClusterFileChange(.remove(NamedNode(id: NodeID(3), name: "n3")), basis: 9), asker: NodeID(1),
-                number: 2, isRehearsal: false), refusal: "no"),
+                number: 2, isDryRun: false), refusal: "no"),
         .forget(resource: "web", node: NodeStateID("r1")), .shutDown(NodeID(9)),
         .activity(
             ActivityAnnouncement(
@@ -133,7 +133,7 @@ enum MessageSamples {
         .clock(WallTime(seconds: 1_700_000_000)),
         .fencingWanted(
             FencingRequest(
-                id: .init("a"), target: "n2", life: TargetLife(incarnation: 7, isLost: true), purpose: .order,
+                id: .init("a"), target: "n2", life: TargetIncarnation(incarnation: 7, isLost: true), purpose: .order,
                 action: .off, delay: nil, origin: "n1", client: "root"),
             isConfirmation: true),
         .fencingStepRequested(

@@ -28,13 +28,13 @@ import XMLTree
         let cluster = pair()
         var orders: [String] = []
         cluster.nodeListRefusal = { node, order in
-            orders.append("\(node) \(order.isRehearsal)")
+            orders.append("\(node) \(order.isDryRun)")
             return nil
         }
         #expect(ask(Self.addition, cluster) == .done)
         #expect(orders == ["1 true", "2 true", "1 false", "2 false"])
         cluster.nodeListRefusal = { node, order in
-            orders.append("\(node) \(order.isRehearsal)")
+            orders.append("\(node) \(order.isDryRun)")
             return node == 2 ? "the disk is full" : nil
         }
         orders = []
@@ -49,7 +49,7 @@ import XMLTree
     @Test func aMemberThatDiesHoldsNobodyUp() {
         let cluster = pair()
         cluster.nodeListRefusal = { node, order in
-            if node == 2, order.isRehearsal { cluster.crash(2) }
+            if node == 2, order.isDryRun { cluster.crash(2) }
             return nil
         }
         #expect(ask(Self.addition, cluster) == .done)

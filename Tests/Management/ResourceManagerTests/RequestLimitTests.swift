@@ -31,7 +31,7 @@ import XMLTree
         -> ClientRequest
     {
         var change = NodeAttributeChange(node: node, name: name, value: value, lifetime: .reboot)
-        (change.isPrivate, change.mayBeForStranger) = (isPrivate, true)
+        (change.isPrivate, change.allowsUnknownNode) = (isPrivate, true)
         return .setAttribute(change)
     }
 

@@ -97,21 +97,21 @@ import XMLTree
     }
 
     @Test func whatEndsBetweenIsRecordedAgain() {
-        var history = OwnHistory()
+        var history = LocalHistory()
         history.settled(history.note([.bump], of: "a"))
-        #expect(history.wasWritten().isEmpty)
+        #expect(history.markRecorded().isEmpty)
         #expect(history.tell(from: CIBDocument(), node: NodeID(1)).isEmpty)
         history.settled(history.note([.bump], of: "a"))
-        #expect(history.wasWritten() == [.bump])
-        #expect(history.wasWritten().isEmpty)
+        #expect(history.markRecorded() == [.bump])
+        #expect(history.markRecorded().isEmpty)
     }
 
     /// A start that had just begun when the nodes met was forgotten, and the service started on another node too.
     @Test func whatIsUnderWayAtTheMeetingIsRecordedAgain() {
-        var history = OwnHistory()
+        var history = LocalHistory()
         let number = history.note([.bump], of: "a")
         #expect(history.tell(from: CIBDocument(), node: NodeID(1)).isEmpty)
         history.settled(number)
-        #expect(history.wasWritten() == [.bump])
+        #expect(history.markRecorded() == [.bump])
     }
 }

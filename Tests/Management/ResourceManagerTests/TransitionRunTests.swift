@@ -24,7 +24,7 @@ import XMLTree
     private func take(
         _ run: inout TransitionRun, loads: [String: LoadLevel] = [:], memberCount: Int = 2
     ) -> [Int] {
-        var machines = MachineLoads()
+        var machines = NodeLoads()
         machines.levels = loads
         let limits = ActionLimits(run: run, options: ClusterOptions(), loads: machines, memberCount: memberCount)
         var taken: [Int] = []
@@ -82,7 +82,7 @@ import XMLTree
 
     @Test func whoWaitsForAnotherGraphKeepsHisTurn() {
         var run = TransitionRun(id: 1, graph: graph([[], [], []]))
-        let limits = ActionLimits(run: run, options: ClusterOptions(), loads: MachineLoads(), memberCount: 2)
+        let limits = ActionLimits(run: run, options: ClusterOptions(), loads: NodeLoads(), memberCount: 2)
         let taken = run.takeNext(within: limits, obstacle: { $0.id.rawValue < 3 ? 7 : nil })
         #expect(taken?.id.rawValue == 3)
         run.confirm(.init(3))
@@ -109,7 +109,7 @@ import XMLTree
         run.fail(.init(3))
         #expect(take(&run) == [6, 7])
         var unlimited = TransitionRun(id: 1, graph: graph(Array(repeating: [], count: 100)))
-        let limit = ActionLimits.usualNodeLimit()
+        let limit = ActionLimits.defaultNodeLimit()
         #expect(take(&unlimited) == Array(1...2 * limit))
         // A place is free on the first node only.
         unlimited.confirm(.init(1))
@@ -147,7 +147,7 @@ import XMLTree
             var run = TransitionRun(id: 1, graph: graph(Array(repeating: [], count: 100)))
             return take(&run, loads: loads, memberCount: members).count
         }
-        let all = ActionLimits.usualNodeLimit()
+        let all = ActionLimits.defaultNodeLimit()
         #expect(count(["n1": .moderate], members: 2) == all / 4 + all)
         // One machine that can do no more slows the whole cluster down.
         #expect(count(["n1": .high], members: 4) == 2)

@@ -7,7 +7,7 @@ import XMLTree
 /// Wednesday 2026-03-04 12:00:00Z, seen from one hour east.
 private let clock = CivilClock(now: WallTime(seconds: 1_772_625_600), offset: 3600)
 
-private func judge(_ text: String) throws -> (DateJudgement, Int64?) {
+private func judge(_ text: String) throws -> (DateEvaluation, Int64?) {
     let result = DateExpression(try XMLElement(parsing: text), clock: clock).judge()
     return (result.judgement, result.nextChange.map { $0 - clock.now.seconds })
 }
@@ -15,7 +15,7 @@ private func judge(_ text: String) throws -> (DateJudgement, Int64?) {
 @Suite struct DateExpressionTests {
     @Test(
         arguments: [
-            ("operation='gt' start='2026-03-04 11:59:59Z'", DateJudgement.within, nil),
+            ("operation='gt' start='2026-03-04 11:59:59Z'", DateEvaluation.within, nil),
             ("operation='gt' start='2026-03-04 12:00:00Z'", .before, 1),
             ("operation='lt' end='2026-03-04 12:00:10Z'", .within, 10), ("operation='lt' end='2026-063'", .after, nil),
             ("start='2026-03-04 13:00:00'", .within, nil), ("start='2026-03-04 12:00:05Z'", .before, 5),
@@ -23,29 +23,29 @@ private func judge(_ text: String) throws -> (DateJudgement, Int64?) {
             ("operation='in_range'", .malformed, nil), ("operation='gt' start='soon'", .malformed, nil),
             ("operation='lt'", .malformed, nil), ("operation='odd' start='2026'", .malformed, nil),
             ("start='2026-03-04' end='late'", .malformed, nil),
-        ] as [(String, DateJudgement, Int64?)])
-    func ranges(_ attributes: String, _ judgement: DateJudgement, _ change: Int64?) throws {
+        ] as [(String, DateEvaluation, Int64?)])
+    func ranges(_ attributes: String, _ judgement: DateEvaluation, _ change: Int64?) throws {
         let result = try judge("<date_expression id='d' \(attributes)/>")
         #expect(result.0 == judgement && result.1 == change)
     }
 
     @Test(arguments: [
-        ("hours='13'", DateJudgement.within), ("hours='12'", .after), ("hours='14-'", .before),
+        ("hours='13'", DateEvaluation.within), ("hours='12'", .after), ("hours='14-'", .before),
         ("hours='-13'", .within),
         ("years='2026' months='3' monthdays='1-7'", .within), ("weekdays='1-2'", .after), ("weekdays='3'", .within),
         ("yeardays='63'", .within), ("weeks='10' weekyears='2026'", .within), ("seconds='1-'", .before),
         ("minutes='x'", .malformed), ("minutes='-'", .malformed), ("minutes=''", .malformed),
     ])
-    func specifications(_ fields: String, _ judgement: DateJudgement) throws {
+    func specifications(_ fields: String, _ judgement: DateEvaluation) throws {
         let text = "<date_expression id='d' operation='date_spec'><date_spec id='s' \(fields)/></date_expression>"
         #expect(try judge(text).0 == judgement)
     }
 
     @Test(arguments: [
-        ("days='1'", DateJudgement.within), ("hours='11'", .after), ("weeks='x'", .malformed),
+        ("days='1'", DateEvaluation.within), ("hours='11'", .after), ("weeks='x'", .malformed),
         ("years='9999999999'", .malformed),
     ])
-    func durations(_ fields: String, _ judgement: DateJudgement) throws {
+    func durations(_ fields: String, _ judgement: DateEvaluation) throws {
         let text =
             "<date_expression id='d' operation='in_range' start='2026-03-04'><duration id='u' \(fields)/></date_expression>"
         #expect(try judge(text).0 == judgement)

@@ -42,7 +42,7 @@ import XMLTree
 
     private func decide(
         _ resources: String, constraints: String = "", status: String, options: [String: String] = [:],
-        hasQuorum: Bool = true, repeatsIncumbent: Bool = true, secondNode: String = ""
+        hasQuorum: Bool = true, matchesPacemaker: Bool = true, secondNode: String = ""
     ) throws -> SchedulerOutput {
         let pairs = options.map { #"<nvpair id="\#($0.key)" name="\#($0.key)" value="\#($0.value)"/>"# }.joined()
         let text = """
@@ -52,8 +52,8 @@ import XMLTree
             <resources>\(resources)</resources>
             <constraints>\(constraints)</constraints></configuration><status>\(status)</status></cib>
             """
-        var choices = SchedulerOptions(collectsScores: true, picturesGraph: true)
-        choices.repeatsIncumbent = repeatsIncumbent
+        var choices = SchedulerOptions(collectsScores: true, drawsGraph: true)
+        choices.matchesPacemaker = matchesPacemaker
         return schedule(
             SchedulerInput(
                 cib: try XMLElement(parsing: Array(text.utf8)), now: WallTime(seconds: 1_700_000_100), options: choices)
@@ -87,7 +87,7 @@ import XMLTree
             constraints: #"<rsc_location id="l" rsc="b" role="Promoted" node="n1" score="50"/>"#,
             status: state(1, history("q", result("q", "start", 0, call: 2), type: "Stateful"))
                 + state(2, history("q", left, type: "Stateful"), isUp: false),
-            options: unfenced, repeatsIncumbent: false,
+            options: unfenced, matchesPacemaker: false,
             secondNode: """
                 <instance_attributes id="a"><nvpair id="a1" name="maintenance" value="\(story.inMaintenance)"/>
                 </instance_attributes>
@@ -97,7 +97,7 @@ import XMLTree
 
     @Test(
         "a promotion waits for probes in the graph and its picture, except in Pacemaker mode", arguments: [false, true])
-    func probeOrdering(repeatsIncumbent: Bool) throws {
+    func probeOrdering(matchesPacemaker: Bool) throws {
         let output = try decide(
             """
             <clone id="b"><meta_attributes id="m"><nvpair id="m1" name="promotable" value="true"/>
@@ -105,13 +105,13 @@ import XMLTree
             """,
             constraints: #"<rsc_location id="l" rsc="b" role="Promoted" node="n1" score="50"/>"#,
             status: state(1, history("q", result("q", "start", 0, call: 2), type: "Stateful")) + state(2),
-            options: unfenced, repeatsIncumbent: repeatsIncumbent)
+            options: unfenced, matchesPacemaker: matchesPacemaker)
         let probe = try #require(output.graph.actions.first { $0.isProbe })
         let promotion = try #require(output.graph.actions.first { $0.kind == .resource && $0.operation == "promote" })
         let waits = GraphAncestry(output.graph).everything(before: [promotion.id]).contains(probe.id)
-        #expect(waits == !repeatsIncumbent)
+        #expect(waits == !matchesPacemaker)
         let picture = output.pictured.dot(allActions: false)
-        #expect(picture.contains(#"_monitor_0 n2" -> "q_promote_0 n1" [ style = bold]"#) == !repeatsIncumbent)
+        #expect(picture.contains(#"_monitor_0 n2" -> "q_promote_0 n1" [ style = bold]"#) == !matchesPacemaker)
     }
 
     @Test("an instance that is not managed counts for dependents with the score of its node, not with its stickiness")
@@ -270,7 +270,7 @@ import XMLTree
             constraints: #"<rsc_location id="l" rsc="b" node="n2" score="50"/>"#,
             status: state(1, history("b", stop, arrival, result("b", "migrate_to", 0, call: 24)))
                 + state(2, history("b", result("b", "migrate_from", 0, call: 6, on: "n2"))),
-            options: unfenced, repeatsIncumbent: false)
+            options: unfenced, matchesPacemaker: false)
         let actions = output.graph.actions.filter { $0.resource != nil && $0.kind == .resource }
         #expect(actions.map { "\($0.operation) \($0.node ?? "")" } == ["stop n1"])
     }

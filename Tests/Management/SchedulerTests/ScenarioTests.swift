@@ -7,17 +7,17 @@ import XMLTree
 
 /// A folder of `Scenarios`: a situation, and what has to be done about it.
 struct Scenario: CustomTestStringConvertible {
-    let folder: URL
-    var testDescription: String { folder.lastPathComponent }
+    let directory: URL
+    var testDescription: String { directory.lastPathComponent }
 
     static let all: [Scenario] = {
         let top = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Scenarios")
         let names = (try? FileManager.default.contentsOfDirectory(atPath: top.path())) ?? []
-        return names.filter { !$0.hasPrefix(".") }.sorted().map { Scenario(folder: top.appending(path: $0)) }
+        return names.filter { !$0.hasPrefix(".") }.sorted().map { Scenario(directory: top.appending(path: $0)) }
     }()
 
     func text(_ name: String) throws -> String {
-        try String(contentsOf: folder.appending(path: name), encoding: .utf8)
+        try String(contentsOf: directory.appending(path: name), encoding: .utf8)
     }
 
     /// The document, judged at its own `execution-date`.

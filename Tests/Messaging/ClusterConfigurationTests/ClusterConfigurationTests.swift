@@ -219,7 +219,7 @@ private func problems(_ text: String) -> [String] {
 
     @Test func changesOfARunningNodeComeOnTopOfTheFile() throws {
         func parse(_ changes: [(String, String?)]) throws -> ClusterSettings {
-            var live = LiveChanges()
+            var live = RuntimeOverrides()
             for (key, value) in changes { live.set(key, to: value) }
             return try ClusterSettings.parse(pairOfTheTutorials, file: "c", changes: live).settings
         }

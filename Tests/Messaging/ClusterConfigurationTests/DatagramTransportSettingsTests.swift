@@ -30,7 +30,7 @@ import Testing
     @Test func datagramsGoToEachNode() throws {
         let (settings, warnings) = try ClusterSettings.parse(file("transport: udpu\n" + interface), file: "c")
         #expect(settings.totem.transport == .udpu)
-        #expect(settings.totem.sharedAddress == nil)
+        #expect(settings.totem.multicastAddress == nil)
         #expect(settings.links.map(\.port) == [5407])
         #expect(warnings.map(\.message).filter { $0.contains("no effect") }.count == 3)
     }
@@ -39,11 +39,11 @@ import Testing
         func totem(_ lines: String) throws -> TotemSettings {
             try ClusterSettings.parse(file("transport: udp\n" + lines), file: "c").settings.totem
         }
-        #expect(try totem(interface).sharedAddress == SharedAddress("239.255.1.1", hops: 3))
+        #expect(try totem(interface).multicastAddress == MulticastAddress("239.255.1.1", hops: 3))
         #expect(try totem(interface).addressFamily == .ipv4)
-        #expect(try totem("interface {\nbroadcast: yes\n}").sharedAddress == .broadcast)
+        #expect(try totem("interface {\nbroadcast: yes\n}").multicastAddress == .broadcast)
         // As corosync 3.1.7 has it in its configuration map.
-        #expect(try totem("cluster_name: x").sharedAddress == SharedAddress("239.192.0.120"))
+        #expect(try totem("cluster_name: x").multicastAddress == MulticastAddress("239.192.0.120"))
         #expect(errors(file("transport: udp")).first?.contains("requires 'mcastaddr") == true)
         #expect(
             errors(file("transport: udp\ninterface {\nmcastaddr: 10.0.0.9\n}")).first?.contains("224.0.0.0") == true)

@@ -175,7 +175,7 @@ import Testing
     }
 
     private static func patient(_ settings: inout KronosnetProtocol.Settings) {
-        for peer in settings.peers.indices { settings.peers[peer].links[0].patientPingTimeout = .seconds(3) }
+        for peer in settings.peers.indices { settings.peers[peer].links[0].lossyPingTimeout = .seconds(3) }
     }
 
     @Test("a link that has just come up is borne with, as kronosnet does")

@@ -75,7 +75,7 @@ private struct Places {
             case .reachabilityChanged(_, let isReachable):
                 self.isReachable[index] = isReachable
                 if !isReachable { losses += 1 }
-            case .formerLinksUnneeded: outgrown[index] += 1
+            case .oldLinksUnneeded: outgrown[index] += 1
             case .deliver, .linkChanged, .mtuChanged, .report, .complain: break
             }
         }

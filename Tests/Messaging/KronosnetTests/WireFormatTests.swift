@@ -46,13 +46,13 @@ import Testing
 
     @Test("the room in a datagram is kronosnet's, and what is sealed fits into it")
     func room() {
-        let sealed = Envelope(blockSize: 16, saltSize: 16, digestSize: 32)
+        let sealed = CryptoOverhead(blockSize: 16, saltSize: 16, digestSize: 32)
         // What corosync-cfgtool shows for Ethernet over IPv4.
         #expect(sealed.contentLength(inDatagram: 1500 - 28) == 1397)
-        #expect(Envelope.plain.contentLength(inDatagram: 1500 - 28) == 1446)
+        #expect(CryptoOverhead.plain.contentLength(inDatagram: 1500 - 28) == 1446)
         for length in 200..<300 {
             let content = sealed.contentLength(inDatagram: length)
-            #expect(sealed.sealedLength(content + WireFormat.longestHeader) <= length)
+            #expect(sealed.encryptedLength(content + WireFormat.longestHeader) <= length)
         }
         #expect(sealed.contentLength(inDatagram: 10) == 0)
     }

@@ -12,7 +12,7 @@ import Testing
         var world = ProgramWorld()
         let client = world.connect(.processGroups)
         #expect(
-            world.ask(client, 0, Self.join("g", process: ProgramWorld.residentProcessID))
+            world.ask(client, 0, Self.join("g", process: ProgramWorld.daemonProcessID))
                 == ServiceError.access.rawValue)
         #expect(world.ask(client, 0, Self.join("g", process: 5)) == ServiceError.ok.rawValue)
         #expect(world.ask(client, 0, Self.join("g", process: 5)) == ServiceError.exist.rawValue)

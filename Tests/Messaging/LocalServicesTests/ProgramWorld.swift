@@ -13,7 +13,7 @@ struct ProgramWorld {
     var disconnections = 0
 
     static let localNode = NodeID(1)
-    static let residentProcessID: UInt32 = 1000
+    static let daemonProcessID: UInt32 = 1000
 
     init() {
         let settings = RingSettings(node: Self.localNode, peers: [], reportsReachability: false)
@@ -21,7 +21,7 @@ struct ProgramWorld {
         rules.votes = 1
         daemon = MessagingDaemon(
             MessagingNode(ring: settings, quorum: rules), localNode: Self.localNode,
-            residentProcessID: Self.residentProcessID)
+            daemonProcessID: Self.daemonProcessID)
         feed(.messaging(.started))
     }
 

@@ -18,7 +18,7 @@ struct ServiceWorld {
     init(map: ConfigurationMap = ConfigurationMap(readOnly: .corosync)) {
         let ring = RingSettings(node: NodeID(1), peers: [], reportsReachability: false)
         let node = MessagingNode(ring: ring, quorum: QuorumRules(expectedVotes: 1))
-        daemon = MessagingDaemon(node, localNode: NodeID(1), residentProcessID: 0, map: map)
+        daemon = MessagingDaemon(node, localNode: NodeID(1), daemonProcessID: 0, map: map)
         receive(.messaging(.started))
     }
 

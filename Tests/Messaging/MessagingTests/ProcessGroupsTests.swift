@@ -110,8 +110,8 @@ import Testing
         let payloads = ByteStrings(in: block[...], at: [0..<2, 2..<MessageLimits.payload + 3, 4..<5])
         let effects = groups.multicast(payloads, to: group, processID: 10)
         #expect(effects.count == 3)
-        #expect(effects.first == .multicastRun(group, processID: 10, ByteStrings([0, 0])))
-        #expect(effects.last == .multicastRun(group, processID: 10, ByteStrings([0])))
+        #expect(effects.first == .multicastBatch(group, processID: 10, ByteStrings([0, 0])))
+        #expect(effects.last == .multicastBatch(group, processID: 10, ByteStrings([0])))
         guard case .report = effects.dropFirst().first else { Issue.record("nothing is said"); return }
     }
 }

@@ -40,8 +40,8 @@ struct LateDeliveryTests {
         let long = [UInt8](repeating: 7, count: 150_000)
         var effects: [PackedRing.Effect] = []
         let later = Instant(nanoseconds: 300_000_000_000)
-        ring.begin(.multicastRequested(MessageRun([1]), .agreed, .application), at: later, into: &effects)
-        ring.begin(.multicastRequested(MessageRun(long), .agreed, .application), at: later, into: &effects)
+        ring.begin(.multicastRequested(MessageBatch([1]), .agreed, .application), at: later, into: &effects)
+        ring.begin(.multicastRequested(MessageBatch(long), .agreed, .application), at: later, into: &effects)
         #expect(payloads(effects).isEmpty)
         var steps = 0
         while ring.proceed(at: later, into: &effects) { steps += 1 }
@@ -55,7 +55,7 @@ struct LateDeliveryTests {
     mutating func receiveIsBoth() {
         var effects: [PackedRing.Effect] = []
         let later = Instant(nanoseconds: 300_000_000_000)
-        ring.receive(.multicastRequested(MessageRun([1, 2]), .agreed, .application), at: later, into: &effects)
+        ring.receive(.multicastRequested(MessageBatch([1, 2]), .agreed, .application), at: later, into: &effects)
         #expect(payloads(effects) == [[1, 2]])
         let isMore = ring.proceed(at: later, into: &effects)
         #expect(!isMore)
@@ -68,7 +68,7 @@ struct LateDeliveryTests {
         let before = ring.statistics
         for number in 0..<100 {
             ring.begin(
-                .multicastRequested(MessageRun([UInt8(number)]), .agreed, .application), at: later, into: &effects)
+                .multicastRequested(MessageBatch([UInt8(number)]), .agreed, .application), at: later, into: &effects)
         }
         var steps = 0
         while ring.proceed(at: later, into: &effects) { steps += 1 }

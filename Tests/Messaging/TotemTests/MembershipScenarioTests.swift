@@ -257,7 +257,7 @@ struct MembershipScenarioTests {
             return
         }
         #expect(configuration.left == [Self.three])
-        #expect(departures == [Departure(Self.three, .leftItself)])
+        #expect(departures == [Departure(Self.three, .leftCleanly)])
     }
 
     @Test("A node that restarts before anybody noticed joins as a new member")

@@ -10,7 +10,7 @@ struct PackingTests {
     /// Packs messages and returns the payloads of the frames.
     private func frames(_ messages: [[UInt8]], limit: Int, packer: inout MessagePacker) -> [[UInt8]] {
         var frames: [MessagePacker.Frame] = []
-        for message in messages { packer.add(MessageRun(message), .agreed) { frames.append($0) } }
+        for message in messages { packer.add(MessageBatch(message), .agreed) { frames.append($0) } }
         if let last = packer.flush() { frames.append(last) }
         return frames.map { frame in
             var bytes: [UInt8] = []
@@ -184,7 +184,7 @@ struct PackingTests {
             let assembled = try assemble(sent, with: &old)
             #expect(assembled == [message(50)])
         }
-        queue.restartCutMessage(prefix: prefix)
+        queue.restartFragmentedMessage(prefix: prefix)
         change(&old)
         var rest: [[UInt8]] = []
         while let frame = pop() { rest.append(frame) }

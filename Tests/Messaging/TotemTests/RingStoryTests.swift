@@ -10,9 +10,9 @@ struct RingStoryTests {
         var testDescription: String { file.deletingPathExtension().lastPathComponent }
 
         static let all: [Story] = {
-            let folder = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Stories")
-            let names = (try? FileManager.default.contentsOfDirectory(atPath: folder.path())) ?? []
-            return names.filter { $0.hasSuffix(".txt") }.sorted().map { Story(file: folder.appending(path: $0)) }
+            let directory = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Stories")
+            let names = (try? FileManager.default.contentsOfDirectory(atPath: directory.path())) ?? []
+            return names.filter { $0.hasSuffix(".txt") }.sorted().map { Story(file: directory.appending(path: $0)) }
         }()
     }
 

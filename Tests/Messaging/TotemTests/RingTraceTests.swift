@@ -72,10 +72,10 @@ struct RingTraceTests {
     func lone() {
         var driver = Driver(storedSequence: 40, peers: [])
         let started = driver.receive(.started)
-        let number = 41 + RingNumbers.ringsAhead * RingNumbers.startCount
+        let number = 41 + RingSequenceGenerator.ringsAhead * RingSequenceGenerator.startCount
         #expect(started == [.storeRingSequence(number)])
         let stored = driver.receive(.ringSequenceStored(number))
-        let ring = RingID(representative: Self.me, sequence: 41 + RingNumbers.startCount)
+        let ring = RingID(representative: Self.me, sequence: 41 + RingSequenceGenerator.startCount)
         #expect(
             changes(stored) == [
                 RingConfiguration(kind: .transitional, ring: ring, members: [], left: [], joined: []),
@@ -89,7 +89,7 @@ struct RingTraceTests {
         let (_, commit) = committing()
         #expect(commit?.members == [Self.me, Self.peer])
         #expect(commit?.writtenCount == 1)
-        #expect(commit?.ring == RingID(representative: Self.me, sequence: 1 + RingNumbers.startCount))
+        #expect(commit?.ring == RingID(representative: Self.me, sequence: 1 + RingSequenceGenerator.startCount))
     }
 
     @Test("A member that learns of another node meanwhile ends the commit at once")

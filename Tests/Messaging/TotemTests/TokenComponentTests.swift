@@ -15,7 +15,7 @@ struct TokenComponentTests {
 
     @Test("A visit sends at most its share, and never more than is left of the window")
     func budget() {
-        var budget = TokenBudget(windowSize: 50, messagesPerToken: 17)
+        var budget = TokenFlowControl(windowSize: 50, messagesPerToken: 17)
         let share = budget.allowance(for: token(), backlog: 100, windowBase: SequenceNumber(0))
         #expect(share == 17)
         let rest = budget.allowance(for: token(flowControl: 40), backlog: 100, windowBase: SequenceNumber(0))
@@ -26,7 +26,7 @@ struct TokenComponentTests {
 
     @Test("What a node sent is taken off the token at its next visit")
     func account() {
-        var budget = TokenBudget(windowSize: 50, messagesPerToken: 17)
+        var budget = TokenFlowControl(windowSize: 50, messagesPerToken: 17)
         var visiting = token()
         _ = budget.allowance(for: visiting, backlog: 20, windowBase: SequenceNumber(0))
         budget.account(sent: 17, in: &visiting)
@@ -40,7 +40,7 @@ struct TokenComponentTests {
 
     @Test("Nothing is sent that would overflow the window of a slow member")
     func window() {
-        var budget = TokenBudget(windowSize: 50, messagesPerToken: 17)
+        var budget = TokenFlowControl(windowSize: 50, messagesPerToken: 17)
         let atTheEdge = budget.allowance(for: token(sequence: 16_380), backlog: 9, windowBase: SequenceNumber(0))
         #expect(atTheEdge == 0)
         let wellInside = budget.allowance(for: token(sequence: 16_000), backlog: 9, windowBase: SequenceNumber(0))
@@ -89,13 +89,13 @@ struct TokenComponentTests {
         var stored: UInt64 = 100
         var used: Set<UInt64> = []
         for life in 0..<50 as Range<UInt64> {
-            var numbers = RingNumbers(after: stored)
+            var numbers = RingSequenceGenerator(after: stored)
             #expect(numbers.first > stored)
             stored = numbers.stored
             var highest = numbers.first
             for ring in 0..<100 as Range<UInt64> {
                 let next = numbers.next(above: highest)
-                #expect(next > highest && next - highest <= RingNumbers.startCount)
+                #expect(next > highest && next - highest <= RingSequenceGenerator.startCount)
                 #expect(used.insert(next).inserted, "ring \(ring) of life \(life)")
                 _ = numbers.store(for: next)
                 // Now and then somebody else names one.
@@ -106,12 +106,12 @@ struct TokenComponentTests {
 
     @Test("The stored number is kept ahead of the rings")
     func storedAhead() {
-        var numbers = RingNumbers(after: 0)
+        var numbers = RingSequenceGenerator(after: 0)
         #expect(numbers.store(for: numbers.first) == nil)
         let foreign: UInt64 = 1 << 32
         let stored = numbers.store(for: foreign)
-        let lastDigits = numbers.first % RingNumbers.startCount
-        #expect(stored.map { $0 > foreign && $0 % RingNumbers.startCount == lastDigits } == true)
+        let lastDigits = numbers.first % RingSequenceGenerator.startCount
+        #expect(stored.map { $0 > foreign && $0 % RingSequenceGenerator.startCount == lastDigits } == true)
         #expect(numbers.store(for: foreign + 1) == nil)
     }
 
@@ -128,19 +128,19 @@ struct TokenComponentTests {
 
     @Test("A node that was left out of a ring is left alone for longer each time, until its links change")
     func shunning() {
-        var shunning = Shunning()
+        var shunning = MergeBackoff()
         let node = NodeID(3)
         let at = { (milliseconds: Int64) in Instant(nanoseconds: milliseconds * 1_000_000) }
-        let exclude = { (shunning: inout Shunning, now: Int64) in
+        let exclude = { (shunning: inout MergeBackoff, now: Int64) in
             shunning.ringInstalled(
                 without: NodeSet([node]), members: NodeSet([NodeID(1)]), base: .milliseconds(200), now: at(now))
         }
         exclude(&shunning, 0)
-        #expect(shunning.isShunned(node, now: at(199)))
-        #expect(!shunning.isShunned(node, now: at(200)))
+        #expect(shunning.isInBackoff(node, now: at(199)))
+        #expect(!shunning.isInBackoff(node, now: at(200)))
         exclude(&shunning, 1000)
-        #expect(shunning.isShunned(node, now: at(1399)))
+        #expect(shunning.isInBackoff(node, now: at(1399)))
         shunning.linksChanged(to: node)
-        #expect(!shunning.isShunned(node, now: at(1399)))
+        #expect(!shunning.isInBackoff(node, now: at(1399)))
     }
 }

@@ -14,18 +14,18 @@ import Testing
 private final class Bench {
     private final class Outcomes: Sendable { let all = Mutex<[AgentOutcome]>([]) }
 
-    let folder: TemporaryDirectory
+    let directory: TemporaryDirectory
     let driver: AgentDriver
     let loop: EventLoop
     private let log: Log
     private let outcomes = Outcomes()
 
     init() throws {
-        folder = try TemporaryDirectory()
+        directory = try TemporaryDirectory()
         loop = try EventLoop()
         log = try Log(Log.Settings(node: "alpha"))
         driver = try AgentDriver(
-            secrets: SecretFolder(path: folder.path + "/secrets"), loop: loop, log: log,
+            secrets: SecretDirectory(path: directory.path + "/secrets"), loop: loop, log: log,
             outlets: .init(
                 finished: { [outcomes] _, outcome in outcomes.all.withLock { $0.append(outcome) } },
                 secretsRead: { _ in }, respond: { _, _ in }))
@@ -73,8 +73,8 @@ private final class Bench {
     /// Opening a FIFO without a reader blocks as a frozen file system does.
     @Test func agentsGetASecretWhoseWriteHangs() throws {
         let bench = try Bench()
-        let fifo = bench.folder.path + "/secrets/db/password.new"
-        try Directory.create(bench.folder.path + "/secrets/db", mode: 0o700)
+        let fifo = bench.directory.path + "/secrets/db/password.new"
+        try Directory.create(bench.directory.path + "/secrets/db", mode: 0o700)
         try #require(mkfifo(fifo, 0o600) == 0)
         bench.store(password: "new-word")
         bench.run(1, "test $OCF_RESKEY_password = new-word")

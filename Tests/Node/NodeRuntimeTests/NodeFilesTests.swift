@@ -11,7 +11,7 @@ struct NodeFilesTests {
     @Test("scheduler inputs are compressed and limited by size")
     func inputSize() throws {
         let directory = try TemporaryDirectory()
-        var archive = InputArchive(folder: directory.path, sizeLimit: 1)
+        var archive = SchedulerInputArchive(directory: directory.path, sizeLimit: 1)
         let document = XMLElement("cib", children: Array(repeating: XMLElement("primitive"), count: 1000))
         for number: UInt64 in 1...3 {
             archive.keep(document, number: number, series: .ordinary, limit: 500, at: WallTime(seconds: 0))
@@ -41,18 +41,18 @@ struct NodeFilesTests {
     @Test("recorded schedules are numbered on from the last one that is kept")
     func numbering() throws {
         let directory = try TemporaryDirectory()
-        #expect(InputArchive(folder: directory.path).lastNumber == nil)
-        let inputs: [(UInt64, InputSeries)] = [(3, .ordinary), (9, .ordinary), (10, .warning), (11, .ordinary)]
+        #expect(SchedulerInputArchive(directory: directory.path).lastNumber == nil)
+        let inputs: [(UInt64, SchedulerInputSeries)] = [(3, .ordinary), (9, .ordinary), (10, .warning), (11, .ordinary)]
         for (number, series) in inputs {
             // Another process each time, as after a crash.
-            var archive = InputArchive(folder: directory.path)
+            var archive = SchedulerInputArchive(directory: directory.path)
             archive.keep(XMLElement("cib"), number: number, series: series, limit: 2, at: WallTime(seconds: 0))
         }
         try File.replace(directory.path + "/pe-input-x.xml", with: [])
-        #expect(InputArchive(folder: directory.path).lastNumber == 11)
+        #expect(SchedulerInputArchive(directory: directory.path).lastNumber == 11)
         let names = Directory.regularFiles(in: directory.path).map { $0.split(separator: "/").last ?? "" }
         #expect(names == ["pe-input-11.bz2", "pe-input-9.bz2", "pe-input-x.xml", "pe-warn-10.bz2"])
-        #expect(InputArchive(folder: directory.path + "/none").lastNumber == nil)
+        #expect(SchedulerInputArchive(directory: directory.path + "/none").lastNumber == nil)
     }
 
     @Test("bad configurations are refused with the place and what was expected")

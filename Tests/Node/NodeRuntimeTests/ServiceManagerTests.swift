@@ -9,8 +9,8 @@ import Testing
     /// systemd listens at a path, other service managers at a name without a file.
     @Test(arguments: [true, false])
     func whoStartedTheDaemonHearsOfIt(hasFile: Bool) throws {
-        let folder = try TemporaryDirectory()
-        let place = folder.path + "/notify"
+        let directory = try TemporaryDirectory()
+        let place = directory.path + "/notify"
         let socket = try listen(at: hasFile ? place : "@" + place)
         defer { close(socket) }
         let manager = ServiceManager { $0 == "NOTIFY_SOCKET" ? (hasFile ? place : "@" + place) : nil }
@@ -34,7 +34,7 @@ import Testing
 
     private func listen(at path: String) throws -> Int32 {
         let descriptor = socket(AF_UNIX, Int32(SOCK_DGRAM.rawValue), 0)
-        let place: SocketPlace = path.hasPrefix("@") ? .abstract(String(path.dropFirst())) : .file(path)
+        let place: UnixSocketAddress = path.hasPrefix("@") ? .abstract(String(path.dropFirst())) : .file(path)
         var address = try #require(place.address)
         let size = socklen_t(MemoryLayout<sa_family_t>.size + path.utf8.count)
         let isBound = withUnsafePointer(to: &address) {

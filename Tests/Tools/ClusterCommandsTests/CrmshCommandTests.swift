@@ -113,13 +113,13 @@ import XMLTree
     @Test func whatWasSavedIsLoadedWithoutAChange() throws {
         let cluster = try TestCluster(pair)
         let before = cluster.stored.configuration
-        try withFolder { folder in
-            #expect(try run("configure save \(folder)/all.crm", on: cluster).status == 0)
-            #expect(try run("configure load replace \(folder)/all.crm", on: cluster).status == 0)
+        try withDirectory { directory in
+            #expect(try run("configure save \(directory)/all.crm", on: cluster).status == 0)
+            #expect(try run("configure load replace \(directory)/all.crm", on: cluster).status == 0)
             #expect(cluster.stored.configuration == before)
             let rest = "primitive a ocf:heartbeat:Dummy\nproperty maintenance-mode=true\n"
-            try rest.write(toFile: folder + "/rest.crm", atomically: true, encoding: .utf8)
-            #expect(try run("configure load push \(folder)/rest.crm", on: cluster).status == 0)
+            try rest.write(toFile: directory + "/rest.crm", atomically: true, encoding: .utf8)
+            #expect(try run("configure load push \(directory)/rest.crm", on: cluster).status == 0)
         }
         #expect(cluster.stored.configuration.child("resources")?.children.map(\.id) == ["a"])
         #expect(element("cib-bootstrap-options-stonith-enabled", cluster) != nil, "options are merged")
@@ -188,17 +188,17 @@ import XMLTree
     }
 
     @Test func whatAnAgentPrintedLast() throws {
-        try withFolder { folder in
+        try withDirectory { directory in
             let log = """
                 2026-12-24T17:49:38.123Z n1 lockstepd[22] info: b_start_0 printed: no answer: is it on?
                 2026-12-24T17:49:39.000Z n1 lockstepd[22] info: bb_start_0 printed: not mine
                 2026-12-24T17:49:40.000Z n1 lockstepd[22] notice: b is well
                 """
-            try FileManager.default.createDirectory(atPath: folder + "/var/log", withIntermediateDirectories: true)
-            try log.write(toFile: folder + "/var/log/lockstep.log", atomically: true, encoding: .utf8)
+            try FileManager.default.createDirectory(atPath: directory + "/var/log", withIntermediateDirectories: true)
+            try log.write(toFile: directory + "/var/log/lockstep.log", atomically: true, encoding: .utf8)
             // Also of a group that it is in.
             for id in ["b", "g"] {
-                let output = try run("--root \(folder) resource log \(id)", on: TestCluster(pair)).output
+                let output = try run("--root \(directory) resource log \(id)", on: TestCluster(pair)).output
                 #expect(output.hasSuffix("2026 n1 b start: no answer: is it on?\n") && !output.contains("not mine"))
             }
         }

@@ -151,14 +151,14 @@ import ToolReports
     }
 
     @Test func whatMachinesTell() {
-        var traits = MachineTraits()
+        var traits = FencingHardware()
         #expect(traits.ways.isEmpty)
-        traits.hasManagementBoard = true
+        traits.hasBMC = true
         #expect(traits.ways.map(\.agent) == ["fence_ipmilan"])
         (traits.vendor, traits.product) = ("Microsoft Corporation", "Virtual Machine")
         #expect(traits.ways.map(\.agent) == ["fence_ipmilan"])
         traits.assetTag = "7783-7084-3265-9085-8269-3286-77"
-        traits.messageDisks = ["/dev/a", "/dev/b"]
+        traits.sbdDevices = ["/dev/a", "/dev/b"]
         #expect(traits.ways.map(\.agent) == ["fence_sbd", "fence_azure_arm", "fence_ipmilan"])
         #expect(traits.ways[0].answers == ["devices": "/dev/a,/dev/b"])
     }

@@ -152,12 +152,12 @@ import XMLTree
 
     @Test("who made the last change elsewhere is not blamed for what a merge has undone here")
     func authorsAfterAMerge() throws {
-        try withFolder { root in
+        try withDirectory { root in
             let (cibs, logs) = (NodeDirectory(root: root).cib, NodeDirectory(root: root).logs)
-            for folder in [cibs, logs] {
-                try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+            for directory in [cibs, logs] {
+                try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
             }
-            var store = DocumentStore(directory: cibs)
+            var store = CIBFileStore(directory: cibs)
             let cluster = try TestCluster()
             let event = Data(#"{"time":15,"event":"configuration-adopted"}"#.utf8) + [0x0A]
             try event.write(to: URL(filePath: NodeDirectory(root: root).timeline))
@@ -182,10 +182,10 @@ import XMLTree
     }
 
     @Test func transitionsHaveTheirTime() throws {
-        try withFolder { root in
-            let folder = NodeDirectory(root: root).schedulerInputs
-            try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-            let path = folder + "/pe-input-7.xml"
+        try withDirectory { root in
+            let directory = NodeDirectory(root: root).schedulerInputs
+            try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
+            let path = directory + "/pe-input-7.xml"
             try Data().write(to: URL(filePath: path))
             let time = Date(timeIntervalSince1970: 1_700_000_000)
             try FileManager.default.setAttributes([.modificationDate: time], ofItemAtPath: path)

@@ -9,8 +9,8 @@ import Testing
 /// What the shell gives its line editor; keys are pressed in `Tests/integration/line-editing.sh`.
 @Suite struct InteractiveShellTests {
     @Test func theNextSessionKnowsTheLinesOfThisOne() throws {
-        try withFolder { folder in
-            let environment = ["HOME": folder]
+        try withDirectory { directory in
+            let environment = ["HOME": directory]
             var history = try #require(CommandHistory(environment))
             #expect(history.lines() == [])
             for line in [
@@ -20,7 +20,7 @@ import Testing
             ] { history.add(line) }
             let kept = try #require(CommandHistory(environment)).lines()
             #expect(kept == ["resource stop web", "configure show obscure:passw*", "quit"])
-            let attributes = try FileManager.default.attributesOfItem(atPath: folder + "/.cache/crm/history")
+            let attributes = try FileManager.default.attributesOfItem(atPath: directory + "/.cache/crm/history")
             #expect(attributes[.posixPermissions] as? Int == 0o600)
         }
         #expect(CommandHistory([:])?.lines() == nil)
@@ -39,7 +39,7 @@ import Testing
             }, sink: { _, _ in })
         let session = Session(
             programName: "crm", console: console,
-            facilities: Facilities(
+            facilities: SessionServices(
                 connect: { _ in cluster }, agents: { _ in TestAgents() }, now: { .init(seconds: 0) }, pause: { _ in },
                 hostName: "n1"), dispatcher: CommandTable())
         #expect(runCommandLine([], session) == 0)

@@ -21,16 +21,16 @@ import ToolReports
     deinit { _ = runShellLine("rm -rf \"$1\"", path) }
 
     @Test func aTokenStaysWithTheMachineThatGotTheKey() throws {
-        let (folder, name) = (InvitationFolder(path: path), InvitationToken.name(of: secret))
+        let (directory, name) = (InvitationStore(path: path), InvitationToken.name(of: secret))
         #expect(!secret.contains(name.prefix(4)))
-        _ = try folder.invite(secret, for: 600, at: nil) { (getpid(), 1) }
+        _ = try directory.invite(secret, for: 600, at: nil) { (getpid(), 1) }
         for machine in ["beta at 192.0.2.2", "beta at 192.0.2.9", "beta at 192.0.2.2"] {
-            #expect(folder.secret(named: name) == secret && folder.take(name))
-            #expect(try folder.bind(name, to: machine) == "beta at 192.0.2.2")
-            folder.giveBack(name)
+            #expect(directory.secret(named: name) == secret && directory.take(name))
+            #expect(try directory.bind(name, to: machine) == "beta at 192.0.2.2")
+            directory.giveBack(name)
         }
-        folder.withdraw(name)
-        #expect(throws: CommandFailure.self) { try folder.bind(name, to: "beta at 192.0.2.2") }
+        directory.withdraw(name)
+        #expect(throws: CommandFailure.self) { try directory.bind(name, to: "beta at 192.0.2.2") }
     }
 
     @Test func silentConnectionsGetNoProcessAndKeepNobodyOut() throws {
@@ -58,9 +58,9 @@ import ToolReports
     @Test func aJoiningNodeKeepsAKeyInCorosyncConfPrivate() throws {
         let session = Session(
             programName: "crm", console: Console { _, _ in },
-            facilities: Facilities(
+            facilities: SessionServices(
                 connect: { _ throws(CommandFailure) in throw CommandFailure(.disconnected, "no daemon") },
-                agents: { MachineAgents.ofThisMachine(root: $0) }, now: { .init(seconds: 0) }, pause: { _ in },
+                agents: { InstalledAgents.ofLocalHost(root: $0) }, now: { .init(seconds: 0) }, pause: { _ in },
                 hostName: "beta"), dispatcher: CommandTable())
         session.options.root = path
         let text = """
@@ -70,7 +70,7 @@ import ToolReports
             quorum {\n provider: corosync_votequorum\n}
 
             """
-        try FreshMachine(session).prepare(NodeFiles(configuration: text))
+        try NewNodeSetup(session).prepare(NodeFiles(configuration: text))
         var status = stat()
         #expect(stat(path + "/etc/corosync.conf.joining", &status) == 0 && status.st_mode & 0o777 == 0o600)
     }

@@ -51,19 +51,19 @@ import ToolReports
     }
 
     private func settings(_ text: String? = nil) throws -> ClusterSettings {
-        let text = text ?? FirstConfiguration(clusterName: "c", nodeName: "alpha", addresses: ["10.0.0.1"]).text
+        let text = text ?? InitialCorosyncConfiguration(clusterName: "c", nodeName: "alpha", addresses: ["10.0.0.1"]).text
         let (settings, warnings) = try ClusterSettings.parse(text, file: "c")
         #expect(warnings.isEmpty)
         return settings
     }
 
     private static let home = [
-        MachineAddress(interface: "eth1", address: "10.0.0.2", prefixLength: 24),
-        MachineAddress(interface: "eth0", address: "192.0.2.2", prefixLength: 24),
-        MachineAddress(interface: "eth2", address: "10.1.255.2", prefixLength: 16),
+        InterfaceAddress(interface: "eth1", address: "10.0.0.2", prefixLength: 24),
+        InterfaceAddress(interface: "eth0", address: "192.0.2.2", prefixLength: 24),
+        InterfaceAddress(interface: "eth2", address: "10.1.255.2", prefixLength: 16),
     ]
 
-    private func request(_ name: String, _ addresses: [MachineAddress] = home, isChosen: Bool = false) -> JoinRequest {
+    private func request(_ name: String, _ addresses: [InterfaceAddress] = home, isChosen: Bool = false) -> JoinRequest {
         JoinRequest(name: name, addresses: addresses, isChosen: isChosen)
     }
 
@@ -81,14 +81,14 @@ import ToolReports
         #expect(throws: JoinRefusal.self) { try Admission(of: request("alpha"), to: settings, online: []) }
         #expect(throws: JoinRefusal.self) { try Admission(of: request("localhost"), to: settings, online: ["alpha"]) }
         #expect(throws: JoinRefusal.self) { try Admission(of: request("a b"), to: settings, online: ["alpha"]) }
-        let taken = [MachineAddress(interface: "eth0", address: "10.0.0.1", prefixLength: 24)]
+        let taken = [InterfaceAddress(interface: "eth0", address: "10.0.0.1", prefixLength: 24)]
         #expect(throws: JoinRefusal.self) { try Admission(of: request("beta", taken), to: settings, online: ["alpha"]) }
         // The same machine after an attempt that broke off.
         #expect(try Admission(of: request("alpha", taken), to: settings, online: []) == .known)
     }
 
     @Test func everyLinkFindsItsAddress() throws {
-        let text = FirstConfiguration(clusterName: "c", nodeName: "alpha", addresses: ["10.0.0.1", "10.1.0.1"]).text
+        let text = InitialCorosyncConfiguration(clusterName: "c", nodeName: "alpha", addresses: ["10.0.0.1", "10.1.0.1"]).text
         let settings = try settings(text)
         func addresses(_ request: JoinRequest) throws -> [String]? {
             guard case .new(let change) = try Admission(of: request, to: settings, online: ["alpha"]),
@@ -127,15 +127,15 @@ import ToolReports
     }
 
     @Test func anInterfaceIsChosenOrFound() throws {
-        let usual = try AddressWish().chosen(from: Self.home, usual: "192.0.2.2")
+        let usual = try AddressSelection().chosen(from: Self.home, usual: "192.0.2.2")
         #expect(usual.map(\.address) == ["192.0.2.2"])
-        #expect(try AddressWish().chosen(from: Self.home, usual: nil).map(\.address) == ["10.0.0.2"])
-        let wish = AddressWish(interfaces: ["eth2", "eth0"])
+        #expect(try AddressSelection().chosen(from: Self.home, usual: nil).map(\.address) == ["10.0.0.2"])
+        let wish = AddressSelection(interfaces: ["eth2", "eth0"])
         #expect(try wish.chosen(from: Self.home, usual: nil).map(\.address) == ["10.1.255.2", "192.0.2.2"])
-        #expect(throws: CommandFailure.self) { try AddressWish(interfaces: ["x"]).chosen(from: Self.home, usual: nil) }
+        #expect(throws: CommandFailure.self) { try AddressSelection(interfaces: ["x"]).chosen(from: Self.home, usual: nil) }
         #expect(throws: CommandFailure.self) {
-            try AddressWish(addresses: ["1.2.3.4"]).chosen(from: Self.home, usual: nil)
+            try AddressSelection(addresses: ["1.2.3.4"]).chosen(from: Self.home, usual: nil)
         }
-        #expect(throws: CommandFailure.self) { try AddressWish(wantsIPv6: true).chosen(from: Self.home, usual: nil) }
+        #expect(throws: CommandFailure.self) { try AddressSelection(wantsIPv6: true).chosen(from: Self.home, usual: nil) }
     }
 }

@@ -34,12 +34,12 @@ import XMLTree
 
     @Test func whatANodeStillKeepsIsDeletedAndThePlainValueStays() throws {
         let cluster = try cluster("port=8077")
-        try withFolder { root in
-            let folder = root + "/var/lib/pacemaker/lrm/secrets/web"
-            try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-            try "8077\n".write(toFile: folder + "/port", atomically: true, encoding: .utf8)
+        try withDirectory { root in
+            let directory = root + "/var/lib/pacemaker/lrm/secrets/web"
+            try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
+            try "8077\n".write(toFile: directory + "/port", atomically: true, encoding: .utf8)
             try "b943325cc7b7422d2871b345bf9b067f\n".write(
-                toFile: folder + "/port.sign", atomically: true, encoding: .utf8)
+                toFile: directory + "/port.sign", atomically: true, encoding: .utf8)
             let outcome = try run(
                 "resource secret web delete port", on: cluster, environment: ["LOCKSTEP_ROOT": root])
             #expect(outcome.status == 0, "\(outcome.errors)")

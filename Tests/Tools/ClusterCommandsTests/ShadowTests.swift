@@ -11,9 +11,9 @@ import XMLTree
     private func text(_ document: CIBDocument) -> String { document.root.compact() }
 
     @Test func whatIsMeantForACopyNeverReachesTheCluster() throws {
-        try withFolder { folder in
+        try withDirectory { directory in
             let cluster = try TestCluster(["primitive a ocf:heartbeat:Dummy"])
-            let environment = ["CIB_shadow_dir": folder, "CIB_shadow": "draft"]
+            let environment = ["CIB_shadow_dir": directory, "CIB_shadow": "draft"]
             // There is no such copy yet: an error, and not the cluster.
             for line in [
                 "crm_attribute -n no-quorum-policy -v freeze", "cibadmin -Q", "crm_resource -l", "crm_mon -1",
@@ -48,15 +48,15 @@ import XMLTree
             #expect(cluster.stored.configuration.firstDescendant(id: "a")?["description"] == "x")
             #expect(!text(cluster.stored).contains("status-1-load"), "only the configuration is committed")
             #expect(try run("crm_shadow -b -D draft -f", on: cluster, environment: environment).status == 0)
-            #expect(try FileManager.default.contentsOfDirectory(atPath: folder) == [])
+            #expect(try FileManager.default.contentsOfDirectory(atPath: directory) == [])
         }
     }
 
     /// The way in which the incumbents' front ends change a configuration.
     @Test func aDifferenceOfFilesIsAPatch() throws {
-        try withFolder { folder in
+        try withDirectory { directory in
             let cluster = try TestCluster(["primitive a ocf:heartbeat:Dummy"])
-            let (old, new) = (folder + "/old", folder + "/new")
+            let (old, new) = (directory + "/old", directory + "/new")
             try cluster.stored.root.formatted().write(toFile: old, atomically: true, encoding: .utf8)
             var edited = cluster.stored
             try edited.apply(
@@ -67,12 +67,12 @@ import XMLTree
             #expect(try run("crm_diff -o \(old) -n \(old)", on: cluster).status == 0)
             let patch = try run("crm_diff --no-version --original \(old) --new \(new)", on: cluster)
             #expect(patch.status == 1 && !patch.output.contains("<version>"), "\(patch.errors)")
-            try patch.output.write(toFile: folder + "/patch", atomically: true, encoding: .utf8)
-            let result = try run("crm_diff -o \(old) -p \(folder)/patch", on: cluster)
+            try patch.output.write(toFile: directory + "/patch", atomically: true, encoding: .utf8)
+            let result = try run("crm_diff -o \(old) -p \(directory)/patch", on: cluster)
             #expect(result.output.contains("description=\"x\""), "\(result.errors)")
             // Nobody has changed a cluster, and the document does not say so.
             #expect(!result.output.contains("update-client=\"crm_diff\""))
-            #expect(try run("cibadmin -P -x \(folder)/patch", on: cluster).status == 0)
+            #expect(try run("cibadmin -P -x \(directory)/patch", on: cluster).status == 0)
             #expect(cluster.stored.configuration.firstDescendant(id: "a")?["description"] == "x")
         }
     }
@@ -84,20 +84,20 @@ import XMLTree
             "<cib\(features)><configuration><crm_config/><nodes/><resources>\(resources)</resources><constraints/></configuration></cib>"
         }
         let (a, b) = ("<group id='a'/>", "<group id='b'/>")
-        try withFolder { folder in
+        try withDirectory { directory in
             for (name, text) in [("old", a + b), ("turned", b + a), ("other", b + a + "<group id='c'/>")] {
-                try document(text).write(toFile: "\(folder)/\(name)", atomically: true, encoding: .utf8)
+                try document(text).write(toFile: "\(directory)/\(name)", atomically: true, encoding: .utf8)
             }
             let cluster = try TestCluster()
-            #expect(try run("crm_diff -o \(folder)/old -n \(folder)/turned", on: cluster).status == status)
-            #expect(try run("crm_diff -o \(folder)/old -n \(folder)/other", on: cluster).status == 1)
+            #expect(try run("crm_diff -o \(directory)/old -n \(directory)/turned", on: cluster).status == status)
+            #expect(try run("crm_diff -o \(directory)/old -n \(directory)/other", on: cluster).status == 1)
         }
     }
 
     @Test func crmShadowAnswersAsTheIncumbent() throws {
-        try withFolder { folder in
+        try withDirectory { directory in
             let cluster = try TestCluster()
-            let environment = ["CIB_shadow_dir": folder]
+            let environment = ["CIB_shadow_dir": directory]
             func shadow(_ words: String, using name: String? = nil) throws -> Outcome {
                 try run(
                     "crm_shadow " + words, on: cluster,
@@ -111,7 +111,7 @@ import XMLTree
             #expect(try shadow("-c a -b").status == 73)
             #expect(try shadow("-c a -b -f").status == 0)
             #expect(try shadow("-w", using: "a").output == "a\n")
-            #expect(try shadow("-F", using: "a").output == "\(folder)/shadow.a\n")
+            #expect(try shadow("-F", using: "a").output == "\(directory)/shadow.a\n")
             #expect(try shadow("-d", using: "a").status == 0)
             #expect(try shadow("-e b -b -v pacemaker-3.0").status == 0)
             #expect(try shadow("-p", using: "b").output.contains(#"validate-with="pacemaker-3.0""#))
@@ -121,13 +121,13 @@ import XMLTree
     }
 
     @Test func theShellWorksOnACopyUntilItIsCommitted() throws {
-        try withFolder { folder in
+        try withDirectory { directory in
             let cluster = try TestCluster()
             let lines = [
                 "cib new draft", "configure primitive b ocf:heartbeat:Dummy", "cib list", "cib diff", "cib commit",
                 "cib use live", "resource stop b", "cib delete draft", "cib list", "quit",
             ]
-            let outcome = try run("", on: cluster, input: lines, environment: ["CIB_shadow_dir": folder])
+            let outcome = try run("", on: cluster, input: lines, environment: ["CIB_shadow_dir": directory])
             #expect(outcome.status == 0, "\(outcome.errors)")
             #expect(
                 outcome.output.contains("draft\n")
@@ -138,13 +138,13 @@ import XMLTree
     }
 
     @Test func whatNeedsTheClusterIsRefusedBeforeAnyQuestion() throws {
-        try withFolder { folder in
+        try withDirectory { directory in
             let cluster = try TestCluster()
             let lines = [
                 "cib new draft empty", "cib new draft force", "node fence n2", "node clearstate n2", "stop-node",
             ]
             let outcome = try run(
-                "", on: cluster, input: lines, isTerminal: true, environment: ["CIB_shadow_dir": folder])
+                "", on: cluster, input: lines, isTerminal: true, environment: ["CIB_shadow_dir": directory])
             #expect(outcome.errors.contains("draft with an empty configuration"), "\(outcome.errors)")
             #expect(outcome.errors.contains("fencing requires a running cluster"), "\(outcome.errors)")
             #expect(!outcome.output.contains("Continue?") && cluster.calls.isEmpty)
@@ -153,10 +153,10 @@ import XMLTree
 
     /// Also outside the interactive shell, where each line is a program of its own.
     @Test func aCopyKeepsWhatOthersHaveChangedMeanwhile() throws {
-        try withFolder { folder in
+        try withDirectory { directory in
             let cluster = try TestCluster(["primitive a ocf:heartbeat:Dummy", "primitive b ocf:heartbeat:Dummy"])
             func crm(_ line: String) throws -> Outcome {
-                try run(line, on: cluster, environment: ["CIB_shadow_dir": folder])
+                try run(line, on: cluster, environment: ["CIB_shadow_dir": directory])
             }
             #expect(try crm("cib new draft").errors.contains("CIB_shadow=draft"))
             #expect(try crm("cib diff").errors.contains("draft"))
@@ -181,14 +181,14 @@ import XMLTree
             #expect(try crm("resource param a show state").output == "/y\n")
             #expect(try crm("cib reset draft").status == 0)
             #expect(try crm("cib delete draft").status == 0)
-            #expect(try FileManager.default.contentsOfDirectory(atPath: folder) == [])
+            #expect(try FileManager.default.contentsOfDirectory(atPath: directory) == [])
         }
     }
 
     /// As pcs does it: the file is opened before the program runs, and read from the same descriptor afterwards.
     @Test func aFileIsWrittenInPlace() throws {
-        try withFolder { folder in
-            let path = folder + "/cib.xml"
+        try withDirectory { directory in
+            let path = directory + "/cib.xml"
             let cluster = try TestCluster(["primitive a ocf:heartbeat:Dummy", "primitive b ocf:heartbeat:Dummy"])
             try cluster.stored.root.formatted().write(toFile: path, atomically: true, encoding: .utf8)
             try FileManager.default.setAttributes([.posixPermissions: 0o604], ofItemAtPath: path)

@@ -180,13 +180,13 @@ import XMLTree
             return try StatusWorld.document(
                 history: "<lrm_resource id=\"web\" class=\"ocf\" type=\"apache\">\(records.joined())</lrm_resource>")
         }
-        var agent = OperationAgent(path: "/bin/true", recipient: nil, hearsOfFencing: false)
+        var agent = ExternalAgentRunner(path: "/bin/true", recipient: nil, watchesFencing: false)
         #expect(agent.notices(try document("start 0 3")).isEmpty)
         #expect(agent.notices(try document("start 0 3")).isEmpty)
         let notices = agent.notices(try document("start 0 3", "stop 1 4"))
         #expect(
             notices == [
-                OperationAgent.Notice(node: "n1", resource: "web", task: "stop", words: "error", code: 1)
+                ExternalAgentRunner.Notice(node: "n1", resource: "web", task: "stop", words: "error", code: 1)
             ])
     }
 

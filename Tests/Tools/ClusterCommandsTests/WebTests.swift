@@ -16,7 +16,7 @@ import XMLTree
     private func testSession(on connection: any ClusterConnection) -> Session {
         Session(
             programName: "crm", console: Console { _, _ in },
-            facilities: Facilities(
+            facilities: SessionServices(
                 connect: { _ in connection }, agents: { _ in TestAgents() }, now: { WallTime(seconds: 1_000_000_000) },
                 pause: { _ in }, hostName: "n1"), dispatcher: CommandTable())
     }
@@ -74,9 +74,9 @@ import XMLTree
             "primitive web ocf:pacemaker:Dummy", "role look read cib", "acl_target reader look",
             "property enable-acl=true",
         ])
-        let reader = RehearsalConnection(
+        let reader = DryRunConnection(
             cluster.stored, live: cluster, subject: AccessSubject(user: "reader"))
-        let everybody = RehearsalConnection(cluster.stored, live: cluster, subject: nil)
+        let everybody = DryRunConnection(cluster.stored, live: cluster, subject: nil)
         for (stage, isAllowed) in [(reader, false), (everybody, true)] {
             let session = testSession(on: stage)
             session.foretells = false
@@ -94,8 +94,8 @@ import XMLTree
     }
 
     @Test func theTimelineIsReadOnWhereItWasLeftAlsoWhenItGetsANewFile() throws {
-        try withFolder { folder in
-            let path = folder + "/timeline"
+        try withDirectory { directory in
+            let path = directory + "/timeline"
             func write(_ text: String, _ seconds: Int, to path: String) throws {
                 let line =
                     "{\"time\":\(seconds),\"event\":\"action-finished\",\"operation\":\"web_\(text)\",\"resource\":\"web\",\"node\":\"n1\",\"code\":0}\n"
@@ -105,7 +105,7 @@ import XMLTree
                 try file.write(contentsOf: Data(line.utf8))
                 try file.close()
             }
-            let timeline = FollowedTimeline(path: path)
+            let timeline = TimelineFollower(path: path)
             #expect(timeline.outages().isEmpty)
             try write("start_0", 1, to: path)
             try write("stop_0", 2, to: path)
@@ -116,7 +116,7 @@ import XMLTree
             #expect(timeline.outages().map(\.isOver) == [true, false])
             try write("start_0", 9, to: path)
             #expect(timeline.outages().map(\.seconds) == [3, 2])
-            #expect(FollowedTimeline(path: path).outages().map(\.seconds) == [3, 2])
+            #expect(TimelineFollower(path: path).outages().map(\.seconds) == [3, 2])
         }
     }
 }

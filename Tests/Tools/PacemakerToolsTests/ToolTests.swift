@@ -30,7 +30,7 @@ func run(
 
 @Suite struct DateToolTests {
     @Test func printsADateADurationAndTheirSum() {
-        let result = run(runDateTool, ["-d", "2020-02-29 12:00:00 +05:30", "-D", "P1M", "-L"])
+        let result = run(runISO8601Tool, ["-d", "2020-02-29 12:00:00 +05:30", "-D", "P1M", "-L"])
         #expect(
             result
                 == ToolRun(
@@ -44,23 +44,23 @@ func run(
     }
 
     @Test func knowsThePresent() {
-        #expect(run(runDateTool, ["-n"]).output == "Current date/time: 2026-03-04 12:00:00Z\n")
-        #expect(run(runDateTool, ["--now", "-L"]).output == "Current date/time: 2026-03-04 13:00:00 +01:00\n")
+        #expect(run(runISO8601Tool, ["-n"]).output == "Current date/time: 2026-03-04 12:00:00Z\n")
+        #expect(run(runISO8601Tool, ["--now", "-L"]).output == "Current date/time: 2026-03-04 13:00:00 +01:00\n")
     }
 
     @Test func secondsPrevailOverOtherForms() {
-        #expect(run(runDateTool, ["-WOSs", "-d2005-01-01"]).output == "Date: 63240134400\n")
-        #expect(run(runDateTool, ["-d", "2005-01-01", "-O", "-W"]).output == "Date: 2004-W53-6 00:00:00Z\n")
+        #expect(run(runISO8601Tool, ["-WOSs", "-d2005-01-01"]).output == "Date: 63240134400\n")
+        #expect(run(runISO8601Tool, ["-d", "2005-01-01", "-O", "-W"]).output == "Date: 2004-W53-6 00:00:00Z\n")
     }
 
     @Test func comparesWithWhatIsExpected() {
-        #expect(run(runDateTool, ["-d", "2005-01-01", "--expected=2005-01-01 00:00:00z"]).code == 0)
-        #expect(run(runDateTool, ["-d", "2005-01-01", "-E", "x"]).code == 1)
+        #expect(run(runISO8601Tool, ["-d", "2005-01-01", "--expected=2005-01-01 00:00:00z"]).code == 0)
+        #expect(run(runISO8601Tool, ["-d", "2005-01-01", "-E", "x"]).code == 1)
     }
 
     @Test func saysWhatIsWrong() {
         #expect(
-            run(runDateTool, ["-V", "-d", "2005-13-01"])
+            run(runISO8601Tool, ["-V", "-d", "2005-13-01"])
                 == ToolRun(
                     code: 2, output: "",
                     error: """
@@ -68,13 +68,13 @@ func run(
                         iso8601: Invalid date/time specified: 2005-13-01
 
                         """))
-        #expect(run(runDateTool, ["-D", "PX"]).error == "iso8601: Invalid duration specified: PX\n")
-        #expect(run(runDateTool, ["-q"]) == ToolRun(code: 64, output: "", error: "iso8601: Unknown option -q\n"))
-        #expect(run(runDateTool, ["-d"]).error == "iso8601: Missing argument for -d\n")
+        #expect(run(runISO8601Tool, ["-D", "PX"]).error == "iso8601: Invalid duration specified: PX\n")
+        #expect(run(runISO8601Tool, ["-q"]) == ToolRun(code: 64, output: "", error: "iso8601: Unknown option -q\n"))
+        #expect(run(runISO8601Tool, ["-d"]).error == "iso8601: Missing argument for -d\n")
     }
 
     @Test func helpIsLaidOutAsOptionParsersDo() {
-        let lines = run(runDateTool, ["--help-modifiers"]).output.split(separator: "\n")
+        let lines = run(runISO8601Tool, ["--help-modifiers"]).output.split(separator: "\n")
         #expect(lines.contains("  -s, --seconds               Show result as a seconds since 0000-001 00:00:00Z"))
         #expect(!lines.contains { $0.contains("--duration") })
     }

@@ -6,25 +6,25 @@ import XMLTree
 
 /// A folder of `Scenarios`: what `crm_simulate` is asked, and what it says. All begin from the same CIB but those with their own.
 struct SimulateScenario: CustomTestStringConvertible {
-    let folder: URL
-    var testDescription: String { folder.lastPathComponent }
+    let directory: URL
+    var testDescription: String { directory.lastPathComponent }
 
     static let top = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Scenarios")
     static let all: [SimulateScenario] = {
         let names = (try? FileManager.default.contentsOfDirectory(atPath: top.path())) ?? []
         return names.filter { !$0.hasPrefix(".") && $0 != "cib.xml" }.sorted()
-            .map { SimulateScenario(folder: top.appending(path: $0)) }
+            .map { SimulateScenario(directory: top.appending(path: $0)) }
     }()
 
     func text(_ name: String) throws -> String {
-        try String(contentsOf: folder.appending(path: name), encoding: .utf8)
+        try String(contentsOf: directory.appending(path: name), encoding: .utf8)
     }
 
     /// What is said in answer to the arguments, problems included; always at the same time.
     func outcome() throws -> String {
         let words = try text("arguments.txt").split { $0 == " " || $0 == "\n" }.map(String.init)
         var options = try SimulateOptions(arguments: words)
-        let own = folder.appending(path: "cib.xml").path()
+        let own = directory.appending(path: "cib.xml").path()
         options.source = .file(
             FileManager.default.fileExists(atPath: own) ? own : Self.top.appending(path: "cib.xml").path())
         let form: ToolOutput.Form =
@@ -47,7 +47,7 @@ struct SimulateScenario: CustomTestStringConvertible {
         let outcome = try scenario.outcome()
         if ProcessInfo.processInfo.environment["LOCKSTEP_RECORD"] != nil {
             try outcome.write(
-                to: scenario.folder.appending(path: "expected.txt"), atomically: true, encoding: .utf8)
+                to: scenario.directory.appending(path: "expected.txt"), atomically: true, encoding: .utf8)
             Issue.record("recorded")
         }
         #expect(outcome == (try scenario.text("expected.txt")))

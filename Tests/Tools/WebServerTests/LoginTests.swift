@@ -30,7 +30,7 @@ import Testing
     }
 
     @Test func whoGuessesWaitsLongerEachTime() {
-        var pace = LoginPace()
+        var pace = LoginThrottle()
         var waits: [Int64] = []
         for _ in 0..<12 {
             pace.fail(user: "a", from: "x", at: 100)
@@ -47,7 +47,7 @@ import Testing
     }
 
     @Test func guessingLocksNobodyOutAtAnotherAddress() {
-        var pace = LoginPace()
+        var pace = LoginThrottle()
         for _ in 0..<12 { pace.fail(user: "root", from: "x", at: 100) }
         #expect(pace.wait(user: "root", from: "y", at: 100) == 0)
         pace.fail(user: "root", from: "y", at: 100)
@@ -67,9 +67,9 @@ import Testing
     }
 }
 
-@Suite struct WebSiteTests {
+@Suite struct WebRouterTests {
     /// Knows alice and her password.
-    final class Desk: WebDesk {
+    final class Desk: WebBackend {
         let isLocked = Mutex(false)
 
         func logIn(_ user: String, password: String, from origin: String) throws(LoginRefusal) -> WebLogin {
@@ -77,17 +77,17 @@ import Testing
             return WebLogin(user: user)
         }
         func admits(_ login: WebLogin) -> Bool { !isLocked.withLock { $0 } }
-        func answer(_ request: WebRequest, for user: String) -> WebAnswer { WebAnswer(.string(user + request.path)) }
-        func metrics(for request: WebRequest) -> WebAnswer { .failure(401, "no") }
+        func answer(_ request: WebRequest, for user: String) -> WebResponse { WebResponse(.string(user + request.path)) }
+        func metrics(for request: WebRequest) -> WebResponse { .failure(401, "no") }
     }
 
     private let desk = Desk()
-    private let site: WebSite
+    private let site: WebRouter
     private static let json = "Content-Type: application/json"
 
-    init() { site = WebSite(desk) }
+    init() { site = WebRouter(desk) }
 
-    private func ask(_ line: String, _ fields: [String] = [json], _ body: String = "") throws -> WebAnswer {
+    private func ask(_ line: String, _ fields: [String] = [json], _ body: String = "") throws -> WebResponse {
         let words = line.split(separator: " ").map(String.init)
         let header = (["Host: n1:7630"] + fields).map { field in
             (name: String(field.prefix { $0 != ":" }), value: String(field.drop { $0 != ":" }.dropFirst(2)))
@@ -97,7 +97,7 @@ import Testing
         return site.answer(request)
     }
 
-    private func logIn(_ user: String, _ password: String, _ fields: [String] = [json]) throws -> WebAnswer {
+    private func logIn(_ user: String, _ password: String, _ fields: [String] = [json]) throws -> WebResponse {
         try ask("POST /api/login", fields, "{\"user\":\"\(user)\",\"password\":\"\(password)\"}")
     }
 

@@ -30,7 +30,7 @@ package enum FuzzedSchedule {
         func has(_ bit: UInt64) -> Bool { seed >> bit & 1 == 1 }
         return SchedulerOptions(
             explains: has(1) && has(2), collectsScores: has(2), collectsUtilization: has(3), reportsStatus: has(1),
-            reportsDetails: has(2), picturesGraph: has(3), isSanitized: has(1))
+            reportsDetails: has(2), drawsGraph: has(3), isSanitized: has(1))
     }
 
     private static func schedule(_ cib: XMLElement, _ options: SchedulerOptions) -> SchedulerOutput {
@@ -42,7 +42,7 @@ package enum FuzzedSchedule {
     static func follow(_ cib: XMLElement, runs: Int, _ goOn: (XMLElement, SchedulerOutput) -> Bool) {
         // Later than anything that documents tell of, and not in the future of the schedules.
         let begin = WallTime(seconds: CIBGenerator.now - 9)
-        var cluster = FlawlessCluster(PossibleStatus.start(from: cib), at: begin)
+        var cluster = IdealCluster(PossibleStatus.start(from: cib), at: begin)
         for _ in 1...runs {
             let output = schedule(cluster.cib, SchedulerOptions())
             guard goOn(cluster.cib, output) else { return }
@@ -52,12 +52,12 @@ package enum FuzzedSchedule {
 
     /// What is still planned after some runs that all went well; `nil` when the cluster comes to rest.
     private static func restless(_ cib: XMLElement) -> Restless? {
-        var runs: [Restlessness.Run] = []
+        var runs: [NonConvergence.Run] = []
         var latest = cib
         follow(cib, runs: runLimit + 1) { document, output in
             latest = document
             runs.append(
-                Restlessness.Run(
+                NonConvergence.Run(
                     graph: output.graph, summary: output.summary.lines, hasStalled: output.stalledCount > 0))
             return !output.graph.isAtRest
         }
@@ -65,7 +65,7 @@ package enum FuzzedSchedule {
         let actions = last.graph.actions.filter { $0.kind != .pseudo }.prefix(4)
             .map { "\($0.operationKey) on \($0.node ?? "")" }
         return Restless(
-            reason: Restlessness(latest, runs: runs.suffix(4)) { managedResources(latest) },
+            reason: NonConvergence(latest, runs: runs.suffix(4)) { managedResources(latest) },
             text: "does not settle: run \(runLimit + 1) plans \(actions.joined(separator: ", "))")
     }
 }
@@ -78,7 +78,7 @@ extension FuzzedSchedule {
 }
 
 private struct Restless {
-    var reason: Restlessness?
+    var reason: NonConvergence?
     var text: String
 }
 

@@ -58,8 +58,8 @@ package enum UpgradeComparison {
     case unfit
 
     package init(_ former: XMLElement, meaning present: XMLElement) {
-        guard let read = try? CIBDocument.presentForm(of: former), let upgrade = try? SchemaUpgrade(former),
-            let other = try? CIBDocument.presentForm(of: present)
+        guard let read = try? CIBDocument.upgradedForm(of: former), let upgrade = try? SchemaUpgrade(former),
+            let other = try? CIBDocument.upgradedForm(of: present)
         else {
             self = .unfit
             return

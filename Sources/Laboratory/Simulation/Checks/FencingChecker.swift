@@ -27,14 +27,14 @@ struct FencingChecker {
     ///   - isTold: whether the others learn that it is done: the daemon that called the device is still there, and the device not so
     ///     slow that the node was back.
     mutating func shot(
-        _ node: NodeID, by shooter: NodeID, isForPresentLife: Bool, isTold: Bool, _ wellbeing: Wellbeing,
+        _ node: NodeID, by shooter: NodeID, isForPresentLife: Bool, isTold: Bool, _ groundTruth: GroundTruth,
         at time: Instant
     ) {
         // Nor does a node tell anybody that it has shot itself.
         defer { lastShots[node] = isTold && shooter != node ? Shot(time: time, shooter: shooter) : nil }
         if wanted.remove(node) != nil { return }
-        if isForPresentLife, let last = lastShots[node]?.time, wellbeing.lastTrouble(node) <= last,
-            wellbeing.areOthersWell(than: node, since: last, at: time)
+        if isForPresentLife, let last = lastShots[node]?.time, groundTruth.lastTrouble(node) <= last,
+            groundTruth.areOthersWell(than: node, since: last, at: time)
         {
             violations.append(
                 .init(
@@ -42,11 +42,11 @@ struct FencingChecker {
                     "\(shooter) shoots \(node) for what it was shot for at \(last) ms, and nothing has happened since"))
             return
         }
-        if wellbeing.isUp(node), wellbeing.areOthersWell(since: time + Self.grace, at: time) {
+        if groundTruth.isUp(node), groundTruth.areOthersWell(since: time + Self.grace, at: time) {
             violations.append(
                 .init(
                     .noNeedlessFencing, at: time,
-                    "\(shooter) shoots \(node), which has been well since \(wellbeing.wellSince(node, at: time) ?? time) ms"
+                    "\(shooter) shoots \(node), which has been well since \(groundTruth.wellSince(node, at: time) ?? time) ms"
                 ))
         }
     }
@@ -58,9 +58,9 @@ struct FencingChecker {
     }
 
     /// Who ends before there was a ring that it could tell takes the news along, and the others must shoot again.
-    mutating func ended(_ node: NodeID, _ wellbeing: Wellbeing, at time: Instant) {
+    mutating func ended(_ node: NodeID, _ groundTruth: GroundTruth, at time: Instant) {
         lastShots = lastShots.filter { _, shot in
-            let told = shot.ringFormed.map { $0 + .milliseconds(50) } ?? shot.time + wellbeing.ringFormation
+            let told = shot.ringFormed.map { $0 + .milliseconds(50) } ?? shot.time + groundTruth.ringFormation
             return shot.shooter != node || told < time
         }
     }

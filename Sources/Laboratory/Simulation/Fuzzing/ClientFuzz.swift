@@ -102,7 +102,7 @@ private final class DamagedChannel: ServiceChannel {
         map.put("totem.token", .uint32(1000))
         map.put("totem.cluster_name", .string("fuzz"))
         let messaging = MessagingNode(ring: ring, quorum: QuorumRules(expectedVotes: 2))
-        daemon = MessagingDaemon(messaging, localNode: node, residentProcessID: 1, map: map)
+        daemon = MessagingDaemon(messaging, localNode: node, daemonProcessID: 1, map: map)
         apply(.messaging(.started))
     }
 
@@ -140,18 +140,18 @@ private final class DamagedChannel: ServiceChannel {
         return nil
     }
 
-    func ask(_ request: ServiceRequest) throws(ServiceError) -> ServiceAnswer {
+    func ask(_ request: ServiceRequest) throws(ServiceError) -> ServiceResponse {
         answer = nil
         if let client { apply(.clientRequested(ByteStrings(request.bytes), by: client)) }
         guard let answer else { throw .tryAgain }
         return try damaged(answer)
     }
 
-    func nextEvent(milliseconds: Int32) throws(ServiceError) -> ServiceAnswer? {
+    func nextEvent(milliseconds: Int32) throws(ServiceError) -> ServiceResponse? {
         events.isEmpty ? nil : try damaged(events.removeFirst())
     }
 
-    private func damaged(_ bytes: [UInt8]) throws(ServiceError) -> ServiceAnswer {
+    private func damaged(_ bytes: [UInt8]) throws(ServiceError) -> ServiceResponse {
         answerCount += 1
         var bytes = bytes
         if seen.count < 32 { seen.append(bytes) } else { seen[generator.below(32)] = bytes }
@@ -161,7 +161,7 @@ private final class DamagedChannel: ServiceChannel {
             ByteMutation.mutate(&body, others: seen.map { Array($0.dropFirst(header)) }, &generator)
             bytes = Array(bytes.prefix(header)) + body
         }
-        guard let answer = ServiceAnswer(bytes) else { throw .library }
+        guard let answer = ServiceResponse(bytes) else { throw .library }
         return answer
     }
 }

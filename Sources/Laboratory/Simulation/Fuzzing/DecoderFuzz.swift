@@ -47,7 +47,7 @@ struct DecoderFuzz {
             var map = ConfigurationMap()
             map.put(ResourceSettings.deviceKey, .string("/dev/watchdog"))
             daemons.append(
-                Daemon(messaging: MessagingDaemon(messaging, localNode: node, residentProcessID: 1, map: map)))
+                Daemon(messaging: MessagingDaemon(messaging, localNode: node, daemonProcessID: 1, map: map)))
         }
     }
 
@@ -133,7 +133,7 @@ struct DecoderFuzz {
         case .storeRingSequence(let sequence):
             pending.append(.event(.messaging(.ringSequenceStored(sequence)), at: index))
         case .deliver: outcome.deliveredCount += 1
-        case .deliverMessages, .deliverPiece, .synchronised, .votingBegan, .quorumChanged, .flowControlChanged,
+        case .deliverMessages, .deliverFragment, .synchronised, .votingBegan, .quorumChanged, .flowControlChanged,
             .administration, .configurationVersion, .configurationOutdated, .storeExpectedVotes, .report:
             break
         }

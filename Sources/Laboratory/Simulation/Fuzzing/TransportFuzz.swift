@@ -27,7 +27,7 @@ struct TransportFuzz {
         outcome.nodeCount = 2
         cipher = Self.drawnCipher(&generator)
         let envelope =
-            cipher.map { Envelope(blockSize: $0.blockSize, saltSize: $0.saltSize, digestSize: $0.digestSize) }
+            cipher.map { CryptoOverhead(blockSize: $0.blockSize, saltSize: $0.saltSize, digestSize: $0.digestSize) }
             ?? .plain
         let mode = TotemSettings.LinkMode.allCases[generator.below(TotemSettings.LinkMode.allCases.count)]
         let start = now
@@ -128,7 +128,7 @@ struct TransportFuzz {
             switch effect {
             case .transmit(let bytes, _, let link): carry(bytes, from: index, over: link)
             case .deliver: deliveredCount += 1
-            case .reachabilityChanged, .linkChanged, .formerLinksUnneeded, .mtuChanged, .report, .complain: break
+            case .reachabilityChanged, .linkChanged, .oldLinksUnneeded, .mtuChanged, .report, .complain: break
             }
         }
     }

@@ -82,7 +82,7 @@ struct HostileUsers {
         change.part = pick([.value, .value, .delay, .both, .refresh])
         change.delay = pick([nil, .seconds(1)])
         change.isPrivate = generator.chance(0.3)
-        change.mayBeForStranger = generator.chance(0.5)
+        change.allowsUnknownNode = generator.chance(0.5)
         return change
     }
 

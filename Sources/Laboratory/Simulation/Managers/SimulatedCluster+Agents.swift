@@ -18,7 +18,7 @@ extension SimulatedCluster {
         if isBreaking {
             if generator.chance(0.03) { duration = generator.duration(in: .milliseconds(500)...(.seconds(3))) }
             if case .power = task, generator.chance(0.25) { ending = .exited(1) }
-            if case .operation(let resource, "stop") = task, hardship.failsStops, adversary.chance(0.1) {
+            if case .operation(let resource, "stop") = task, faultProfile.failsStops, adversary.chance(0.1) {
                 trace(node, "cannot stop \(resource)")
                 ending = .exited(1)
             }
@@ -35,7 +35,7 @@ extension SimulatedCluster {
             let sight = AgentTask.Sight(
                 isMember: counts(victim, asMemberOn: node), life: nodes[node].manager?.met[nodes[victim].id])
             task = .power(action: action, target: target, sight: sight)
-            if hardship.isPresent { task = beginPowerSwitch(action, victim, by: node, sight, duration) }
+            if faultProfile.isPresent { task = beginPowerSwitch(action, victim, by: node, sight, duration) }
         }
         scheduleForManager(
             node, .agentDone(run, task, ending: ending, powerCycle: nodes[node].machine.powerCycle), after: duration)
@@ -51,7 +51,7 @@ extension SimulatedCluster {
                 action: action, target: victim, by: node, life: nodes[node].life,
                 powerCycle: nodes[node].machine.powerCycle, sight: sight),
             after: moment)
-        if hardship.delaysNews, isBreaking, adversary.chance(0.5) {
+        if faultProfile.delaysNews, isBreaking, adversary.chance(0.5) {
             putDaemonToSleep(node, duration + adversary.duration(in: .milliseconds(1)...token * 3 / 2))
         }
         return .query
@@ -106,7 +106,7 @@ extension SimulatedCluster {
     func switchPower(_ action: String, _ victim: Int, by node: Int, life: UInt32, _ sight: AgentTask.Sight) {
         outcome.fencingCount += 1
         trace(node, "fences \(name(victim)): \(action)")
-        if options.sabotage == .fenceNothing { return }
+        if options.selfTest == .fenceNothing { return }
         if action != "on" {
             // Who is back when a slow device acts is lost to the others anew.
             let isBelated = !sight.isMember && counts(victim, asMemberOn: node)
@@ -114,12 +114,12 @@ extension SimulatedCluster {
             let hasMet = sight.life == nodes[victim].lastMember
             let isTold = nodes[node].life == life && nodes[node].manager != nil && hasMet && !isBelated
             fencingChecker.shot(
-                nodes[victim].id, by: nodes[node].id, isForPresentLife: hasMet, isTold: isTold, wellbeing, at: now)
+                nodes[victim].id, by: nodes[node].id, isForPresentLife: hasMet, isTold: isTold, groundTruth, at: now)
             powerOff(victim)
             activityChecker.fenced(nodes[victim].id)
         }
         if action == "off" { return }
-        let isQuick = hardship.returnsAtOnce && adversary.chance(0.7)
+        let isQuick = faultProfile.returnsAtOnce && adversary.chance(0.7)
         let absence =
             isQuick ? adversary.duration(in: .zero...(.milliseconds(60))) : .milliseconds(200 + generator.below(1500))
         schedule(.machineStarts(node: victim), after: absence)

@@ -23,7 +23,7 @@ extension SimulatedCluster {
     /// Runs the episode in some hard worlds. Returns `false` after a violation.
     func surviveFrozenDisk() -> Bool {
         var chance = SeededGenerator(seed: options.seed ^ 0x6672_6F7A_656E)
-        guard options.sabotage == .waitForDisk || hardship.isPresent && chance.chance(0.15) else { return true }
+        guard options.selfTest == .waitForDisk || faultProfile.isPresent && chance.chance(0.15) else { return true }
         // The episode relies on the fence device to switch the lost machine on again.
         if options.hasWatchdogs { return true }
         let node = chance.below(nodes.count)

@@ -10,7 +10,7 @@ extension SimulatedCluster {
     func inviteHostileUsers(to document: CIBDocument?) -> CIBDocument? {
         var users = HostileUsers(generator: SeededGenerator(seed: options.seed ^ 0x7573_6572_73))
         let isDrawn = !options.isMild && options.allowsHostileUsers && users.generator.chance(0.5)
-        guard var document, isDrawn || options.sabotage == .trustUsers else { return document }
+        guard var document, isDrawn || options.selfTest == .trustUsers else { return document }
         let origin = CIBOrigin(node: name(0), client: "simulator", user: "root", seconds: 0)
         do { try document.apply(CIBChange(HostileUsers.rules, origin: origin)) } catch {
             violations.append(.init(.harmlessUsers, at: now, "the access rules are refused: \(error)"))
@@ -28,7 +28,7 @@ extension SimulatedCluster {
         schedule(.hostileUserActs(users), after: pause)
         // A node that has lost its disk has no access rules until it gets the CIB of another.
         guard let core = nodes[node].manager?.core, isAwake(node), core.document.restrictsAccess else { return }
-        let asker = options.sabotage == .trustUsers ? ClientIdentity(user: "root") : client
+        let asker = options.selfTest == .trustUsers ? ClientIdentity(user: "root") : client
         guard let harm = harm(of: request, by: asker, to: core, at: nodes[node].localTime(now)) else { return }
         let text = "user \(client.user) on \(name(node)) asks for \("\(request)".prefix(200)): \(harm.prefix(200))"
         violations.append(.init(.harmlessUsers, at: now, text))

@@ -66,7 +66,7 @@ extension SimulatedCluster {
             }
         case .documentStored(let id, let document, let lineage):
             guard isAlive else { return }
-            if let document, options.sabotage != .forgetDocuments { nodes[node].storedDocument = document }
+            if let document, options.selfTest != .forgetDocuments { nodes[node].storedDocument = document }
             nodes[node].storedLineage = lineage
             feedManager(node, .documentStored(id))
         case .input(let input): if isAlive { feedManager(node, input) }
@@ -141,7 +141,7 @@ extension SimulatedCluster {
         case .remoteLine(.open(let line, let address)):
             scheduleForManager(
                 node, .input(.remoteLineChanged(.closed(line, reason: "nobody is at \(address) in this world"))))
-        case .remoteLine, .remoteProgramSaid, .remoteProgramsEnded: break
+        case .remoteLine, .remoteClientMessage, .remoteClientsDisconnected: break
         case .respond(let id, let response): answered(id, response, by: node)
         case .publish(let event):
             trace(node, "timeline \(event.name) \(event.fields.map { "\($0.name)=\($0.value)" })")
@@ -170,7 +170,7 @@ extension SimulatedCluster {
         if reason != .shutDown || !nodes[node].isAskedToStop, !protocolFaults.explains(reason, of: node) {
             violations.append(.init(.noEndByItself, at: now, "the daemon of \(nodes[node].id) ended: \(reason)"))
         }
-        if hardship.isPresent { feed(node, .leaveRequested) }
+        if faultProfile.isPresent { feed(node, .leaveRequested) }
         if reason == .shutDown { operateWatchdog(.disarm, on: node) }
         stopDaemon(node)
         let usual = Duration.milliseconds(500 + generator.below(1500))
@@ -190,7 +190,7 @@ extension SimulatedCluster {
         case .agentFinished(let run, let outcome): trace(node, "\(run) ended: \(outcome.ending)")
         case .started, .messaging, .documentStored, .storeFailed, .scheduleComputed, .clientRequested, .secretsRead,
             .filesChanged,
-            .remoteLineChanged, .remoteProgramTold, .loadMeasured, .watchdogConfigured:
+            .remoteLineChanged, .remoteClientReply, .loadMeasured, .watchdogConfigured:
             break
         case .timerFired(let timer): trace(node, "manager's timer \(timer)")
         case .nodesConfigured(let nodes): trace(node, "the node list is \(nodes.map(\.name))")

@@ -83,7 +83,7 @@ extension SimulatedCluster {
                     ))
             }
         case .refused(let failure): trace(node, "refuses change-\(request): \(failure)")
-        case .status, .fencingHistory, .elements, .document, .done, .groupsWanted: break
+        case .status, .fencingHistory, .elements, .document, .done, .groupsRequired: break
         }
     }
 
@@ -96,7 +96,7 @@ extension SimulatedCluster {
         let remembering = nodes.count { view.members.contains($0.id) && $0.storedLineage.isRemembered }
         let isMajority = view.members.count == nodes.count || remembering * 2 > nodes.count
         return isMajority && quorumChecker.ringAge(of: nodes[node].id, at: now) > .seconds(2)
-            && view.members.allSatisfy { member in wellbeing.lastTrouble(member) < now + .seconds(-2) }
+            && view.members.allSatisfy { member in groundTruth.lastTrouble(member) < now + .seconds(-2) }
     }
 
     /// Every resource runs once, and all replicas are the same.
@@ -121,7 +121,7 @@ extension SimulatedCluster {
         guard let settled = waitUntilSettled(for: .seconds(2)) else { return }
         outcome.settlingTime = settled - start
         guard surviveFrozenDisk() else { return }
-        if let outage = hardship.outage, !options.hasWatchdogs, !outlast(outage) { return }
+        if let outage = faultProfile.outage, !options.hasWatchdogs, !outlast(outage) { return }
         guard outlastBadMembers() else { return }
         isSending = false
         // A fence device that was slow may strike once more.
@@ -131,7 +131,7 @@ extension SimulatedCluster {
     }
 
     /// A machine dies for good while nothing can fence it; once that is possible again, everything must come back.
-    private func outlast(_ outage: Hardship.Outage) -> Bool {
+    private func outlast(_ outage: FaultProfile.Outage) -> Bool {
         let mended = now + outage.duration
         deviceIsBrokenUntil = mended
         let victim = adversary.below(nodes.count)

@@ -10,7 +10,7 @@ struct SimulatedManager {
     var timers: [ResourceManagerNode.Timer: UInt32] = [:]
     /// Requests to the messaging layer that wait to be sent together, as in the daemon.
     var unsent: [MessagingRequest] = []
-    var pace = SendingPace()
+    var pace = SendBatching()
     /// Runs whose outcome is still to come.
     var openRuns: Set<AgentRun> = []
     /// The newest request for a schedule; older ones need no answer.

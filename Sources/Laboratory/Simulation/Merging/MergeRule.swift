@@ -51,7 +51,7 @@ struct MergeRule: Sendable {
         return table[Int(members.bits) | Int(ring.bits) << 3 | flags | Int(remembering.bits) << 9]
     }
 
-    /// What `CIBReplica` and `Acquaintance` do; or what they would do if they did not wait for the disks, or for a comparison.
+    /// What `CIBReplica` and `InitialSyncGate` do; or what they would do if they did not wait for the disks, or for a comparison.
     /// Or if a node with a new disk counted like the others.
     static func present(
         nodeCount: Int, waitsForDisks: Bool = true, waitsForComparison: Bool = true, asksForMemory: Bool = true

@@ -19,7 +19,7 @@ package struct SimulatorArguments: Sendable, Equatable {
     package var lossPercent = 5
     package var hasQuorumDevice = false
     package var hasWatchdogs = false
-    package var sabotage: Sabotage?
+    package var selfTest: CheckerSelfTest?
     /// Visits every state of two and of three nodes instead: `MergeExploration`.
     package var exploresMerges = false
     package var soughtPromise: Violation.Promise?
@@ -49,7 +49,7 @@ package struct SimulatorArguments: Sendable, Equatable {
                               fenced and joined in any order while disks hang, and look for an acknowledged change that is lost
           --trace             print every event
           --sabotage LIE      let the world lie, to see that the checkers notice: \(
-            Sabotage.allCases.map(\.rawValue).joined(separator: ", "))
+            CheckerSelfTest.allCases.map(\.rawValue).joined(separator: ", "))
           --stop-at CHECK     end a run as soon as this check fails, for example "one fencing"
           --no-hostile-users  with --hard: leave out the attacks by unprivileged users
           --mild, --hard      cluster: nothing but faults that strike one by one, or also what machines and people do at
@@ -83,7 +83,7 @@ package struct SimulatorArguments: Sendable, Equatable {
             case "--watchdog": hasWatchdogs = true
             case "--loss": lossPercent = Int(try Self.number(option, &rest, in: 0...90))
             case "--scope": scope = try Self.choice(option, &rest)
-            case "--sabotage": sabotage = try Self.choice(option, &rest)
+            case "--sabotage": selfTest = try Self.choice(option, &rest)
             case "--stop-at": soughtPromise = try Self.choice(option, &rest)
             case "--no-hostile-users": allowsHostileUsers = false
             case "--mild": isMild = true

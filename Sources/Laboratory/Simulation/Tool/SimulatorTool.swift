@@ -100,7 +100,7 @@ package enum SimulatorTool {
         options.resourceCounts = arguments.resourceCounts
         options.lossPercent = arguments.lossPercent
         if arguments.isTracing { options.trace = { print($0) } }
-        options.sabotage = arguments.sabotage
+        options.selfTest = arguments.selfTest
         options.soughtPromise = arguments.soughtPromise
         options.allowsHostileUsers = arguments.allowsHostileUsers
         options.hasQuorumDevice = arguments.hasQuorumDevice
@@ -121,7 +121,7 @@ package enum SimulatorTool {
         if let counts = options.resourceCounts { command += " --resources \(counts.lowerBound)..\(counts.upperBound)" }
         if options.hasQuorumDevice { command += " --quorum-device" }
         if options.hasWatchdogs { command += " --watchdog" }
-        if let lie = options.sabotage { command += " --sabotage \(lie.rawValue)" }
+        if let lie = options.selfTest { command += " --sabotage \(lie.rawValue)" }
         if !options.allowsHostileUsers { command += " --no-hostile-users" }
         if options.scope == .cluster { command += options.isMild ? " --mild" : " --hard" }
         lines.append("seed \(outcome.seed): replay with: \(command) --trace")

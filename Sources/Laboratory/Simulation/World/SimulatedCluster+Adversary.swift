@@ -36,7 +36,7 @@ extension SimulatedCluster {
         guard isBreaking else { return }
         scheduleAdversary()
         guard var packet = seenPackets.drawn(&adversary) else { return }
-        switch adversary.below(adversity.forgesPackets ? 8 : 4) {
+        switch adversary.below(faultInjection.forgesPackets ? 8 : 4) {
         case 0, 1: break  // As it was, but late; the transport gives a packet only to whom it is for.
         case 2: cutShort(&packet.bytes)
         case 3: packet.bytes = nonsense()

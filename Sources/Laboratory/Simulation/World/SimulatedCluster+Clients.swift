@@ -27,7 +27,7 @@ extension SimulatedCluster {
     func actAsClient(_ node: Int) {
         guard isSending else { return }
         defer { scheduleClient(node) }
-        if adversity.sendsProbes, adversary.chance(0.5) { sendProbe(node) }
+        if faultInjection.sendsProbes, adversary.chance(0.5) { sendProbe(node) }
         switch generator.below(100) {
         case 0..<4 where nodes[node].clients.count < 3: connectClient(node)
         case 4..<6: disconnectClient(node)
@@ -50,7 +50,7 @@ extension SimulatedCluster {
         let id = nextMessageID
         nextMessageID += 1
         var size = generator.chance(0.05) ? generator.below(20_000) : generator.below(200)
-        if let long = adversity.longMessages, adversary.chance(long.share) { size = adversary.below(long.limit) }
+        if let long = faultInjection.longMessages, adversary.chance(long.share) { size = adversary.below(long.limit) }
         orderChecker.messageSent(id, by: client.member, to: client.group)
         request([.multicast(client.group, NumberedMessage(id: id, size: size).payload)], by: client.member, on: node)
     }
@@ -87,7 +87,7 @@ extension SimulatedCluster {
         if processID == Self.observer {
             if case .quorumChanged(let view) = event {
                 quorumChecker.changed(view, on: nodes[node].id, at: now)
-                wellbeing.ringFormed(of: view.members, on: nodes[node].id, at: now)
+                groundTruth.ringFormed(of: view.members, on: nodes[node].id, at: now)
                 fencingChecker.ringFormed(on: nodes[node].id, at: now)
                 if view.isQuorate { watchdogChecker.becameQuorate(nodes[node].id) }
                 note(view, on: nodes[node].id)
@@ -121,7 +121,7 @@ extension SimulatedCluster {
     }
 
     private func deliverToManager(_ event: MessagingEvent, on node: Int) {
-        if options.sabotage == .deafenManager, sabotageIsDue, now > .origin + faultTime, case .messageDelivered = event
+        if options.selfTest == .deafenManager, sabotageIsDue, now > .origin + faultTime, case .messageDelivered = event
         {
             sabotageIsDue = false
             return
@@ -142,7 +142,7 @@ extension SimulatedCluster {
         if sabotageIsDue, now > .origin + faultTime / 2, let members = orderChecker.members(seenBy: member),
             members.count > 1
         {
-            switch options.sabotage {
+            switch options.selfTest {
             case .swapDeliveries:
                 sabotageIsDue = false
                 nodes[node].clients[index].keptBack = message

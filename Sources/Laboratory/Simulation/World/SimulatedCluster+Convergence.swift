@@ -33,7 +33,7 @@ extension SimulatedCluster {
         if !isAgreed {
             violations.append(.init(.convergence, at: now, "the agreement did not last: \(disagreement)"))
         }
-        if !adversity.forgesPackets { checkGroups() }
+        if !faultInjection.forgesPackets { checkGroups() }
     }
 
     /// Until nothing that was sent is still on its way: of many nodes that can be much.

@@ -15,7 +15,7 @@ extension SimulatedCluster {
         }
         outcome.convergenceTime = now - .origin
         enduredRing = quorumChecker.view(of: nodes[0].id)?.ring
-        if options.sabotage == .suspendNode { nodes[0].pausedUntil = now + token * 3 }
+        if options.selfTest == .suspendNode { nodes[0].pausedUntil = now + token * 3 }
         advance(to: now + faultTime)
         isSending = false
         advance(to: now + token * 4)

@@ -10,7 +10,7 @@ extension SimulatedCluster {
         outcome.faultCount += 1
         let node = generator.below(nodes.count)
         let duration = generator.duration(in: token / 5...token * 5)
-        if adversity.restartsAtOnce, adversary.chance(0.2) {
+        if faultInjection.restartsAtOnce, adversary.chance(0.2) {
             return killDaemonFor(adversary.duration(in: .milliseconds(1)...token / 4), node)
         }
         switch generator.below(hasManagers ? 25 : 20) {
@@ -75,7 +75,7 @@ extension SimulatedCluster {
     }
 
     private func block(_ directions: [(from: Int, to: Int)], for duration: Duration, disturbing disturbed: [Int]) {
-        for node in disturbed { wellbeing.disturbed(nodes[node].id, for: duration, at: now) }
+        for node in disturbed { groundTruth.disturbed(nodes[node].id, for: duration, at: now) }
         traceWorld(
             "cut \(directions.map { "\(nodes[$0.from].id)→\(nodes[$0.to].id)" }.joined(separator: " ")) for \(duration)"
         )
@@ -90,7 +90,7 @@ extension SimulatedCluster {
         conditions.duplication = Double(generator.below(20)) / 100
         conditions.delay = .microseconds(50)...(.microseconds(500 + generator.below(20_000)))
         network.conditions = conditions
-        for node in nodes { wellbeing.disturbed(node.id, for: max(duration, token), at: now) }
+        for node in nodes { groundTruth.disturbed(node.id, for: max(duration, token), at: now) }
         traceWorld("bad network for \(duration): \(conditions)")
         schedule(.repaired(.goodNetwork), after: duration)
     }
@@ -98,7 +98,7 @@ extension SimulatedCluster {
     private func pause(_ node: Int, _ duration: Duration) {
         trace(node, "pauses for \(duration)")
         nodes[node].pausedUntil = max(nodes[node].pausedUntil, now + duration)
-        wellbeing.disturbed(nodes[node].id, for: duration, at: now)
+        groundTruth.disturbed(nodes[node].id, for: duration, at: now)
     }
 
     func perform(_ repair: WorldEvent.Repair) {
@@ -115,7 +115,7 @@ extension SimulatedCluster {
         traceWorld("everything is repaired")
         isBreaking = false
         network.heal()
-        if options.sabotage == .leaveCut { network.block(from: 0, to: 1) }
+        if options.selfTest == .leaveCut { network.block(from: 0, to: 1) }
         for node in nodes.indices {
             nodes[node].pausedUntil = min(nodes[node].pausedUntil, now)
             nodes[node].daemonSleepsUntil = min(nodes[node].daemonSleepsUntil, now)
@@ -123,7 +123,7 @@ extension SimulatedCluster {
             start(node)
         }
         deviceIsBrokenUntil = now
-        wellbeing.allMended(at: now)
+        groundTruth.allMended(at: now)
         updateLinks()
     }
 }

@@ -10,14 +10,14 @@ internal import Totem
 extension SimulatedCluster {
     /// - Parameter duration: how long the last one lasts, which a quiet world waits for.
     func scheduleHardship(after duration: Duration = .zero) {
-        guard let interval = hardship.interval else { return }
-        let pause = hardship.isQuiet ? duration : .zero
+        guard let interval = faultProfile.interval else { return }
+        let pause = faultProfile.isQuiet ? duration : .zero
         schedule(.hardshipStrikes, after: pause + adversary.duration(in: interval))
     }
 
     func strikeHard() {
         outcome.faultCount += 1
-        if hardship.hangsDisks, diskTrouble.chance(0.4) { hangDisk(diskTrouble.below(nodes.count)) }
+        if faultProfile.hangsDisks, diskTrouble.chance(0.4) { hangDisk(diskTrouble.below(nodes.count)) }
         if let hang = protocolFaults.drawHang(nodeCount: nodes.count) {
             hangManager(hang.node, for: min(hang.duration, .origin + faultTime - now))
         }
@@ -55,7 +55,7 @@ extension SimulatedCluster {
     func putDaemonToSleep(_ node: Int, _ duration: Duration) {
         trace(node, "its daemon sleeps for \(duration)")
         nodes[node].daemonSleepsUntil = max(nodes[node].daemonSleepsUntil, now + duration)
-        wellbeing.disturbed(nodes[node].id, for: duration, at: now)
+        groundTruth.disturbed(nodes[node].id, for: duration, at: now)
     }
 
     /// What is written comes to the disk late, or never when the machine loses power before. Nothing else is wrong with the node.
@@ -144,7 +144,7 @@ extension SimulatedCluster {
     func expectMemory(_ newcomer: Int) {
         guard nodes[newcomer].hasNewDisk else { return }
         nodes[newcomer].hasNewDisk = false
-        let witness = nodes.indices.first { $0 != newcomer && wellbeing.wellSince(nodes[$0].id, at: now) != nil }
+        let witness = nodes.indices.first { $0 != newcomer && groundTruth.wellSince(nodes[$0].id, at: now) != nil }
         guard let witness, let document = nodes[witness].manager?.core.document else { return }
         memoryChecker.joins(nodes[newcomer].id, a: document, at: now)
         schedule(.memoryIsTested, after: .seconds(1))
@@ -153,12 +153,12 @@ extension SimulatedCluster {
     func testMemory() {
         guard let newcomer = memoryChecker.newcomer else { return }
         // Who has left since has taken its failures along.
-        let hasLost = nodes.contains { !wellbeing.isUp($0.id) && wellbeing.lastTrouble($0.id) > newcomer.since }
-        guard !hasLost, wellbeing.areOthersWell(than: newcomer.node, since: newcomer.since, at: now) else {
+        let hasLost = nodes.contains { !groundTruth.isUp($0.id) && groundTruth.lastTrouble($0.id) > newcomer.since }
+        guard !hasLost, groundTruth.areOthersWell(than: newcomer.node, since: newcomer.since, at: now) else {
             memoryChecker.giveUp()
             return
         }
-        guard wellbeing.areOthersWell(since: now + .seconds(-2), at: now) else {
+        guard groundTruth.areOthersWell(since: now + .seconds(-2), at: now) else {
             schedule(.memoryIsTested, after: .milliseconds(500))
             return
         }

@@ -18,7 +18,7 @@ extension SimulatedCluster {
         nodes[node].trustedLinks = nodes[node].reachable
         nodes[node].messaging = MessagingDaemon(
             MessagingNode(ring: ringSettings(node), quorum: quorumRules(node)), localNode: nodes[node].id,
-            residentProcessID: hasManagers ? nextProcessID : Self.observer, map: configurationMap,
+            daemonProcessID: hasManagers ? nextProcessID : Self.observer, map: configurationMap,
             lease: watchdogLease(node))
         arbiter?.programs[node].restart()
         nodes[node].messaging?.observeRing()
@@ -30,7 +30,7 @@ extension SimulatedCluster {
         }
         orderChecker.nodeStarted(nodes[node].id)
         ringChecker.nodeStarted(nodes[node].id)
-        wellbeing.started(nodes[node].id)
+        groundTruth.started(nodes[node].id)
         trace(node, "starts, stored ring sequence \(nodes[node].storedRingSequence)")
         feed(node, .started)
         feed(node, .clientConnected(processID: Self.observer))
@@ -42,7 +42,7 @@ extension SimulatedCluster {
             startManager(node)
             expectMemory(node)
         } else {
-            for _ in 0..<(adversity.hasManyPrograms ? 25 : 1 + generator.below(2)) { connectClient(node) }
+            for _ in 0..<(faultInjection.hasManyPrograms ? 25 : 1 + generator.below(2)) { connectClient(node) }
             scheduleClient(node)
         }
     }
@@ -65,8 +65,8 @@ extension SimulatedCluster {
         trace(node, "has no daemon any more")
         nodes[node].messaging = nil
         nodes[node].manager = nil
-        wellbeing.ended(nodes[node].id, at: now)
-        fencingChecker.ended(nodes[node].id, wellbeing, at: now)
+        groundTruth.ended(nodes[node].id, at: now)
+        fencingChecker.ended(nodes[node].id, groundTruth, at: now)
         for client in nodes[node].clients {
             forget(client.member)
         }
@@ -88,7 +88,7 @@ extension SimulatedCluster {
     private func quorumRules(_ node: Int) -> QuorumRules {
         var rules = votes.rules(
             node: node, waitsForAll: waitsForAll, storedExpectedVotes: nodes[node].storedExpectedVotes)
-        if options.sabotage == .miscountVotes, node == 0 {
+        if options.selfTest == .miscountVotes, node == 0 {
             rules.expectedVotes = 1
             rules.votes = votes.total
             rules.tracksExpectedVotes = false

@@ -9,7 +9,7 @@ extension SimulatedCluster {
 
     /// A client inside the daemon asks for something.
     func request(_ requests: [MessagingRequest], by member: GroupMember, on node: Int) {
-        feedDaemon(node, .residentRequested(requests, processID: member.processID))
+        feedDaemon(node, .inProcessClientRequested(requests, processID: member.processID))
     }
 
     /// Hands an event to a node's messaging and performs what it asks for.
@@ -74,7 +74,7 @@ extension SimulatedCluster {
         case .synchronised(let membership):
             absenceChecker.synchronised(membership.ring, on: nodes[node].id, at: now)
         // For programs of corosync.
-        case .deliverMessages, .deliverPiece, .quorumChanged, .flowControlChanged: break
+        case .deliverMessages, .deliverFragment, .quorumChanged, .flowControlChanged: break
         case .votingBegan(let ring, _): votingBegan(ring, on: node)
         case .storeExpectedVotes(let votes): nodes[node].storedExpectedVotes = votes
         case .administration, .configurationVersion, .configurationOutdated: break
@@ -84,7 +84,7 @@ extension SimulatedCluster {
 
     private func diskDelay() -> Duration {
         let usual = generator.duration(in: .microseconds(100)...(.milliseconds(8)))
-        guard adversity.hasSlowDisks, adversary.chance(0.3) else { return usual }
+        guard faultInjection.hasSlowDisks, adversary.chance(0.3) else { return usual }
         return adversary.duration(in: usual...token * 3)
     }
 
@@ -92,12 +92,12 @@ extension SimulatedCluster {
     @discardableResult private func transmit(_ packet: [UInt8], from: Int, to: Int) -> Bool {
         outcome.packetCount += 1
         guard nodes[from].trustedLinks[to] else { return false }
-        if hardship.isPresent, rejectsPackets(to, from: from) {
+        if faultProfile.isPresent, rejectsPackets(to, from: from) {
             let answer = WorldEvent.packetRejected(node: from, life: nodes[from].life, by: to)
             schedule(answer, after: .microseconds(200))
             return false
         }
-        if adversity.actsInTheNetwork, isBreaking, adversary.chance(0.05) {
+        if faultInjection.actsInTheNetwork, isBreaking, adversary.chance(0.05) {
             seenPackets.note(.init(bytes: packet, from: from, to: to))
         }
         let (first, second) = network.arrivals(from: from, to: to, &generator)
@@ -120,7 +120,7 @@ extension SimulatedCluster {
                 "packet of type \(packet.dropFirst(3).first ?? 0) from \(sender?.description ?? "?"), \(packet.count) bytes"
             )
         case .messaging(let event): trace(node, "event \(event)")
-        case .residentRequested(let requests, let processID):
+        case .inProcessClientRequested(let requests, let processID):
             trace(node, "process \(processID) makes \(requests.count) requests")
         default: trace(node, "event \(event)")
         }

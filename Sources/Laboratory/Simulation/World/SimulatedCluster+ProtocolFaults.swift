@@ -62,8 +62,8 @@ struct ProtocolFaults {
 extension SimulatedCluster {
     func configureProtocol(_ settings: inout ReplicationSettings, node: Int) {
         protocolFaults.configure(&settings, node: node)
-        if options.sabotage == .hidePayloadLimit { settings.payloadLimit = MessageLimits.payload }
-        if options.sabotage == .waitForSilentMember { settings.memberTimeout = .seconds(3600) }
+        if options.selfTest == .hidePayloadLimit { settings.payloadLimit = MessageLimits.payload }
+        if options.selfTest == .waitForSilentMember { settings.memberTimeout = .seconds(3600) }
     }
 
     func checkSize(of request: MessagingRequest, on node: Int) {
@@ -78,7 +78,7 @@ extension SimulatedCluster {
         guard nodes[node].manager != nil, hangEnd(node) == nil else { return }
         trace(node, "its resource manager hangs for \(duration)")
         protocolFaults.hangs[node] = now + duration
-        wellbeing.disturbed(nodes[node].id, for: duration, at: now)
+        groundTruth.disturbed(nodes[node].id, for: duration, at: now)
     }
 
     /// When the node's resource manager goes on; `nil` if it is not hanging.
@@ -99,7 +99,7 @@ extension SimulatedCluster {
         hangManager(node, for: .seconds(3600))
         fencingChecker.isWanted(nodes[node].id)
         for other in nodes.indices where other != node { breakResource(other) }
-        defer { wellbeing.allMended(at: now) }
+        defer { groundTruth.allMended(at: now) }
         return expect("a hung member is not fenced and replaced") { nodes[node].life != life && isSettled }
     }
 

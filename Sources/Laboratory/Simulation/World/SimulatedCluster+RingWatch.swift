@@ -25,10 +25,10 @@ extension SimulatedCluster {
     }
 
     private func show(_ observation: RingObservation, of node: Int) {
-        guard options.sabotage != nil, now > .origin + faultTime / 3 else { return tell(observation, of: node) }
+        guard options.selfTest != nil, now > .origin + faultTime / 3 else { return tell(observation, of: node) }
         switch observation {
         case .sent(let digest, _, let lane):
-            let isPromised = options.sabotage == .promiseSafety && isProbing
+            let isPromised = options.selfTest == .promiseSafety && isProbing
             tell(isPromised ? .sent(digest: digest, .safe, lane) : observation, of: node)
         case .delivered(_, let sender): showDelivery(observation, from: sender, of: node)
         case .configurationChanged(let change): showChange(change, of: node)
@@ -37,7 +37,7 @@ extension SimulatedCluster {
 
     private func showDelivery(_ observation: RingObservation, from sender: NodeID, of node: Int) {
         if nodes[node].ringWatch.heldBack != nil {
-            if options.sabotage == .shortenRing {
+            if options.selfTest == .shortenRing {
                 // One message late all the time, so that the last one of a ring is there to be lost.
                 release(node)
                 nodes[node].ringWatch.heldBack = observation
@@ -50,7 +50,7 @@ extension SimulatedCluster {
         }
         let isOwn = sender == nodes[node].id
         guard sabotageIsDue else { return tell(observation, of: node) }
-        switch options.sabotage {
+        switch options.selfTest {
         case .forgeDelivery:
             sabotageIsDue = false
             tell(.delivered(digest: 0, from: sender), of: node)
@@ -74,14 +74,14 @@ extension SimulatedCluster {
     }
 
     private func showChange(_ change: RingConfiguration, of node: Int) {
-        if options.sabotage == .shortenRing, sabotageIsDue, change.members.count > 1 {
+        if options.selfTest == .shortenRing, sabotageIsDue, change.members.count > 1 {
             if nodes[node].ringWatch.heldBack != nil { sabotageIsDue = false }
             nodes[node].ringWatch.heldBack = nil
         }
         release(node)
         var shown = change
         if sabotageIsDue {
-            switch (options.sabotage, change.kind) {
+            switch (options.selfTest, change.kind) {
             case (.skipTransitional, .transitional):
                 sabotageIsDue = false
                 return
@@ -105,7 +105,7 @@ extension SimulatedCluster {
         let payload = NumberedMessage(id: nextMessageID, size: 8).payload
         nextMessageID += 1
         isProbing = true
-        feed(node, .probeRequested(payload, options.sabotage == .promiseSafety ? .agreed : .safe))
+        feed(node, .probeRequested(payload, options.selfTest == .promiseSafety ? .agreed : .safe))
         isProbing = false
     }
 }

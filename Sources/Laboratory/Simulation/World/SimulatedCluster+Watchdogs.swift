@@ -11,10 +11,10 @@ struct SimulatedWatchdog {
     var generation: UInt32?
 }
 
-extension WatchdogTimes {
+extension WatchdogTimeouts {
     /// For the timeouts of a simulated cluster, with the shortest `watchdog_timeout`.
-    static func simulated(token: Duration, device: QuorumDevice.Rules?) -> WatchdogTimes {
-        WatchdogTimes(
+    static func simulated(token: Duration, device: QuorumDevice.Rules?) -> WatchdogTimeouts {
+        WatchdogTimeouts(
             timeout: ResourceSettings.watchdogTimeouts.lowerBound, token: token, consensus: token * 12 / 10,
             device: device.map { ($0.timeout, $0.synchronisationTimeout) })
     }
@@ -39,7 +39,7 @@ extension SimulatedCluster {
         watchdogTimes.map { times in
             WatchdogLimits(
                 timeout: times.timeout, shortestSetting: times.shortestSetting,
-                shortestWait: options.sabotage == .shortenWatchdogWait ? times.timeout * 2 : times.shortestWait)
+                shortestWait: options.selfTest == .shortenWatchdogWait ? times.timeout * 2 : times.shortestWait)
         }
     }
 
@@ -56,7 +56,7 @@ extension SimulatedCluster {
     }
 
     func watchdogExpires(_ node: Int, generation: UInt32) {
-        guard nodes[node].watchdog.generation == generation, options.sabotage != .jamWatchdog else { return }
+        guard nodes[node].watchdog.generation == generation, options.selfTest != .jamWatchdog else { return }
         trace(node, "is reset by its watchdog")
         crashFor(.milliseconds(200 + generator.below(1500)), node)
     }

@@ -15,8 +15,8 @@ final class SimulatedCluster {
     var now = Instant.origin
     var network: SimulatedNetwork
     let nodes: [SimulatedNode]
-    let adversity: Adversity
-    let hardship: Hardship
+    let faultInjection: FaultInjection
+    let faultProfile: FaultProfile
     /// Of its own, so that it changes nothing else.
     var adversary: SeededGenerator
     var seenPackets = SeenPackets()
@@ -32,7 +32,7 @@ final class SimulatedCluster {
     var viewChecker = ViewChecker()
     var absenceChecker = AbsenceChecker()
     var repetitionChecker = RepetitionChecker()
-    var wellbeing: Wellbeing
+    var groundTruth: GroundTruth
     var activityChecker = ActivityChecker()
     var fencingChecker = FencingChecker()
     var watchdogChecker = WatchdogChecker()
@@ -63,7 +63,7 @@ final class SimulatedCluster {
     /// Only where messages are the load.
     let watchesRepetitions: Bool
     /// `nil` without watchdog fencing.
-    let watchdogTimes: WatchdogTimes?
+    let watchdogTimes: WatchdogTimeouts?
 
     init(_ options: SimulationOptions) {
         self.options = options
@@ -76,9 +76,9 @@ final class SimulatedCluster {
         if options.hasQuorumDevice { arbiter = SimulatedArbiter(nodeCount: count) }
         adversary = SeededGenerator(seed: options.seed ^ 0x6164_7665_7273)
         diskTrouble = SeededGenerator(seed: options.seed ^ 0x6469_736B)
-        adversity = Adversity(isCalm: options.scope != .messaging, &adversary)
-        hardship = options.scope == .cluster && !options.isMild ? Hardship(&adversary) : Hardship()
-        protocolFaults = ProtocolFaults(seed: options.seed, isHard: hardship.isPresent)
+        faultInjection = FaultInjection(isCalm: options.scope != .messaging, &adversary)
+        faultProfile = options.scope == .cluster && !options.isMild ? FaultProfile(&adversary) : FaultProfile()
+        protocolFaults = ProtocolFaults(seed: options.seed, isHard: faultProfile.isPresent)
         // With watchdogs: long enough for a stalled quorum device to outlast two watchdog timeouts, short enough to simulate quickly.
         let tokens = options.hasWatchdogs ? [300] : [150, 300, 1000]
         let drawnToken = Duration.milliseconds(tokens[generator.below(tokens.count)])
@@ -93,7 +93,7 @@ final class SimulatedCluster {
                 votes: 1, timeout: token * 8, synchronisationTimeout: token * (options.hasWatchdogs ? 24 : 16)) : nil
         watchdogTimes = options.hasWatchdogs ? .simulated(token: token, device: device) : nil
         let drawnFaultTime =
-            Duration.milliseconds(4000 + generator.below(6000)) + hardship.time
+            Duration.milliseconds(4000 + generator.below(6000)) + faultProfile.time
             + (watchdogTimes?.shortestWait ?? .zero) * 2
         faultTime = options.faultTime ?? (options.scope == .wideArea ? .seconds(3600) : drawnFaultTime)
         waitsForAll = generator.chance(0.5) && !options.hasQuorumDevice
@@ -116,11 +116,11 @@ final class SimulatedCluster {
             .init(
                 votes: Dictionary(uniqueKeysWithValues: zip(nodes.map(\.id), votes.votes)),
                 allowsPairs: votes.isTwoNode, breaksTies: votes.breaksTies || options.hasQuorumDevice))
-        wellbeing = Wellbeing(nodes: nodes.map(\.id), token: token)
-        for index in nodes.indices { nodes[index].storedRingSequence = adversity.firstRingSequence }
+        groundTruth = GroundTruth(nodes: nodes.map(\.id), token: token)
+        for index in nodes.indices { nodes[index].storedRingSequence = faultInjection.firstRingSequence }
         outcome = SimulationOutcome(seed: options.seed)
         outcome.nodeCount = count
-        sabotageIsDue = options.sabotage != nil
+        sabotageIsDue = options.selfTest != nil
         let drawnCount = 1 + generator.below(4)
         if let counts = options.resourceCounts {
             var resourceGenerator = SeededGenerator(seed: options.seed ^ 0x6D61_6E79)
@@ -142,16 +142,16 @@ final class SimulatedCluster {
                 nodes[index].storedLineage = CIBLineage(1, drawn: 1)
             }
             scheduleOperator()
-            if hardship.hasBusyOperators {
+            if faultProfile.hasBusyOperators {
                 for number in 0...1 { schedule(.busyOperatorActs(number: number), after: token) }
             }
         }
         if options.scope == .wideArea {
             endure()
         } else {
-            if !hardship.isQuiet { scheduleFault() }
+            if !faultProfile.isQuiet { scheduleFault() }
             scheduleHardship()
-            if adversity.actsInTheNetwork { scheduleAdversary() }
+            if faultInjection.actsInTheNetwork { scheduleAdversary() }
             advance(to: .origin + faultTime)
             repairEverything()
             converge()
@@ -167,7 +167,7 @@ final class SimulatedCluster {
         if options.isMild || options.hasWatchdogs {
             outcome.violations.removeAll { Violation.Promise.ofHardWorlds.contains($0.promise) }
         }
-        if adversity.forgesPackets { outcome.violations.removeAll { $0.promise != .convergence } }
+        if faultInjection.forgesPackets { outcome.violations.removeAll { $0.promise != .convergence } }
         outcome.startCount = activityChecker.startCount
         outcome.acknowledgedCount = documentChecker.acknowledgedCount
         outcome.simulatedTime = now - .origin
@@ -210,7 +210,7 @@ final class SimulatedCluster {
         switch event {
         case .packetArrives(let node, let from, let packet):
             guard nodes[node].isUp else { return }
-            if adversity.losesWhatSleepersMiss, nodes[node].pausedUntil > now { return }
+            if faultInjection.losesWhatSleepersMiss, nodes[node].pausedUntil > now { return }
             guard !isPaused(node, event) else { return }
             feed(node, .packetReceived(packet, from: nodes[from].id))
         case .timerExpires(let node, let life, let timer, let generation):
@@ -226,7 +226,7 @@ final class SimulatedCluster {
         case .ringSequenceStored(let node, let life, let sequence):
             guard isAlive(node, life), !isWaitingForDisk(node, event) else { return }
             // The disk works on while the machine's processes do not.
-            if options.sabotage != .forgetRingSequence { nodes[node].storedRingSequence = sequence }
+            if options.selfTest != .forgetRingSequence { nodes[node].storedRingSequence = sequence }
             guard !isPaused(node, event) else { return }
             feed(node, .ringSequenceStored(sequence))
         case .machineStarts(let node): start(node)
@@ -241,7 +241,7 @@ final class SimulatedCluster {
             leaveAddress(node)
         case .manager(let node, let life, let happening):
             if case .documentStored = happening, isWaitingForDisk(node, event) { return }
-            if case .scheduleDone = happening, options.sabotage == .waitForDisk, isWaitingForDisk(node, event) {
+            if case .scheduleDone = happening, options.selfTest == .waitForDisk, isWaitingForDisk(node, event) {
                 return
             }
             if case .agentDone = happening, nodes[node].pausedUntil <= now {

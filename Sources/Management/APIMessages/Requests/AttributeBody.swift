@@ -26,7 +26,7 @@ enum AttributeBody {
         change.isPrivate = json["private"]?.bool ?? false
         change.set = json["set"]?.string
         change.isUtilization = json["utilization"]?.bool ?? false
-        change.mayBeForStranger = json["stranger"]?.bool ?? false
+        change.allowsUnknownNode = json["stranger"]?.bool ?? false
         let isPlain = part == .value && change.delay == nil && !change.isPrivate
         guard lifetime == .reboot || isPlain && !change.isUtilization else {
             throw .invalid("dampened, private and utilization attributes require the lifetime reboot")
@@ -41,7 +41,7 @@ enum AttributeBody {
             "part": change.part == .value ? nil : .string(change.part.rawValue),
             "delay_ms": change.delay.map { .integer($0.milliseconds) }, "private": change.isPrivate ? .bool(true) : nil,
             "utilization": change.isUtilization ? .bool(true) : nil,
-            "stranger": change.mayBeForStranger ? .bool(true) : nil, "set": change.set.map(JSON.string),
+            "stranger": change.allowsUnknownNode ? .bool(true) : nil, "set": change.set.map(JSON.string),
         ])
     }
 

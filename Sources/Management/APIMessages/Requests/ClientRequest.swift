@@ -111,7 +111,7 @@ package struct NodeAttributeChange: Sendable, Equatable {
     package var isUtilization = false
     /// Whether the node may be unknown to the cluster. All members then remember the attribute, and the node gets it
     /// when it joins.
-    package var mayBeForStranger = false
+    package var allowsUnknownNode = false
 
     package init(node: String, name: String, value: String?, lifetime: Lifetime) {
         self.node = node

@@ -50,7 +50,7 @@ package struct Answer: Sendable, Equatable {
                     "disk_failures": DiskFailure.json(failures),
                 ]))
         case .done: self.init(200, json: .object([:]))
-        case .groupsWanted: self.init(RouteFailure(500, "failed", "cannot determine the user's groups"))
+        case .groupsRequired: self.init(RouteFailure(500, "failed", "cannot determine the user's groups"))
         case .refused(let failure): self.init(RouteFailure(failure))
         }
     }

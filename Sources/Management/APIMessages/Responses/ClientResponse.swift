@@ -18,7 +18,7 @@ package enum ClientResponse: Sendable, Equatable {
     case done
     case refused(ClientFailure)
     /// ACLs are in effect, so the request must be repeated with the user's groups.
-    case groupsWanted
+    case groupsRequired
 }
 
 /// The reason why a request failed.

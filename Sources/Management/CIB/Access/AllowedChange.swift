@@ -14,7 +14,7 @@ extension AccessRules {
     func judge(_ change: CIBChange, from old: XMLElement, _ before: AccessTree, to new: XMLElement) throws(CIBFailure) {
         let raisesEpoch = change.operations.contains(.bump)
         guard old != new || raisesEpoch else { return }
-        let comparison = DocumentComparison(
+        let comparison = CIBComparison(
             user: subject.user, judgesResult: !change.operations.allSatisfy(\.mergesValues))
         if raisesEpoch { try comparison.permit(before, to: "change", old, near: nil) }
         try comparison.compare(old, before, new, try access(to: new), near: nil, isRule: false)
@@ -31,7 +31,7 @@ extension CIBOperation {
     }
 }
 
-private struct DocumentComparison {
+private struct CIBComparison {
     let user: String
     let judgesResult: Bool
 

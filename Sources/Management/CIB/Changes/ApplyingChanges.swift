@@ -25,8 +25,8 @@ extension CIBDocument {
         // Move the position cache into the trace, because any edit of the root resets it. The edits keep the moved
         // cache up to date.
         trace.places = places
-        places = SiblingPlaces()
-        defer { places = trace.places ?? SiblingPlaces() }
+        places = SiblingIndex()
+        defer { places = trace.places ?? SiblingIndex() }
         try edit(operation, &trace)
         return finish(trace, before: before, origin: change.origin)
     }
@@ -64,14 +64,14 @@ extension CIBDocument {
         trace.hasHiddenContent = hidden != nil
         for operation in change.operations { try draft.edit(operation.withOwnSection, &trace) }
         if let rules { try hidden?.restore(in: &draft.root, by: rules) }
-        if change.isFromClient { try ClusterFacts(self).restore(in: &draft, &trace) }
+        if change.isFromClient { try ProtectedStatus(self).restore(in: &draft, &trace) }
         if let rules, let access { try rules.judge(change, from: root, access, to: draft.root) }
         guard draft.version >= version else {
             throw CIBFailure(
                 .olderVersion, "the change would lower the CIB version from \(version) to \(draft.version)")
         }
         if change.isFromClient { try StatusShape.check(draft.status, madeFrom: status) }
-        if trace.isLimited { try DocumentExtent.check(draft.root, madeFrom: root) }
+        if trace.isLimited { try ExpandedCIBSize.check(draft.root, madeFrom: root) }
         if trace.changedConfiguration || change.isFromClient && draft.outline != outline {
             draft.root.completeSections()
             try draft.validate(changing: self) { (part) throws(CIBFailure) in
@@ -180,10 +180,10 @@ extension CIBDocument {
         guard let version = SchemaVersion(named: target) else {
             throw CIBFailure(.unknownSchema, "unknown schema \"\(target)\"")
         }
-        if case .version(let stated) = StatedSchema(root), stated >= version { return }
+        if case .version(let stated) = DeclaredSchema(root), stated >= version { return }
         if trace.hasHiddenContent { throw .hiddenElement }
         // An upgrade expands all references and rewrites the CIB many times.
-        if trace.isLimited { try trace.budget.charge(try DocumentExtent.size(of: root) / 2) }
+        if trace.isLimited { try trace.budget.charge(try ExpandedCIBSize.size(of: root) / 2) }
         let upgrade = try SchemaUpgrade(root, to: version)
         guard upgrade.version.name != schemaName else { return }
         root = upgrade.root

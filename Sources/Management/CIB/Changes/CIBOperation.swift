@@ -64,7 +64,7 @@ package struct CIBChange: Sendable, Equatable {
     /// If set, the change is applied only if the CIB is at this version.
     package var expectedVersion: CIBVersion?
     /// Whether the edits come from a client. Such edits cannot alter the node and resource state that the cluster
-    /// maintains (see `ClusterFacts`).
+    /// maintains (see `ProtectedStatus`).
     package var isFromClient: Bool
     /// The user whose ACLs apply if ACLs are enabled, or `nil` for unrestricted access.
     package var subject: AccessSubject?

@@ -12,7 +12,7 @@ struct EditTrace {
     /// Whether the whole status section was replaced or deleted.
     private(set) var replacedStatus = false
     /// The position cache during an in-place edit, or `nil` when editing a copy.
-    var places: SiblingPlaces?
+    var places: SiblingIndex?
     private var resources: Set<String> = []
     private(set) var nodeStates: Set<String> = []
 

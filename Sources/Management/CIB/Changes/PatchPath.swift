@@ -69,12 +69,12 @@ struct PatchPath {
 
     /// Returns the position of the element below `root`, or `nil` if it does not exist. Each step uses its first match.
     func resolve(in root: XMLElement) -> XMLIndexPath? {
-        var places: SiblingPlaces?
+        var places: SiblingIndex?
         return resolve(in: root, &places)
     }
 
     /// Resolves the path using a position cache.
-    func resolve(in root: XMLElement, _ places: inout SiblingPlaces?) -> XMLIndexPath? {
+    func resolve(in root: XMLElement, _ places: inout SiblingIndex?) -> XMLIndexPath? {
         guard let first = steps.first, first.next(in: [root]) != nil else { return nil }
         var path: XMLIndexPath = []
         var element = root

@@ -27,7 +27,7 @@ enum StatusShape {
                     throw failure("a node_state must have a unique id", child)
                 }
             }
-            // `ClusterFacts` already reverts all history changes except deletions.
+            // `ProtectedStatus` already reverts all history changes except deletions.
             if child.name != "lrm" { try check(child, madeFrom: former) }
         }
     }

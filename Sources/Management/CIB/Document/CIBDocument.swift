@@ -8,9 +8,9 @@ package import XMLTree
 /// - Source: Pacemaker Explained, "Cluster-Wide Configuration".
 package struct CIBDocument: Sendable, Equatable {
     /// The `cib` element. It is changed only through `apply`, which keeps the version up to date.
-    package internal(set) var root: XMLElement { didSet { places = SiblingPlaces() } }
+    package internal(set) var root: XMLElement { didSet { places = SiblingIndex() } }
     /// The position cache. Changing `root` resets it, so an edit that keeps it valid must restore it.
-    var places = SiblingPlaces()
+    var places = SiblingIndex()
 
     /// The feature set of a new CIB, which is that of Pacemaker 2.1.5.
     package static let featureSet = "3.16.1"

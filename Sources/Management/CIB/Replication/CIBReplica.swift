@@ -10,7 +10,7 @@ package import Replication
 ///
 /// 1. Messages travel through a `GroupChannel`, so a request is applied exactly once. If its sender dies, it is applied
 ///   either everywhere or nowhere.
-/// 2. The best copy has the highest `CopyRank`, with ties going to the lowest member. Lineage is compared before the
+/// 2. The best copy has the highest `ReplicaRank`, with ties going to the lowest member. Lineage is compared before the
 ///   version. A node that lost its disk receives the others' copy, and an administrator can override the choice by
 ///   raising `admin_epoch`.
 /// 3. Members that were synchronized in the same membership report that membership instead of a digest. If no node
@@ -35,9 +35,9 @@ package struct CIBReplica: Sendable {
         /// This node could not read a message that other members may have applied.
         case messageMissed
         /// A client or another component requests a change. An `acknowledge` effect with the same ID follows. If
-        /// `isForPresentGroup` is true and the membership changes first, the change is rejected as `.superseded` and is
+        /// `isForCurrentGroup` is true and the membership changes first, the change is rejected as `.superseded` and is
         /// not applied anywhere.
-        case changeRequested(CIBRequestID, CIBChange, isForPresentGroup: Bool = false)
+        case changeRequested(CIBRequestID, CIBChange, isForCurrentGroup: Bool = false)
         /// The CIB of that `store` effect has been written to disk durably.
         case stored(CIBStoreID)
         /// The write failed for the given reason. The replica retries at the next change or at `storeTimedOut`.
@@ -71,7 +71,7 @@ package struct CIBReplica: Sendable {
     package private(set) var document: CIBDocument
 
     private let member: GroupMember
-    private var transfer = StateTransfer<ReportedCopy, ReplicaMessage.RequestedChange>()
+    private var transfer = StateTransfer<ReplicaVersion, ReplicaMessage.RequestedChange>()
     private var hasMissedMessage = false
     private var quorum: QuorumView?
     private var othersAreOff = false
@@ -132,9 +132,9 @@ package struct CIBReplica: Sendable {
         case .messageDelivered(let sender, let message): process(message, from: sender, &effects)
         case .undelivered(let message, let failure): refuse(message, failure, &effects)
         case .messageMissed: hasMissedMessage = true
-        case .changeRequested(let request, let change, let isForPresentGroup):
+        case .changeRequested(let request, let change, let isForCurrentGroup):
             effects.append(
-                .send(.change(.init(request: request, change: change, isForPresentGroup: isForPresentGroup))))
+                .send(.change(.init(request: request, change: change, isForCurrentGroup: isForCurrentGroup))))
         case .stored(let store):
             if stability.storeEnded(store, failure: nil) { effects.append(.report(.storedAgain)) }
             reportStability(&effects)
@@ -171,7 +171,7 @@ extension CIBReplica {
 extension CIBReplica {
     private mutating func change(to view: GroupView?, _ effects: inout [Effect]) {
         let common =
-            isSynchronised && !hasMissedMessage ? transfer.view.map { ReportedCopy.viewPrefix + "\($0.id)" } : nil
+            isSynchronised && !hasMissedMessage ? transfer.view.map { ReplicaVersion.viewPrefix + "\($0.id)" } : nil
         hasMissedMessage = false
         experienced = []
         let unapplied = transfer.begin(in: view).filter { $0.sender == member }.map { ReplicaMessage.change($0.update) }
@@ -185,14 +185,14 @@ extension CIBReplica {
         for lapsed in unapplied where lapsed.lifetime != .untilDelivered { refuse(lapsed, .viewEnded, &effects) }
     }
 
-    private func ownCopy(digest: String) -> ReportedCopy {
-        ReportedCopy(version: document.version, lineage: stability.lineage, digest: digest)
+    private func ownCopy(digest: String) -> ReplicaVersion {
+        ReplicaVersion(version: document.version, lineage: stability.lineage, digest: digest)
     }
 
     /// Once all members have reported, chooses the best copy and starts its transfer, unless all copies are equal.
     private mutating func compare(_ effects: inout [Effect]) {
         let reported = transfer.summaries.all.map { ($0.member, $0.report) }
-        guard let best = CopyRank.best(of: reported, experienced: experienced) else { return }
+        guard let best = ReplicaRank.best(of: reported, experienced: experienced) else { return }
         holders = reported.filter { $0.1.isSameDocument(as: best.1) }.map(\.0)
         isNew = reported.allSatisfy { $0.1.lineage == .none }
         remembering = reported.count { isNew || $0.1.lineage.isRemembered }
@@ -229,7 +229,7 @@ extension CIBReplica {
     }
 
     /// Returns this member's lineage after a copy was chosen. All members arrive at the same numbers.
-    private func commonLineage(_ chosen: ReportedCopy) -> CIBLineage {
+    private func commonLineage(_ chosen: ReplicaVersion) -> CIBLineage {
         CIBLineage(
             chosen.lineage.number, drawn: transfer.summaries.all.map(\.report.lineage.drawn).max() ?? 0,
             isRemembered: stability.lineage.isRemembered)

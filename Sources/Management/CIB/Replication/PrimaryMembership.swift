@@ -49,10 +49,10 @@ package struct PrimaryMembership {
     /// then are its changes durable. Without a quorum device, this follows from the majority.
     package var isLasting: Bool {
         guard isPrimary, view.expectedDeviceVotes > 0 else { return isPrimary }
-        let votesBesideDevice = max(0, view.expectedVotes / 2 + 1 - view.expectedDeviceVotes)
+        let nodeVotesNeeded = max(0, view.expectedVotes / 2 + 1 - view.expectedDeviceVotes)
         let votesOfEach = votesOfNodes == view.members.count ? 1 : 0
         let votes = view.members.allSatisfy(nodes.contains) ? votesOfNodes : nodes.count * votesOfEach
-        return votes + votesBesideDevice > expectedOfNodes
+        return votes + nodeVotesNeeded > expectedOfNodes
     }
 
     /// The votes excluding those of a quorum device.

@@ -20,7 +20,7 @@ package struct RunningConfiguration: Sendable {
         let written = original.withoutStatus
         if let former, former.isAsWritten, former.document.schemaName == written.schemaName {
             var changed = written
-            changed.root.withChild("configuration") { $0.omitWhatStands(in: former.document.configuration) }
+            changed.root.withChild("configuration") { $0.omitUnchanged(in: former.document.configuration) }
             if RunningConfiguration(changed).isAsWritten {
                 (document, plain, isAsWritten) = (written, written, true)
                 return
@@ -51,10 +51,10 @@ extension CIBDocument {
     /// The CIB converted to current syntax. An invalid CIB skips the upgrades before pacemaker-4.
     fileprivate var translated: CIBDocument {
         var result = self
-        if let present = try? Self.presentForm(of: root) {
+        if let present = try? Self.upgradedForm(of: root) {
             result.root = present.root
         } else {
-            _ = Self.useWordsOf4(&result.root)
+            _ = Self.convertToSchema4(&result.root)
         }
         // Most CIBs have no legacy syntax. Return the original so that storage stays shared.
         return result == self ? self : result

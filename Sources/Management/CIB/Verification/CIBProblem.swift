@@ -32,7 +32,7 @@ extension CIBProblem {
     ///
     /// It needs no other part of the CIB, so it can check a fragment before it is stored.
     package static func withoutEffect(in part: XMLElement) -> [CIBProblem] {
-        OptionCheck(part).problems + UnsupportedPart.problems(in: part)
+        OptionCheck(part).problems + UnsupportedSetting.problems(in: part)
     }
 
     /// Finds the fencing problems that prevent the cluster from starting any resources.
@@ -88,7 +88,7 @@ extension CIBDocument {
         }
         let index = ConfigurationIndex(configuration)
         var found = index.duplicates + ReferenceCheck(index).problems(in: configuration)
-        found += OptionCheck(configuration).problems + UnsupportedPart.problems(in: root)
+        found += OptionCheck(configuration).problems + UnsupportedSetting.problems(in: root)
         found += (configuration.child("resources")?.children("master") ?? []).map { master in
             CIBProblem(
                 .warning,

@@ -83,7 +83,7 @@ struct OptionCheck {
         _ name: String, _ value: String, _ pair: XMLElement, in set: XMLElement, among known: [String], _ what: String
     ) {
         // Options from older versions are handled by the schema upgrade.
-        switch OptionsBefore3.fate(of: name, value: value) {
+        switch LegacyOptions.fate(of: name, value: value) {
         case .dropped(let reason):
             report(.warning, "\(name)=\"\(value)\" has no effect: \(reason)", pair)
             return

@@ -70,6 +70,6 @@ struct FailureHistory {
 
     /// Whether a history entry records a failure.
     static func isFailure(_ operation: XMLElement) -> Bool {
-        operation["rc-code"] != nil && OperationJudgement(recorded: operation).isFailure
+        operation["rc-code"] != nil && OperationEvaluation(recorded: operation).isFailure
     }
 }

@@ -45,7 +45,7 @@ extension Candidate {
     }
 }
 
-extension FoundAlteration {
+extension WhatIfResult {
     fileprivate var json: JSON {
         .object([
             "kind": .string(kind), "object": .string(object), "text": .string(text), "result": .string(result),

@@ -10,7 +10,7 @@ extension FencingAction {
     }
 }
 
-extension TargetLife {
+extension TargetIncarnation {
     init(from reader: inout ByteReader) throws(DecodingFailure) {
         let incarnation = try reader.readFlag() ? try reader.read(UInt64.self) : nil
         self.init(incarnation: incarnation, isLost: try reader.readFlag())
@@ -33,7 +33,7 @@ extension FencingRequest {
     package init(from reader: inout ByteReader) throws(DecodingFailure) {
         let id = ID(try reader.readText())
         let target = try reader.readText()
-        let life = try TargetLife(from: &reader)
+        let life = try TargetIncarnation(from: &reader)
         let number = try reader.read(UInt8.self)
         guard let purpose = Purpose(rawValue: number) else {
             throw reader.failure("unknown fencing request purpose \(number)")
@@ -60,7 +60,7 @@ extension FencingStep {
         let id = try ID(from: &reader)
         let device = try reader.readText()
         let target = try reader.readText()
-        let life = try TargetLife(from: &reader)
+        let life = try TargetIncarnation(from: &reader)
         let action = try FencingAction(from: &reader)
         let timeout = try reader.readDuration()
         self.init(
@@ -88,7 +88,7 @@ extension FencingOutcome {
             FencingRequest.ID(try reader.readText())
         }
         let target = try reader.readText()
-        let life = try TargetLife(from: &reader)
+        let life = try TargetIncarnation(from: &reader)
         let action = try FencingAction(from: &reader)
         let result = try Result(from: &reader)
         let executor = try reader.readFlag() ? try reader.readText() : nil

@@ -1,6 +1,6 @@
 package import ClusterTypes
 
-extension TargetLife {
+extension TargetIncarnation {
     func write(to writer: inout ByteWriter) {
         writer.write(incarnation != nil)
         if let incarnation { writer.write(incarnation) }

@@ -13,7 +13,7 @@ final class Listener {
     /// Makes the socket, in place of a stale one. Clients can connect from now on and wait until somebody serves them.
     init(path: String, loop: EventLoop) throws(LocalServerFailure) {
         self.loop = loop
-        let place = SocketPlace.file(path)
+        let place = UnixSocketAddress.file(path)
         guard place.address != nil, !path.utf8.contains(0) else {
             throw LocalServerFailure(path: path, reason: "a socket path must not be longer than 107 bytes")
         }

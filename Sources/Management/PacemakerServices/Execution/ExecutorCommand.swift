@@ -32,7 +32,7 @@ enum ExecutorCommand: Sendable {
         /// Whether results are sent only to the requesting client.
         var isPrivate: Bool
         /// Whether a result is suppressed if it is the same as the previous one.
-        var tellsOnlyChanges: Bool
+        var reportsOnlyChanges: Bool
 
         /// Returns `nil` if the resource or action is missing.
         ///
@@ -46,7 +46,7 @@ enum ExecutorCommand: Sendable {
             (interval, timeout) = (time("lrmd_rsc_interval"), time("lrmd_timeout"))
             startDelay = time("lrmd_rsc_start_delay")
             given = element.child("attributes")
-            (isPrivate, tellsOnlyChanges) = (options & 2 != 0, options & 4 != 0)
+            (isPrivate, reportsOnlyChanges) = (options & 2 != 0, options & 4 != 0)
         }
 
         var parameters: [XMLElement.Attribute] {

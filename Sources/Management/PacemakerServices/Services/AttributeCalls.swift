@@ -6,7 +6,7 @@ import XMLTree
 
 /// Implements the protocol of Pacemaker's attribute manager (attrd).
 enum AttributeCalls {
-    static func serve(_ call: ProgramCall) -> Step {
+    static func serve(_ call: ClientCall) -> Step {
         switch call["task"] {
         case "query": return .ask(.attributes) { .answer(values($0, for: call)) }
         case "clear-failure": return forgetFailures(call)
@@ -44,7 +44,7 @@ enum AttributeCalls {
     }
 
     /// Writes dampened values to the CIB immediately.
-    private static func refresh(_ call: ProgramCall) -> Step {
+    private static func refresh(_ call: ClientCall) -> Step {
         .ask(.attributes) { response in
             let requests = Set(pairs(response).values.flatMap(\.keys)).sorted().map { name in
                 var change = NodeAttributeChange(node: call.node, name: name, value: nil, lifetime: .reboot)
@@ -56,7 +56,7 @@ enum AttributeCalls {
     }
 
     /// Clears the failures of a resource. If an operation is given, only its fail count attributes are cleared.
-    private static func forgetFailures(_ call: ProgramCall) -> Step {
+    private static func forgetFailures(_ call: ClientCall) -> Step {
         let (resource, node) = (call["attr_resource"], call["attr_host"])
         guard let operation = call["attr_clear_operation"] else {
             return .ask(.cleanup(resource: resource, node: node)) { _ in answer }
@@ -79,7 +79,7 @@ enum AttributeCalls {
     }
 
     /// Updates attributes, and replies once every member has the new values.
-    private static func update(_ asked: ArraySlice<XMLElement>, _ call: ProgramCall) -> Step {
+    private static func update(_ asked: ArraySlice<XMLElement>, _ call: ClientCall) -> Step {
         // `attrd_updater -B` without `-d` prints a warning but still sends the request. Pacemaker then ignores the
         // value too.
         let updates = asked.filter { update in
@@ -115,14 +115,14 @@ enum AttributeCalls {
         }
     }
 
-    private static func change(_ update: XMLElement, _ call: ProgramCall) -> NodeAttributeChange {
+    private static func change(_ update: XMLElement, _ call: ClientCall) -> NodeAttributeChange {
         var change = NodeAttributeChange(
             node: update["attr_host"] ?? call["attr_host"] ?? call.node, name: update["attr_name"] ?? "",
             value: update["attr_value"], lifetime: .reboot)
         change.delay = update["attr_dampening"].flatMap { Duration(intervalText: $0) }
         change.isPrivate = update["attr_is_private"] == "1"
         change.set = update["attr_set"]
-        change.mayBeForStranger = true
+        change.allowsUnknownNode = true
         change.isUtilization = update["attr_set_type"] == "utilization"
         switch update["task"] ?? call["task"] {
         case "update-both": change.part = .both
@@ -147,7 +147,7 @@ enum AttributeCalls {
         return result
     }
 
-    private static func values(_ response: ClientResponse, for call: ProgramCall) -> XMLElement {
+    private static func values(_ response: ClientResponse, for call: ClientCall) -> XMLElement {
         var reply = XMLElement("build_query_reply", ["t": "attrd", "subt": "query", "attr_version": "4"])
         guard let name = call["attr_name"] else { return reply }
         let known = pairs(response).compactMapValues { $0[name] }

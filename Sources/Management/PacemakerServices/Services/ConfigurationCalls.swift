@@ -21,7 +21,7 @@ enum ConfigurationCalls {
     static let changeTopic = "cib_diff_notify"
     static let topics: Set<String> = [changeTopic]
 
-    static func serve(_ call: ProgramCall) -> Step {
+    static func serve(_ call: ClientCall) -> Step {
         let operation = call["cib_op"] ?? ""
         switch operation {
         case "register":
@@ -49,20 +49,20 @@ enum ConfigurationCalls {
 
     /// Returns the identity to use for a request. A client running as root or the cluster user may act on behalf of
     /// another user.
-    static func identity(of call: ProgramCall, _ identity: ClientIdentity) -> ClientIdentity {
-        guard identity.subject == nil, call.program.service.tellsConfiguration, let user = call["cib_user"],
+    static func identity(of call: ClientCall, _ identity: ClientIdentity) -> ClientIdentity {
+        guard identity.subject == nil, call.program.service.returnsWholeCIB, let user = call["cib_user"],
             let subject = AccessSubject(restricted: user, groups: [])
         else { return identity }
         return ClientIdentity(user: user, client: identity.client, subject: subject)
     }
 
-    private static func options(_ call: ProgramCall) -> Options {
+    private static func options(_ call: ClientCall) -> Options {
         Options(rawValue: call["cib_callopt"].flatMap { Int($0) } ?? 0)
     }
 
     // MARK: Queries
 
-    private static func query(_ call: ProgramCall) -> Step {
+    private static func query(_ call: ClientCall) -> Step {
         .ask(.queryCIB(xpath: nil)) { response in
             guard case .elements(let found) = response, let root = found.first else {
                 return reply(call, ReplyCode(response))
@@ -98,7 +98,7 @@ enum ConfigurationCalls {
     }
 
     private static func show(
-        _ paths: [XMLIndexPath]?, of root: XMLElement, _ options: Options, _ call: ProgramCall
+        _ paths: [XMLIndexPath]?, of root: XMLElement, _ options: Options, _ call: ClientCall
     ) -> Step {
         guard let paths else { return reply(call, ReplyCode.invalid) }
         if paths.isEmpty { return reply(call, ReplyCode.notFound) }
@@ -126,7 +126,7 @@ enum ConfigurationCalls {
 
     // MARK: Changes
 
-    private static func change(_ call: ProgramCall, _ operation: String) -> Step {
+    private static func change(_ call: ClientCall, _ operation: String) -> Step {
         guard call.program.service == .configuration else { return reply(call, ReplyCode.notPermitted) }
         guard !options(call).contains(.rehearsal) else { return reply(call, ReplyCode.notSupported) }
         let edits: [CIBOperation]
@@ -138,7 +138,7 @@ enum ConfigurationCalls {
         }
     }
 
-    private static func edits(_ call: ProgramCall, _ operation: String) throws(ReplyCode) -> [CIBOperation] {
+    private static func edits(_ call: ClientCall, _ operation: String) throws(ReplyCode) -> [CIBOperation] {
         let options = options(call)
         let place = call["cib_section"] ?? "all"
         let input = call.content.child("cib_calldata")?.children.first
@@ -174,7 +174,7 @@ enum ConfigurationCalls {
     }
 
     /// Returns the reply content that identifies an element that already exists.
-    private static func failedUpdate(_ call: ProgramCall, _ operation: String, _ code: ReplyCode) -> [XMLElement] {
+    private static func failedUpdate(_ call: ClientCall, _ operation: String, _ code: ReplyCode) -> [XMLElement] {
         guard code == .exists, let input = call.content.child("cib_calldata")?.children.first else { return [] }
         let update = XMLElement(
             "failed_update",
@@ -183,7 +183,7 @@ enum ConfigurationCalls {
         return [XMLElement("failed", children: [update])]
     }
 
-    private static func upgrade(_ call: ProgramCall) -> Step {
+    private static func upgrade(_ call: ClientCall) -> Step {
         guard call.program.service == .configuration else { return reply(call, ReplyCode.notPermitted) }
         return .ask(.queryCIB(xpath: nil)) { before in
             .ask(.changeCIB([.upgrade(to: call["cib_schema_max"])], expectedVersion: nil)) { response in
@@ -202,13 +202,13 @@ enum ConfigurationCalls {
 
     // MARK: Replies
 
-    private static func reply(_ call: ProgramCall, _ code: ReplyCode, _ content: [XMLElement] = []) -> Step {
+    private static func reply(_ call: ClientCall, _ code: ReplyCode, _ content: [XMLElement] = []) -> Step {
         var reply = envelope(call, code)
         if !content.isEmpty { reply.children = [XMLElement("cib_calldata", children: content)] }
         return .answer(reply)
     }
 
-    private static func envelope(_ call: ProgramCall, _ code: ReplyCode) -> XMLElement {
+    private static func envelope(_ call: ClientCall, _ code: ReplyCode) -> XMLElement {
         XMLElement(
             "cib-reply",
             [

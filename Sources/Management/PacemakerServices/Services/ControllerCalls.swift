@@ -6,15 +6,15 @@ import XMLTree
 
 /// Implements the protocol of Pacemaker's controller: node information, the DC, and resource cleanup.
 enum ControllerCalls {
-    static func serve(_ call: ProgramCall) -> Step {
+    static func serve(_ call: ClientCall) -> Step {
         let task = call["crm_task"]
         if task == "hello" { return .end }
         return .acknowledge(acknowledgement(), then: carryOut(task, call))
     }
 
-    private static func carryOut(_ task: String?, _ call: ProgramCall) -> Step {
+    private static func carryOut(_ task: String?, _ call: ClientCall) -> Step {
         switch task {
-        case "node-info": return tellOfNode(call)
+        case "node-info": return nodeInfoReply(call)
         case "list-nodes": return listNodes(call)
         case "ping": return ping(call)
         case "lrm_delete": return forget(call)
@@ -29,7 +29,7 @@ enum ControllerCalls {
     }
 
     private static func reply(
-        _ call: ProgramCall, from system: String = "crmd", node: String? = nil, _ content: XMLElement
+        _ call: ClientCall, from system: String = "crmd", node: String? = nil, _ content: XMLElement
     )
         -> Step
     {
@@ -40,7 +40,7 @@ enum ControllerCalls {
 
     // MARK: Nodes
 
-    private static func tellOfNode(_ call: ProgramCall) -> Step {
+    private static func nodeInfoReply(_ call: ClientCall) -> Step {
         .ask(.status) { response in
             let (id, name) = (call["id"], call["uname"])
             let isOwn = (id == nil || id == "0") && name == nil
@@ -77,7 +77,7 @@ enum ControllerCalls {
         }
     }
 
-    private static func listNodes(_ call: ProgramCall) -> Step {
+    private static func listNodes(_ call: ClientCall) -> Step {
         .ask(.status) { response in
             guard case .status(let status) = response else { return .end }
             return .ask(.queryCIB(xpath: nil)) { response in
@@ -100,7 +100,7 @@ enum ControllerCalls {
     }
 
     /// Reports the controller state of the DC or of a given node. There is no reply for a node that is not a member.
-    private static func ping(_ call: ProgramCall) -> Step {
+    private static func ping(_ call: ClientCall) -> Step {
         .ask(.status) { response in
             guard case .status(let status) = response else { return .end }
             let isForDesignated = call["crm_sys_to"] == "dc"
@@ -129,26 +129,26 @@ enum ControllerCalls {
 
     // MARK: Resources
 
-    private static func resource(_ call: ProgramCall) -> (id: String, node: String)? {
+    private static func resource(_ call: ClientCall) -> (id: String, node: String)? {
         let order = call.content.child("crm_xml")?.child("rsc_op")
         guard let id = order?.children.first(where: { $0.name != "attributes" })?.id else { return nil }
         return (id, order?["on_node"] ?? call["crm_host_to"] ?? call.node)
     }
 
     /// Deletes a resource's history on a node, so that it is probed again.
-    private static func forget(_ call: ProgramCall) -> Step {
+    private static func forget(_ call: ClientCall) -> Step {
         guard let (id, node) = resource(call) else { return .end }
         return .ask(.refresh(resource: id, node: node)) { .tell(result(of: "delete", call, id, node, $0)) }
     }
 
     /// Injects a failure of a resource on a node.
-    private static func fail(_ call: ProgramCall) -> Step {
+    private static func fail(_ call: ClientCall) -> Step {
         guard let (id, node) = resource(call) else { return .end }
         return .ask(.reportFailure(resource: id, node: node)) { .tell(result(of: "asyncmon", call, id, node, $0)) }
     }
 
     private static func result(
-        of operation: String, _ call: ProgramCall, _ resource: String, _ node: String, _ response: ClientResponse
+        of operation: String, _ call: ClientCall, _ resource: String, _ node: String, _ response: ClientResponse
     ) -> XMLElement {
         var code = "0"
         if case .refused(let failure) = response, failure.code != .notFound {
@@ -169,7 +169,7 @@ enum ControllerCalls {
     }
 
     /// Wraps content in the envelope that Pacemaker uses for executor results.
-    private static func agentReply(_ call: ProgramCall, system: String, _ content: [XMLElement]) -> XMLElement {
+    private static func agentReply(_ call: ClientCall, system: String, _ content: [XMLElement]) -> XMLElement {
         XMLElement(
             "create_request_adv",
             [

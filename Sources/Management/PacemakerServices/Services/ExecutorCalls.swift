@@ -9,7 +9,7 @@ enum ExecutorCalls {
     /// The notification topic for commands and results.
     static let topic = "lrmd_notify"
 
-    static func serve(_ call: ProgramCall) -> Step {
+    static func serve(_ call: ClientCall) -> Step {
         // Running an agent is equivalent to root access, and parameters may be secret.
         let isTrusted = call.program.identity.subject == nil
         let subject = call.content.child("lrmd_calldata")?.child("lrmd_rsc")

@@ -23,7 +23,7 @@ enum FencingCalls {
         static let history = "st_notify_history"
     }
 
-    static func serve(_ call: ProgramCall) -> Step {
+    static func serve(_ call: ClientCall) -> Step {
         switch call["st_op"] {
         case "register":
             return .introduce(
@@ -48,18 +48,18 @@ enum FencingCalls {
         }
     }
 
-    private static func options(_ call: ProgramCall) -> Options {
+    private static func options(_ call: ClientCall) -> Options {
         Options(rawValue: call["st_callopt"].flatMap { Int($0) } ?? 0)
     }
 
     /// Returns the payload of a request.
-    private static func subject(_ call: ProgramCall) -> XMLElement? {
+    private static func subject(_ call: ClientCall) -> XMLElement? {
         call.content.child("st_calldata")?.children.first
     }
 
     /// Resolves the target, which may be a node ID, to a node name. `body` receives `nil` if the request is for all
     /// nodes.
-    private static func withTarget(_ call: ProgramCall, _ body: @escaping @Sendable (String?) -> Step) -> Step {
+    private static func withTarget(_ call: ClientCall, _ body: @escaping @Sendable (String?) -> Step) -> Step {
         guard let target = subject(call)?["st_target"] else { return body(nil) }
         guard options(call).contains(.nodeID) else { return body(target) }
         return .ask(.queryCIB(xpath: nil)) { response in
@@ -83,7 +83,7 @@ enum FencingCalls {
             element.id ?? "", agent: element["agent"], parameters: parameters.map { (name: $0.name, value: $0.value) })
     }
 
-    private static func devices(_ call: ProgramCall) -> Step {
+    private static func devices(_ call: ClientCall) -> Step {
         let target = subject(call)?["st_target"]
         return .ask(.fencingConfiguration) { response in
             guard let configuration = configuration(response) else { return reply(call, FencingResult(response)) }
@@ -112,7 +112,7 @@ enum FencingCalls {
 
     /// Handles the two supported device actions. `list` returns the configured hosts, and `monitor` reports the state
     /// recorded in the history.
-    private static func execute(_ call: ProgramCall) -> Step {
+    private static func execute(_ call: ClientCall) -> Step {
         guard let id = subject(call)?["st_device_id"], let action = subject(call)?["st_device_action"],
             ["list", "monitor"].contains(action)
         else { return reply(call, .unsupported) }
@@ -138,7 +138,7 @@ enum FencingCalls {
 
     // MARK: Fencing requests
 
-    private static func fence(_ call: ProgramCall) -> Step {
+    private static func fence(_ call: ClientCall) -> Step {
         withTarget(call) { target in
             guard let target else { return reply(call, .unsupported) }
             let order = subject(call)
@@ -183,7 +183,7 @@ enum FencingCalls {
 
     // MARK: History
 
-    private static func history(_ call: ProgramCall) -> Step {
+    private static func history(_ call: ClientCall) -> Step {
         withTarget(call) { target in
             .ask(.status) { status in
                 .ask(.fencingHistory) { response in
@@ -203,7 +203,7 @@ enum FencingCalls {
     }
 
     /// Returns the notifications that a subscribed client receives for an event.
-    static func notices(of event: ClusterEvent, for call: ProgramCall) -> Step {
+    static func notices(of event: ClusterEvent, for call: ClientCall) -> Step {
         let news = XMLElement(
             "notify",
             [
@@ -245,7 +245,7 @@ enum FencingCalls {
     }
 
     private static func reply(
-        _ call: ProgramCall, _ result: FencingResult, _ content: [XMLElement] = [],
+        _ call: ClientCall, _ result: FencingResult, _ content: [XMLElement] = [],
         _ attributes: KeyValuePairs<String, String?> = [:]
     ) -> Step {
         var reply = XMLElement("st-reply", ["st_origin": "lockstep", "t": "stonith-ng"])

@@ -5,7 +5,7 @@ import XMLTree
 
 /// Implements the protocol of `pacemakerd`, which starts Pacemaker's other daemons and reports their state.
 enum LauncherCalls {
-    static func serve(_ call: ProgramCall) -> Step {
+    static func serve(_ call: ClientCall) -> Step {
         switch call["crm_task"] {
         case "ping":
             return .ask(.status) { response in
@@ -38,7 +38,7 @@ enum LauncherCalls {
 enum ControllerMessage {
     /// - Parameter source: The replying node, or `nil` to omit it.
     static func reply(
-        to call: ProgramCall, from system: String, to receiver: String?, node source: String? = nil,
+        to call: ClientCall, from system: String, to receiver: String?, node source: String? = nil,
         _ content: XMLElement
     ) -> XMLElement {
         XMLElement(

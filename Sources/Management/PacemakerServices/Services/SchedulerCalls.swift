@@ -7,7 +7,7 @@ import XMLTree
 /// Implements the protocol of Pacemaker's scheduler. A client sends a CIB and receives its transition graph, which is
 /// not executed.
 enum SchedulerCalls {
-    static func serve(_ call: ProgramCall) -> Step {
+    static func serve(_ call: ClientCall) -> Step {
         guard call["crm_task"] == "pe_calc" else {
             // Status 2 means an invalid parameter.
             return .acknowledge(call["crm_task"] == "hello" ? acknowledgement() : acknowledgement(2))
@@ -18,7 +18,7 @@ enum SchedulerCalls {
         return .acknowledge(acknowledgement(), then: .schedule(document) { .tell(reply(to: call, $0)) })
     }
 
-    private static func reply(to call: ProgramCall, _ outcome: ScheduleOutcome) -> XMLElement {
+    private static func reply(to call: ClientCall, _ outcome: ScheduleOutcome) -> XMLElement {
         // Like Pacemaker, reply to an unreadable CIB with an empty graph.
         var graph = XMLElement("transition_graph", ["transition_id": "0", "cluster-delay": "0"])
         var (hasErrors, hasWarnings) = (true, false)

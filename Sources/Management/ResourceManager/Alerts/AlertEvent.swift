@@ -19,7 +19,7 @@ enum AlertEvent: Sendable {
 
 extension AlertEvent {
     /// Describes the cancellation of a recurring operation, with its last result from the operation history.
-    init?(cancelled key: OperationKey, at place: OperationPlace, in cluster: ClusterView) {
+    init?(cancelled key: OperationKey, at place: OperationTarget, in cluster: ClusterView) {
         guard key.interval > .zero else { return nil }
         let history = cluster.document.history(of: key.resource, on: place)
         let entries =

@@ -61,7 +61,7 @@ struct Alerts: Sendable {
         }
         for (name, value) in event.variables { set(name, value) }
         set("recipient", subscription.recipient)
-        set("version", incumbentVersion)
+        set("version", compatiblePacemakerVersion)
         set("node_sequence", String(count))
         set("timestamp_epoch", String(clock.now.seconds))
         set("timestamp_usec", clock.text(format: "%6N"))

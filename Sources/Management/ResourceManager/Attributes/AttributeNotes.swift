@@ -1,7 +1,7 @@
 import CIB
 import ClusterTypes
 
-/// Node attributes that are in neither the CIB nor `HeldAttributes`: the names of deleted attributes, so that a query
+/// Node attributes that are in neither the CIB nor `AttributeStore`: the names of deleted attributes, so that a query
 /// shows that they are known, and attributes that were set for unknown nodes.
 ///
 /// The notes are the same on every member. They arrive in the agreed order, and a joining node learns the existing ones

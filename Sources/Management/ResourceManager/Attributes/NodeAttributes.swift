@@ -5,10 +5,10 @@ import XMLTree
 /// Manages the transient node attributes that are not in the CIB, or not yet: private and dampened attributes, deleted
 /// ones, and attributes of unknown nodes. It does the job of Pacemaker's attribute daemon.
 struct NodeAttributes: Sendable {
-    private(set) var store = HeldAttributes()
+    private(set) var store = AttributeStore()
     private(set) var notes = AttributeNotes()
     /// The updates that arrived before the membership had settled, in the agreed order.
-    private var deferred: [(order: AttributeOrder, sender: GroupMember)] = []
+    private var deferred: [(order: AttributeUpdate, sender: GroupMember)] = []
 
     // MARK: - Membership
 
@@ -51,14 +51,14 @@ struct NodeAttributes: Sendable {
 
     mutating func add(_ note: AttributeNotes.Note) { notes.take(note) }
 
-    mutating func deferUpdate(_ order: AttributeOrder, from sender: GroupMember) { deferred.append((order, sender)) }
+    mutating func deferUpdate(_ order: AttributeUpdate, from sender: GroupMember) { deferred.append((order, sender)) }
 
-    mutating func removeDeferredUpdates() -> [(order: AttributeOrder, sender: GroupMember)] {
+    mutating func removeDeferredUpdates() -> [(order: AttributeUpdate, sender: GroupMember)] {
         defer { deferred = [] }
         return deferred
     }
 
-    mutating func update(_ order: AttributeOrder, in cluster: ClusterView) -> [ComponentEffect] {
+    mutating func update(_ order: AttributeUpdate, in cluster: ClusterView) -> [ComponentEffect] {
         let (name, document) = (order.change.name, cluster.document)
         let recorded = (document.transientAttribute(name, of: order.node), Self.isInCIB(name, document))
         switch store.apply(order.change, node: order.node, recorded: recorded) {
@@ -140,7 +140,7 @@ extension NodeAttributeChange {
 
     /// Whether the change is for a node that has never joined, and the client allows that.
     func isForUnknownNode(in cluster: ClusterView) -> Bool {
-        guard mayBeForStranger, lifetime == .reboot, !name.isEmpty else { return false }
+        guard allowsUnknownNode, lifetime == .reboot, !name.isEmpty else { return false }
         return cluster.stateOwner(named: node).flatMap { cluster.document.nodeState(of: $0) } == nil
     }
 }

@@ -26,7 +26,7 @@ struct ClientRequests: Sendable {
         _ request: ClientRequest, id: RequestID, access: ClientAccess, attributes: NodeAttributes,
         fencing: ClusterFencing
     ) -> [ComponentEffect] {
-        if access.rules != nil, !access.client.hasGroups { return [.respond(id, .groupsWanted)] }
+        if access.rules != nil, !access.client.hasGroups { return [.respond(id, .groupsRequired)] }
         let request = request.spellingNodeNames(as: access.cluster.configuredName)
         do {
             try access.permit(request, attributes: attributes)
@@ -125,7 +125,7 @@ struct ClientRequests: Sendable {
             let check = DeviceCheck(
                 device: device, target: target, executor: member, origin: cluster.settings.nodeName,
                 number: awaitMessage(for: id))
-            return [.send(.deviceCheckWanted(check))]
+            return [.send(.deviceCheckRequested(check))]
         case .fencingHistory:
             return [.respond(id, .fencingHistory(try access.visible(fencing.fencer.history.filter { !$0.isForegone })))]
         case .forgetFencing(let node):
@@ -143,7 +143,7 @@ struct ClientRequests: Sendable {
         if change.part == .refresh {
             guard isStored else { return [.respond(id, .done)] }
             try cluster.requireRunning()
-            let order = AttributeOrder(node: cluster.settings.node, change: change, number: awaitMessage(for: id))
+            let order = AttributeUpdate(node: cluster.settings.node, change: change, number: awaitMessage(for: id))
             return [.send(.attribute(order))]
         }
         if change.isForUnknownNode(in: cluster) {
@@ -161,7 +161,7 @@ struct ClientRequests: Sendable {
             try edits.check(change, node: node)
             try attributes.store.checkRoom(for: change, node: node)
             try cluster.requireRunning()
-            return [.send(.attribute(AttributeOrder(node: node, change: change, number: awaitMessage(for: id))))]
+            return [.send(.attribute(AttributeUpdate(node: node, change: change, number: awaitMessage(for: id))))]
         }
         let update = access.change(try edits.operations(for: change, node: owner))
         try cluster.requireRunning()
@@ -177,9 +177,9 @@ struct ClientRequests: Sendable {
         access: ClientAccess
     ) throws(ClientFailure) -> [ComponentEffect] {
         try access.cluster.requireMembership()
-        let cleanup = ForgettingHistory(
+        let cleanup = ResourceCleanup(
             document: access.cluster.document, onlyFailed: onlyFailed,
-            isLookedFor: access.cluster.options.looksForServices)
+            isProbedAgain: access.cluster.options.probesAtStartup)
         let places = try cleanup.places(resource: resource, node: node)
         guard !places.isEmpty else { return [.respond(id, .done)] }
         let change = access.change(places.flatMap { cleanup.changes(for: $0) })

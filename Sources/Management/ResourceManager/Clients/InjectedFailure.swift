@@ -31,7 +31,7 @@ enum InjectedFailure {
             digests: OperationDigests(request, metadata: nil))
         return [
             .change(HistoryChanges.record(result, node: node, nodeName: name)),
-            .send(.reported(ActionReport(result, at: OperationPlace(member: node)))),
+            .send(.reported(ActionReport(result, at: OperationTarget(member: node)))),
         ]
     }
 }

@@ -17,8 +17,8 @@ struct ClusterFileChanges: Sendable {
     ) -> [ComponentEffect] {
         if let failure = objection(to: change, in: cluster) { return [.respond(client, .refused(failure))] }
         lastNumber += 1
-        let order = ClusterFileOrder(
-            change: change, asker: cluster.settings.node, number: lastNumber, isRehearsal: true)
+        let order = ClusterFileRequest(
+            change: change, asker: cluster.settings.node, number: lastNumber, isDryRun: true)
         vote = ClusterFileVote(order, for: client)
         return [.send(.changeFiles(order))]
     }
@@ -47,9 +47,9 @@ struct ClusterFileChanges: Sendable {
     }
 
     /// Handles a request that all members have received at the same point in the agreed order.
-    mutating func delivered(_ order: ClusterFileOrder, in cluster: ClusterView) -> [ComponentEffect] {
+    mutating func delivered(_ order: ClusterFileRequest, in cluster: ClusterView) -> [ComponentEffect] {
         if order == vote?.order { vote?.delivered(to: cluster.members.map(\.node)) }
-        guard case .add(let node, _) = order.change.step, !order.isRehearsal else {
+        guard case .add(let node, _) = order.change.step, !order.isDryRun else {
             return [.emit(.changeFiles(order))]
         }
         added = (node.id, cluster.now)
@@ -57,7 +57,7 @@ struct ClusterFileChanges: Sendable {
         return [.change(cluster.isSettledController ? NodeStates.departed(node) : []), .emit(.changeFiles(order))]
     }
 
-    mutating func answered(_ order: ClusterFileOrder, refusal: String?, by node: NamedNode) -> [ComponentEffect] {
+    mutating func answered(_ order: ClusterFileRequest, refusal: String?, by node: NamedNode) -> [ComponentEffect] {
         guard order == vote?.order else { return [] }
         let next = vote?.answered(refusal, by: node.id, named: node.name)
         return advance(to: next)

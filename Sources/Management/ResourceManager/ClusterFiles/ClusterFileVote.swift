@@ -8,18 +8,18 @@ struct ClusterFileVote: Sendable, Equatable {
     enum Next: Equatable {
         case waits
         /// The dry run succeeded everywhere; this request makes the change.
-        case goOn(ClusterFileOrder)
+        case goOn(ClusterFileRequest)
         case done
         case refused(String)
     }
 
     let client: RequestID
-    private(set) var order: ClusterFileOrder
+    private(set) var order: ClusterFileRequest
     /// The members that have not answered yet, or `nil` until the request has been delivered.
     private var awaited: Set<NodeID>?
     private var refusals: [String] = []
 
-    init(_ order: ClusterFileOrder, for client: RequestID) {
+    init(_ order: ClusterFileRequest, for client: RequestID) {
         self.order = order
         self.client = client
     }
@@ -37,8 +37,8 @@ struct ClusterFileVote: Sendable, Equatable {
         guard awaited?.remove(node) != nil, awaited?.isEmpty == true else { return .waits }
         awaited = nil
         guard refusals.isEmpty else { return .refused(refusals.joined(separator: "\n")) }
-        guard order.isRehearsal else { return .done }
-        order.isRehearsal = false
+        guard order.isDryRun else { return .done }
+        order.isDryRun = false
         return .goOn(order)
     }
 }

@@ -11,7 +11,7 @@ struct ActiveConfiguration: Sendable {
     private(set) var dependencies = ResourceDependencies()
     /// Whether rules can affect the cluster options, the alerts or the placement of fence devices.
     private(set) var hasRules = false
-    private var remarks = ConfigurationRemarks()
+    private var remarks = ConfigurationWarnings()
 
     init(settings: ManagerSettings) { self.settings = settings }
 

@@ -70,7 +70,7 @@ struct ActionDispatcher: Sendable {
         _ action: TransitionGraph.Action, in surroundings: Surroundings, into effects: inout [Effect]
     ) -> Bool {
         if action.kind == .pseudo { return false }
-        if surroundings.isBesidePacemaker, ["start", "promote", "migrate_to", "stonith"].contains(action.operation) {
+        if surroundings.hasPacemakerNodes, ["start", "promote", "migrate_to", "stonith"].contains(action.operation) {
             effects.append(.report(.warning, "not running \(action.operationKey) while a node is running Pacemaker"))
             return true
         }
@@ -107,14 +107,14 @@ struct ActionDispatcher: Sendable {
 
     private func order(
         for action: TransitionGraph.Action, of run: TransitionRun, in surroundings: Surroundings
-    ) -> ExecutionOrder? {
+    ) -> ActionRequest? {
         guard let resource = action.resource, let standard = AgentStandard(rawValue: resource.standard),
             // An action for a remote node goes to the cluster node that hosts the connection.
             let node = (action.routerNode ?? action.node).flatMap({ surroundings.settings.node(named: $0) })
         else { return nil }
         let remote = action.routerNode == nil ? nil : action.node
         let expected = action["CRM_meta_op_target_rc"].flatMap { Int32($0) } ?? 0
-        let place = OperationPlace(member: node, remote: remote)
+        let place = OperationTarget(member: node, remote: remote)
         let name = resource.recordedName { surroundings.document.history(of: $0, on: place) != nil }
         var agent = AgentReference(standard, provider: resource.provider, resource.type)
         if ["demote", "stop"].contains(action.operation),
@@ -134,7 +134,7 @@ struct ActionDispatcher: Sendable {
                 resource: name, operation: action["CRM_meta_operation"] ?? "monitor",
                 interval: request.interval)
         }
-        return ExecutionOrder(
+        return ActionRequest(
             node: node, remote: remote, transition: Int64(run.id), action: Int64(action.id.rawValue), request: request,
             cancels: cancelled)
     }

@@ -7,14 +7,14 @@ struct ActionLimits: Sendable {
     /// least 16, because agents spend most of their time waiting.
     ///
     /// - Parameter processors: The node's CPU count; `nil` if it has not reported one (a small or remote node).
-    static func usualNodeLimit(processors: Int? = nil) -> Int { max(16, 2 * (processors ?? 1)) }
+    static func defaultNodeLimit(processors: Int? = nil) -> Int { max(16, 2 * (processors ?? 1)) }
 
     private let batchLimit: Int
     private let nodeLimit: Int?
-    private let loads: MachineLoads
+    private let loads: NodeLoads
     private let migrationLimit: Int
 
-    init(run: TransitionRun, options: ClusterOptions, loads: MachineLoads, memberCount: Int) {
+    init(run: TransitionRun, options: ClusterOptions, loads: NodeLoads, memberCount: Int) {
         let configured = run.setting("batch-limit") ?? 0
         let isAnyBusy = loads.levels.values.contains(.high)
         batchLimit = isAnyBusy ? min(configured > 0 ? configured : .max, max(1, memberCount / 2)) : configured
@@ -36,7 +36,7 @@ struct ActionLimits: Sendable {
     }
 
     private func limit(of node: String) -> Int {
-        let nodeLimit = nodeLimit ?? Self.usualNodeLimit(processors: loads.processors[node])
+        let nodeLimit = nodeLimit ?? Self.defaultNodeLimit(processors: loads.processors[node])
         return switch loads.levels[node] ?? .negligible {
         case .negligible: nodeLimit
         case .noticeable: max(1, nodeLimit / 2)

@@ -26,7 +26,7 @@ struct ClusterOptions: Equatable, Sendable {
     /// `shutdown-lock`: whether resources stay locked to a node that was shut down cleanly.
     var locksAtShutdown: Bool
     /// `enable-startup-probes`: whether resources are probed on nodes where their state is unknown.
-    var looksForServices: Bool
+    var probesAtStartup: Bool
     /// `symmetric-cluster`: whether resources can run on any node unless a constraint forbids it.
     var isSymmetric: Bool
     /// `node-action-limit`: the maximum number of concurrent actions on a node; `nil` if it is not set (see
@@ -62,7 +62,7 @@ struct ClusterOptions: Equatable, Sendable {
         startFailureIsFatal = Bool(flagText: text("start-failure-is-fatal")) ?? true
         panicsWhenFenced = text("fencing-reaction").lowercased() == "panic"
         locksAtShutdown = Bool(flagText: text("shutdown-lock")) ?? false
-        looksForServices = Bool(flagText: text("enable-startup-probes")) ?? true
+        probesAtStartup = Bool(flagText: text("enable-startup-probes")) ?? true
         isSymmetric = Bool(flagText: text("symmetric-cluster")) ?? true
         let load = (values["load-threshold"] ?? "").prefix { $0.isNumber || $0 == "." }
         loadThreshold = Double(load).flatMap { $0 > 0 ? $0 / 100 : nil }

@@ -34,7 +34,7 @@ struct Controller: Sendable {
 
     enum Effect: Sendable {
         case compute(ScheduleID)
-        case execute(ExecutionOrder)
+        case execute(ActionRequest)
         case fence(FencingRequest)
         case letGo(node: String)
         case clearFailCount(resource: TransitionGraph.ResourceReference, node: String)
@@ -58,7 +58,7 @@ struct Controller: Sendable {
         var dependencies: ResourceDependencies
         var inFlight: InFlightActions
         /// The nodes whose fencing has failed, and when it may be retried.
-        var pace: FencingPace
+        var pace: FencingBackoff
         var now: Instant
         var wallTime: WallTime
         /// Whether all members have joined and hold the same CIB. Until then no action starts, because the membership
@@ -66,10 +66,10 @@ struct Controller: Sendable {
         var isSettled: Bool
         /// Whether the controller has pending CIB changes that the next scheduler run must see.
         var awaitsChanges: Bool
-        var loads = MachineLoads()
+        var loads = NodeLoads()
         var memberCount = 1
         /// Whether a node of the ring is running Pacemaker (see `PacemakerPresence`).
-        var isBesidePacemaker = false
+        var hasPacemakerNodes = false
         /// The nodes that are being fenced.
         var fencingTargets: [String] = []
     }

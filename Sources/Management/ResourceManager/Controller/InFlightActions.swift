@@ -20,7 +20,7 @@ struct InFlightActions: Sendable {
         /// False on the requesting DC until the request has been delivered back to it.
         var isDelivered: Bool
 
-        var place: OperationPlace { OperationPlace(member: node, remote: remote) }
+        var place: OperationTarget { OperationTarget(member: node, remote: remote) }
         var transitionKey: String { request.transitionKey }
         var resource: String { request.resource }
         var timeout: Duration { request.timeout }
@@ -60,7 +60,7 @@ struct InFlightActions: Sendable {
 
     func first(transitionKey: String) -> Entry? { entries.first { $0.transitionKey == transitionKey } }
 
-    mutating func add(_ order: ExecutionOrder, from controller: NodeID, isDelivered: Bool = true) {
+    mutating func add(_ order: ActionRequest, from controller: NodeID, isDelivered: Bool = true) {
         let entry = Entry(
             node: order.node, remote: order.remote, controller: controller, transition: order.transition,
             action: order.action,

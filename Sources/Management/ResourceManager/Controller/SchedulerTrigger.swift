@@ -25,7 +25,7 @@ struct SchedulerTrigger: Sendable {
     /// How urgently a run is needed, in addition to the pending one.
     private(set) var urgency = Urgency.none
     private var delay = Delay.over
-    private var repetition = ScheduleRepetition()
+    private var repetition = TransitionLoopDetector()
     /// Whether the next run is postponed because the last ones produced the same transition.
     private var isBackingOff = false
     /// The resources that a probe has found running since the last run began. They may be running elsewhere too.
@@ -72,7 +72,7 @@ struct SchedulerTrigger: Sendable {
         _ report: ActionReport, entry: InFlightActions.Entry?, component: Int, into effects: inout [Controller.Effect]
     ) {
         if report.judgement.isUnexpected,
-            repetition.note(ScheduleRepetition.Failure(operation: report.key, node: report.node, code: report.code))
+            repetition.note(TransitionLoopDetector.Failure(operation: report.key, node: report.node, code: report.code))
         {
             cancelBackoff(into: &effects)
         }

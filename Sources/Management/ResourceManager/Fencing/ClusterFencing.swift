@@ -13,7 +13,7 @@ struct ClusterFencing: Sendable {
     private(set) var fencer: Fencer
     /// The devices and levels that clients have registered outside the CIB.
     private(set) var registered = RegisteredFencing()
-    private var unsettled = UnsettledFencing()
+    private var unsettled = DeferredFencing()
 
     init(settings: ManagerSettings) {
         fencer = Fencer(
@@ -76,7 +76,7 @@ struct ClusterFencing: Sendable {
     func resourceMayHaveRecovered(_ resource: String) -> [ComponentEffect] {
         guard !fencer.pace.failures.isEmpty, fencer.isDevice(resource) else { return [] }
         let reason = "fence device \(resource) may be working again"
-        return [.fencer(.prospectsImproved), .controller(.reconsider(reason: reason, isUrgent: false))]
+        return [.fencer(.retryMaySucceed), .controller(.reconsider(reason: reason, isUrgent: false))]
     }
 
     // MARK: - Membership
@@ -87,7 +87,7 @@ struct ClusterFencing: Sendable {
         hello.fencing = unsettled.tell(fencer.operations, absent: fencer.absent(except: present))
     }
 
-    mutating func membershipEstablished(_ accounts: [(name: String, said: UnsettledFencing.Account)]) {
+    mutating func membershipEstablished(_ accounts: [(name: String, said: DeferredFencing.Account)]) {
         unsettled.learn(accounts)
     }
 
@@ -97,7 +97,7 @@ struct ClusterFencing: Sendable {
     ) -> (effects: [ComponentEffect], deferred: [ManagerMessage]) {
         let (known, messages) = unsettled.settle()
         let members = cluster.members.map { FencingMember(cluster.name(of: $0.node), life: $0.incarnation) }
-        var effects: [ComponentEffect] = known.map { [.fencer(.operationsTold($0))] } ?? []
+        var effects: [ComponentEffect] = known.map { [.fencer(.operationsSynced($0))] } ?? []
         effects.append(
             .fencer(.membersChanged(members, controller: cluster.name(of: controller), isQuorate: cluster.isQuorate)))
         return (effects, messages)
@@ -210,12 +210,12 @@ struct ClusterFencing: Sendable {
         }
         // The DC records the test because the node that requested it may be the one that was powered off. The target
         // may also be back before its device has answered.
-        guard outcome.isProof else { return [] }
+        guard outcome.isSuccessfulTest else { return [] }
         let devices = FencingConfiguration(
             configuration: registered.added(to: cluster.configuration.plain.configuration))
-        let proof = FencingProof(time: cluster.wallTime.seconds, devices: devices.devicesDigest(of: outcome.target))
+        let proof = FencingTestRecord(time: cluster.wallTime.seconds, devices: devices.devicesDigest(of: outcome.target))
         let attribute = NodeAttributeChange(
-            node: outcome.target, name: FencingProof.attribute, value: proof.text, lifetime: .forever)
+            node: outcome.target, name: FencingTestRecord.attribute, value: proof.text, lifetime: .forever)
         return [.change([NodeAttributeEdits(document: cluster.document).permanent(attribute, id: node.description)])]
     }
 }

@@ -49,20 +49,20 @@ enum HistoryChanges {
     /// Deletes the record of a resource's last failure, if there is one.
     ///
     /// - Parameter state: The node's `node_state`.
-    static func forgetLastFailure(
+    static func deleteLastFailure(
         of resource: String, node: some NodeStateOwner, in state: XMLElement
     ) -> [CIBOperation] {
-        forgetEntries(of: resource, node: node, in: state) { $0.id == "\(resource)_last_failure_0" }
+        deleteEntries(of: resource, node: node, in: state) { $0.id == "\(resource)_last_failure_0" }
     }
 
     /// Deletes the records of all failed operations of a resource.
     static func forgetFailures(
         of resource: String, node: some NodeStateOwner, in state: XMLElement
     ) -> [CIBOperation] {
-        forgetEntries(of: resource, node: node, in: state) { OperationJudgement(recorded: $0).isFailure }
+        deleteEntries(of: resource, node: node, in: state) { OperationEvaluation(recorded: $0).isFailure }
     }
 
-    private static func forgetEntries(
+    private static func deleteEntries(
         of resource: String, node: some NodeStateOwner, in state: XMLElement, where isForgotten: (XMLElement) -> Bool
     ) -> [CIBOperation] {
         guard let path = path(of: resource, node: node) else { return [] }

@@ -23,13 +23,13 @@ extension ResourceManagerNode {
         /// The agent of a `.runAgent` effect has finished.
         case agentFinished(AgentRun, AgentOutcome)
         case scheduleComputed(ScheduleID, ScheduleOutcome)
-        case remoteLineChanged(RemoteLineEvent)
+        case remoteLineChanged(RemoteSocketEvent)
         /// A message to deliver to a client on a remote node.
-        case remoteProgramTold(XMLElement, of: String)
+        case remoteClientReply(XMLElement, of: String)
         /// The answer to `.readSecrets`, if this node has any secrets.
         case secretsRead([Secret])
         /// The answer to `.changeFiles`: `nil` on success, or the reason why this node cannot make the change.
-        case filesChanged(ClusterFileOrder, refusal: String?)
+        case filesChanged(ClusterFileRequest, refusal: String?)
         case clientRequested(RequestID, ClientRequest, by: ClientIdentity)
         /// The node list was reloaded; it is sorted by ID. Removed nodes stay in the CIB until an administrator deletes
         /// them.
@@ -57,12 +57,12 @@ extension ResourceManagerNode {
         /// Terminates an agent early. `.agentFinished` still follows.
         case terminateAgent(AgentRun)
         /// Controls the connection to a remote node. Its state changes arrive as `.remoteLineChanged`.
-        case remoteLine(RemoteLineRequest)
+        case remoteLine(RemoteSocketRequest)
         /// A message from a client on a remote node, forwarded by the daemon there. It is answered by
-        /// `.remoteProgramTold`.
-        case remoteProgramSaid(XMLElement, of: String)
+        /// `.remoteClientReply`.
+        case remoteClientMessage(XMLElement, of: String)
         /// The connection to a remote node has ended, and so have the connections of its clients.
-        case remoteProgramsEnded(of: String)
+        case remoteClientsDisconnected(of: String)
         /// Runs the scheduler on a snapshot. It is answered by `.scheduleComputed`. A newer request supersedes an older
         /// one, whose answer is then ignored and may be omitted.
         case computeSchedule(ScheduleID, snapshot: XMLElement, now: WallTime)
@@ -72,7 +72,7 @@ extension ResourceManagerNode {
         /// Reads this node's secrets. It is answered by `.secretsRead` if there are any.
         case readSecrets
         /// Changes and reloads this node's files, or does a dry run. It is answered by `.filesChanged`.
-        case changeFiles(ClusterFileOrder)
+        case changeFiles(ClusterFileRequest)
         case respond(RequestID, ClientResponse)
         case publish(ClusterEvent)
         case report(LogLevel, String)
@@ -146,9 +146,9 @@ package struct RequestID: Hashable, Sendable, CustomStringConvertible {
 
 extension RequestID {
     /// The first number for requests from Pacemaker-compatible clients. The local API counts from 1.
-    package static let firstOfPrograms = RequestID(1 << 62)
+    package static let firstOfPacemakerClients = RequestID(1 << 62)
 
-    package var isOfPrograms: Bool { rawValue >= Self.firstOfPrograms.rawValue }
+    package var isOfPacemakerClient: Bool { rawValue >= Self.firstOfPacemakerClients.rawValue }
     package var next: RequestID { RequestID(rawValue &+ 1) }
 }
 

@@ -12,16 +12,16 @@ struct ClusterMembership: Sendable {
     private enum StartWait { case pending, armed, over }
 
     private var roster: Roster
-    private var nodesKnownOff = NodesKnownOff()
+    private var nodesKnownOff = NodesKnownDown()
     private var startWait = StartWait.pending
     /// The nodes that have left the group since the last established membership, even if they are back.
     private var parted: [NodeID] = []
     /// Whether a node asked to be put into standby or out of it when it joins.
     private var startStates: [NodeID: Bool] = [:]
     /// The changes that have not been published as events yet.
-    private var unpublished = UnsettledMembership()
+    private var unpublished = MembershipChanges()
     /// The changes that this node has not recorded in the CIB as DC.
-    private var unwritten = UnsettledMembership()
+    private var unwritten = MembershipChanges()
 
     init(own: GroupMember) { roster = Roster(own: own, incarnation: 0) }
 
@@ -29,7 +29,7 @@ struct ClusterMembership: Sendable {
     var controller: NodeID? { roster.controller }
     var isEstablished: Bool { roster.isEstablished }
     var isStartWaitOver: Bool { startWait == .over }
-    var fencingAccounts: [(name: String, said: UnsettledFencing.Account)] { roster.fencingAccounts }
+    var fencingAccounts: [(name: String, said: DeferredFencing.Account)] { roster.fencingAccounts }
 
     /// Whether all configured nodes outside the group are known to be down, so that none can act for the cluster.
     func othersAreOff(in cluster: ClusterView) -> Bool {
@@ -95,7 +95,7 @@ struct ClusterMembership: Sendable {
     mutating func publishChanges(controller: NodeID, in cluster: ClusterView) -> [ComponentEffect] {
         let changes = unpublished
         let names = members.map { cluster.name(of: $0.node) }
-        unpublished = UnsettledMembership(formerController: controller, formerMembers: names)
+        unpublished = MembershipChanges(formerController: controller, formerMembers: names)
         var effects: [ComponentEffect] = []
         for node in changes.lost.map(cluster.named) {
             let isClean = cluster.document.nodeState(of: node.id)?["expected"] == "down"
@@ -124,7 +124,7 @@ struct ClusterMembership: Sendable {
     mutating func follow(controller: NodeID) -> [ComponentEffect] {
         // The joined nodes are kept because the DC may fail before it has recorded them. A restarted node would then
         // keep the operation history of its previous incarnation.
-        unwritten = UnsettledMembership(
+        unwritten = MembershipChanges(
             joined: unwritten.joined, interrupted: unwritten.interrupted, formerController: controller)
         guard startWait == .armed else { return [.controller(.deactivated)] }
         startWait = .pending
@@ -159,7 +159,7 @@ struct ClusterMembership: Sendable {
     ) -> (effects: [ComponentEffect], renewed: [NodeID]) {
         let (changes, document) = (unwritten, cluster.document)
         // The interrupted nodes are kept because their state may have to be written again.
-        unwritten = UnsettledMembership(interrupted: changes.interrupted, formerController: cluster.settings.node)
+        unwritten = MembershipChanges(interrupted: changes.interrupted, formerController: cluster.settings.node)
         let isNewController = changes.formerController != cluster.settings.node
         var operations: [CIBOperation] = []
         for node in members.map({ cluster.named($0.node) }) {

@@ -10,19 +10,19 @@ struct MemberClocks: Sendable {
 
     /// The offset of each member's wall clock from this node's monotonic clock, in seconds.
     private var leads: [NodeID: Int64] = [:]
-    private var saidLead: Int64?
+    private var reportedOffset: Int64?
 
     /// Discards all reports. Every member reports again, because a new member has received none.
     mutating func groupChanged() {
         leads = [:]
-        saidLead = nil
+        reportedOffset = nil
     }
 
     /// Returns whether this node must report its time to the other members.
     mutating func read(_ time: WallTime, at now: Instant) -> Bool {
         let lead = Self.lead(time, now)
-        if let saidLead, abs(lead - saidLead) < Self.tolerance / 2 { return false }
-        saidLead = lead
+        if let reportedOffset, abs(lead - reportedOffset) < Self.tolerance / 2 { return false }
+        reportedOffset = lead
         return true
     }
 

@@ -2,7 +2,7 @@ import ClusterTypes
 
 /// The load and clock of each member, and the nodes whose packets cannot be authenticated.
 struct MemberHealth: Sendable {
-    private(set) var loads = MachineLoads()
+    private(set) var loads = NodeLoads()
     private var clocks = MemberClocks()
     /// When packets last arrived from each node that uses a different key.
     private var unreadable: [NodeID: Instant] = [:]

@@ -18,7 +18,7 @@ struct NodeStateID: NodeStateOwner, Hashable, Sendable {
 }
 
 /// Where an operation runs: on a member, or on a remote node through that member's connection.
-struct OperationPlace: NodeStateOwner, Hashable, Sendable {
+struct OperationTarget: NodeStateOwner, Hashable, Sendable {
     var member: NodeID
     var remote: String?
 

@@ -7,7 +7,7 @@ enum NodeStates {
     /// Records a node as a member. Resources without history on the node will be probed.
     ///
     /// - Parameters:
-    ///   - told: The history and attributes that the node reported (see `OwnHistory`).
+    ///   - told: The history and attributes that the node reported (see `LocalHistory`).
     ///   - reserved: The `lrm_resource` elements that `shutdown-lock` kept for the node while it was down.
     static func member(
         _ node: NamedNode, told: [XMLElement] = [], reserved: [XMLElement] = [], origin: String
@@ -119,7 +119,7 @@ extension CIBDocument {
     }
 
     /// Returns the `lrm_resource` elements that `shutdown-lock` keeps for a node, without their history entries.
-    func reservedResources(of node: some NodeStateOwner) -> [XMLElement] {
+    func shutdownLockedResources(of node: some NodeStateOwner) -> [XMLElement] {
         let reserved = histories(of: node)?.children.filter { $0["shutdown-lock"] ?? "0" != "0" } ?? []
         return reserved.map { resource in
             var resource = resource

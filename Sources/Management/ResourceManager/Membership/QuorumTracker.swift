@@ -1,11 +1,11 @@
 import ClusterTypes
 import XMLTree
 
-/// The quorum that applies to this node. It is the ring's quorum, except while `Acquaintance` makes the node wait.
+/// The quorum that applies to this node. It is the ring's quorum, except while `InitialSyncGate` makes the node wait.
 struct QuorumTracker: Sendable {
     private(set) var view: QuorumView?
     private var ringView: QuorumView?
-    private var initialSync = Acquaintance()
+    private var initialSync = InitialSyncGate()
     /// Whether this node has had quorum at any time since it started.
     private var hasHadQuorum = false
 

@@ -100,7 +100,7 @@ struct Roster: Sendable {
         return establishment
     }
 
-    /// Returns the operation history that a member reported for its node (see `OwnHistory`).
+    /// Returns the operation history that a member reported for its node (see `LocalHistory`).
     func history(of node: NodeID) -> [XMLElement] {
         let hello = hellos.last { member, hello in
             member.node == node && members.contains(Member(node: node, incarnation: hello.incarnation))
@@ -109,7 +109,7 @@ struct Roster: Sendable {
     }
 
     /// The fencing state that each member reported, in the same order on all members.
-    var fencingAccounts: [(name: String, said: UnsettledFencing.Account)] {
+    var fencingAccounts: [(name: String, said: DeferredFencing.Account)] {
         hellos.map { ($0.hello.name, $0.hello.fencing) }
     }
 

@@ -3,7 +3,7 @@ import ClusterTypes
 
 // The wire format of private and dampened node attributes, and of changes to them.
 
-extension AttributeOrder {
+extension AttributeUpdate {
     func write(to writer: inout ByteWriter) {
         writer.write(node.rawValue)
         writer.write(number)
@@ -36,7 +36,7 @@ extension AttributeOrder {
     }
 }
 
-extension HeldAttributes.Entry {
+extension AttributeStore.Entry {
     func write(to writer: inout ByteWriter) {
         writer.write(name)
         writer.write(keeping.delay)
@@ -48,7 +48,7 @@ extension HeldAttributes.Entry {
 
     init(from reader: inout ByteReader) throws(DecodingFailure) {
         name = try reader.readText()
-        keeping = HeldAttributes.DampeningPolicy(delay: try reader.readDuration())
+        keeping = AttributeStore.DampeningPolicy(delay: try reader.readDuration())
         keeping.isPrivate = try reader.readFlag()
         keeping.set = try reader.readOptionalText()
         let hasValue = try reader.readFlag()

@@ -49,7 +49,7 @@ extension ManagerMessage {
         case .activity, .execute, .shutDown, .load, .clock: .view
         case .reported, .forget, .reconsider, .attribute, .attributeNoted, .fencingRegistered, .fencingWanted,
             .fencingStepRequested, .fencingStepFinished, .fencingFinished, .fencingForgotten, .secret, .changeFiles,
-            .changedFiles, .deviceCheckWanted, .deviceChecked:
+            .changedFiles, .deviceCheckRequested, .deviceChecked:
             .untilDelivered
         }
     }
@@ -59,7 +59,7 @@ extension ManagerMessage {
         switch self {
         case .attribute(let order): order.number
         case .attributeNoted(_, let number), .fencingRegistered(_, let number), .secret(_, let number): number
-        case .deviceCheckWanted(let check): check.number
+        case .deviceCheckRequested(let check): check.number
         default: nil
         }
     }

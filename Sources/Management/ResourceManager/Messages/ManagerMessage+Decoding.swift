@@ -25,7 +25,7 @@ extension ManagerMessage {
     private static func read(_ kind: Kind, from reader: inout ByteReader) throws(DecodingFailure) -> ManagerMessage {
         switch kind {
         case .hello: return .hello(try Hello(from: &reader))
-        case .execute: return .execute(try ExecutionOrder(from: &reader))
+        case .execute: return .execute(try ActionRequest(from: &reader))
         case .reported: return .reported(try ActionReport(from: &reader))
         case .forget:
             let resource = try reader.readText()
@@ -40,7 +40,7 @@ extension ManagerMessage {
             }
             return .load(level)
         case .clock: return .clock(WallTime(seconds: try reader.read()))
-        case .attribute: return .attribute(try AttributeOrder(from: &reader))
+        case .attribute: return .attribute(try AttributeUpdate(from: &reader))
         case .attributeNoted:
             let note = try AttributeNotes.Note(from: &reader)
             return .attributeNoted(note, number: try reader.read())
@@ -66,14 +66,14 @@ extension ManagerMessage {
                 resource: resource, parameter: parameter, value: value,
                 changed: WallTime(seconds: seconds, nanoseconds: nanoseconds))
             return .secret(secret, number: try reader.read())
-        case .deviceCheckWanted: return .deviceCheckWanted(try DeviceCheck(from: &reader))
+        case .deviceCheckRequested: return .deviceCheckRequested(try DeviceCheck(from: &reader))
         case .deviceChecked:
             let check = try DeviceCheck(from: &reader)
             return .deviceChecked(check, complaint: try reader.readOptionalText())
         case .fencingFinished: return .fencingFinished(try FencingOutcome(from: &reader))
-        case .changeFiles: return .changeFiles(try ClusterFileOrder(from: &reader))
+        case .changeFiles: return .changeFiles(try ClusterFileRequest(from: &reader))
         case .changedFiles:
-            let order = try ClusterFileOrder(from: &reader)
+            let order = try ClusterFileRequest(from: &reader)
             return .changedFiles(order, refusal: try reader.readOptionalText())
         }
     }
@@ -102,7 +102,7 @@ extension Hello {
         name = try reader.readText()
         processors = try reader.read()
         attributes = try reader.readList { (reader) throws(DecodingFailure) in
-            try HeldAttributes.Entry(from: &reader)
+            try AttributeStore.Entry(from: &reader)
         }
         let hasState = try reader.readFlag()
         let isStandby = try reader.readFlag()
@@ -128,7 +128,7 @@ extension OperationKey {
     }
 }
 
-extension ExecutionOrder {
+extension ActionRequest {
     fileprivate init(from reader: inout ByteReader) throws(DecodingFailure) {
         node = try NodeID(from: &reader)
         remote = try reader.readOptionalText()

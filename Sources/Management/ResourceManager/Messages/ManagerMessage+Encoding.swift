@@ -66,8 +66,8 @@ extension ManagerMessage {
         case .fencingForgotten(let target):
             writer.write(Kind.fencingForgotten.rawValue)
             writer.write(target)
-        case .deviceCheckWanted(let check):
-            writer.write(Kind.deviceCheckWanted.rawValue)
+        case .deviceCheckRequested(let check):
+            writer.write(Kind.deviceCheckRequested.rawValue)
             check.write(to: &writer)
         case .deviceChecked(let check, let complaint):
             writer.write(Kind.deviceChecked.rawValue)
@@ -97,7 +97,7 @@ extension ManagerMessage {
         case execute, reported, forget, shutDown, activity, reconsider
         case fencingWanted, fencingStepRequested, fencingStepFinished, fencingFinished
         case attribute, fencingForgotten, secret, load, changeFiles, changedFiles
-        case deviceCheckWanted, deviceChecked, clock, attributeNoted, fencingRegistered
+        case deviceCheckRequested, deviceChecked, clock, attributeNoted, fencingRegistered
     }
 }
 
@@ -129,7 +129,7 @@ extension OperationKey {
     }
 }
 
-extension ExecutionOrder {
+extension ActionRequest {
     fileprivate func write(to writer: inout ByteWriter) {
         writer.write(node.rawValue)
         writer.write(remote)

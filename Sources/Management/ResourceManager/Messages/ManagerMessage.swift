@@ -10,7 +10,7 @@ import XMLTree
 enum ManagerMessage: Sendable, Equatable {
     case hello(Hello)
     /// The DC requests an operation.
-    case execute(ExecutionOrder)
+    case execute(ActionRequest)
     /// A node reports the result of an operation. The DC may report it on behalf of a node that does not respond.
     case reported(ActionReport)
     /// The executor for a node must drop its state of a resource's recurring operations.
@@ -24,7 +24,7 @@ enum ManagerMessage: Sendable, Equatable {
     case load(LoadLevel)
     /// The sender's wall clock time.
     case clock(WallTime)
-    case attribute(AttributeOrder)
+    case attribute(AttributeUpdate)
     /// All members store this note. `number` identifies the request on the sender, or is 0 if there is none.
     case attributeNoted(AttributeNotes.Note, number: UInt64)
     /// Requests fencing of a node. With `isConfirmation`, an administrator confirms that the node is already down.
@@ -37,15 +37,15 @@ enum ManagerMessage: Sendable, Equatable {
     /// Registers or unregisters a fence device or level. `number` identifies the request on the sender.
     case fencingRegistered(XMLElement, number: UInt64)
     /// Asks a member to check a fence device. `deviceChecked` answers with the problem, or `nil` if there is none.
-    case deviceCheckWanted(DeviceCheck)
+    case deviceCheckRequested(DeviceCheck)
     case deviceChecked(DeviceCheck, complaint: String?)
     /// Every member stores this secret. `number` identifies the request on the sender, or is 0 for a copy of an
     /// existing secret.
     case secret(Secret, number: UInt64)
     /// Every member changes its files, or does a dry run of the change.
-    case changeFiles(ClusterFileOrder)
+    case changeFiles(ClusterFileRequest)
     /// The sender's result of `changeFiles`: `nil` on success, or the reason for the failure.
-    case changedFiles(ClusterFileOrder, refusal: String?)
+    case changedFiles(ClusterFileRequest, refusal: String?)
 }
 
 /// The state that each member sends after every membership change. The membership is established once all have sent it.
@@ -63,19 +63,19 @@ struct Hello: Equatable {
     /// The `standby` value to set when the DC records the node as a member, or `nil` to leave it unchanged.
     var startsInStandby: Bool?
     /// The node's private and dampened attributes.
-    var attributes: [HeldAttributes.Entry] = []
+    var attributes: [AttributeStore.Entry] = []
     /// The deleted attributes, and attributes of unknown nodes, that the member remembers.
     var notes: [AttributeNotes.Note] = []
-    /// The node's operation history. It is sent only when there are new members (see `OwnHistory`).
+    /// The node's operation history. It is sent only when there are new members (see `LocalHistory`).
     var history: [XMLElement] = []
     /// The fence devices and levels that are registered outside the configuration.
     var registered: [XMLElement] = []
     /// The fencing operations that the member knows are in progress.
-    var fencing = UnsettledFencing.Account()
+    var fencing = DeferredFencing.Account()
 }
 
 /// A change of a private or dampened attribute.
-struct AttributeOrder: Equatable {
+struct AttributeUpdate: Equatable {
     var node: NodeID
     var change: NodeAttributeChange
     /// Identifies the request on the sender.
@@ -83,7 +83,7 @@ struct AttributeOrder: Equatable {
 }
 
 /// A request to run an operation on a node.
-struct ExecutionOrder: Equatable {
+struct ActionRequest: Equatable {
     var node: NodeID
     /// The remote node to run the operation on, through the connection that `node` holds.
     var remote: String?
@@ -93,7 +93,7 @@ struct ExecutionOrder: Equatable {
     /// The recurring operation to cancel, if this is a cancellation.
     var cancels: OperationKey?
 
-    var place: OperationPlace { OperationPlace(member: node, remote: remote) }
+    var place: OperationTarget { OperationTarget(member: node, remote: remote) }
 
     /// The key in the operation history, such as `web_start_0`.
     var operationKey: String { (cancels ?? request.key).description }
@@ -115,10 +115,10 @@ struct ActionReport: Equatable {
     /// Whether this is the result of a cancellation rather than of the operation itself.
     var isCancellation: Bool
 
-    var place: OperationPlace { OperationPlace(member: node, remote: remote) }
+    var place: OperationTarget { OperationTarget(member: node, remote: remote) }
 
-    var judgement: OperationJudgement {
-        OperationJudgement(
+    var judgement: OperationEvaluation {
+        OperationEvaluation(
             status: status, code: code, expected: expectedCode,
             isProbe: key.operation == "monitor" && key.interval == .zero)
     }

@@ -9,7 +9,7 @@ import RemoteExecution
 /// the same for the remote nodes that this node is connected to.
 struct OperationRunner: Sendable {
     private var executor: OperationExecutor
-    private var history = OwnHistory()
+    private var history = LocalHistory()
 
     init(settings: ExecutorSettings) { executor = OperationExecutor(settings: settings) }
 
@@ -28,7 +28,7 @@ struct OperationRunner: Sendable {
         _ effect: OperationExecutor.Effect, on remote: String?, isConnected: Bool, hasAlerts: Bool,
         in cluster: ClusterView
     ) -> [ComponentEffect] {
-        let place = OperationPlace(member: cluster.settings.node, remote: remote)
+        let place = OperationTarget(member: cluster.settings.node, remote: remote)
         switch effect {
         case .run(let id, let invocation): return [.emit(.runAgent(.executor(id), invocation))]
         case .terminate(let id): return [.emit(.terminateAgent(.executor(id)))]
@@ -63,11 +63,11 @@ struct OperationRunner: Sendable {
         }
     }
 
-    private func report(_ result: OperationResult, at place: OperationPlace, in cluster: ClusterView)
+    private func report(_ result: OperationResult, at place: OperationTarget, in cluster: ClusterView)
         -> [ComponentEffect]
     {
         let report = ActionReport(result, at: place)
-        var effects: [ComponentEffect] = AgentWords(result: result).lines.map { .log(.info, $0) }
+        var effects: [ComponentEffect] = AgentOutput(result: result).lines.map { .log(.info, $0) }
         effects.append(.send(.reported(report)))
         // A probe that finds the expected state causes no alert.
         if !report.judgement.isProbe || report.code != report.expectedCode {
@@ -83,14 +83,14 @@ struct OperationRunner: Sendable {
     // MARK: - Operation history
 
     private mutating func record(
-        _ result: OperationResult, at place: OperationPlace, in cluster: ClusterView
+        _ result: OperationResult, at place: OperationTarget, in cluster: ClusterView
     ) -> [ComponentEffect] {
         let edits = HistoryChanges.record(result, node: place, nodeName: cluster.settings.nodeName)
         return changeHistory(edits, of: result.request.resource, at: place)
     }
 
     private mutating func changeHistory(
-        _ edits: [CIBOperation], of resource: String, at place: OperationPlace
+        _ edits: [CIBOperation], of resource: String, at place: OperationTarget
     ) -> [ComponentEffect] {
         guard !edits.isEmpty else { return [] }
         // A remote node's history is not tracked here, because the remote node is probed when it connects.
@@ -106,14 +106,14 @@ struct OperationRunner: Sendable {
     /// Records again the operations that finished after this node sent its history. The CIB that they were recorded
     /// in may have been replaced since.
     mutating func recordLateHistory(nodeName: String) -> [ComponentEffect] {
-        let edits = history.wasWritten()
+        let edits = history.markRecorded()
         guard !edits.isEmpty else { return [] }
         return [.change(edits), .send(.reconsider(reason: "\(nodeName) updated its operation history"))]
     }
 }
 
 extension ActionReport {
-    init(_ result: OperationResult, at place: OperationPlace) {
+    init(_ result: OperationResult, at place: OperationTarget) {
         let request = result.request
         self.init(
             node: place.member, remote: place.remote, transitionKey: request.transitionKey, key: request.key,

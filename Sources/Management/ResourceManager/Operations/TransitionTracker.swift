@@ -74,14 +74,14 @@ struct TransitionTracker: Sendable {
     // MARK: - Actions
 
     /// Sends an action from this node's controller to all members.
-    mutating func sendAction(_ order: ExecutionOrder, from controller: NodeID) -> [ComponentEffect] {
+    mutating func sendAction(_ order: ActionRequest, from controller: NodeID) -> [ComponentEffect] {
         inFlight.add(order, from: controller, isDelivered: false)
         return [.send(.execute(order))]
     }
 
     /// Notes an action from the DC, and passes it to the executor if it is for this node.
     mutating func actionDelivered(
-        _ order: ExecutionOrder, from controller: NodeID, in cluster: ClusterView
+        _ order: ActionRequest, from controller: NodeID, in cluster: ClusterView
     ) -> [ComponentEffect] {
         guard cluster.isMember(order.node) else { return [] }
         inFlight.add(order, from: controller)
@@ -97,7 +97,7 @@ struct TransitionTracker: Sendable {
     }
 
     /// Reports an action as done when there is no agent result to wait for.
-    private func confirm(_ order: ExecutionOrder, code: ResultCode) -> ComponentEffect {
+    private func confirm(_ order: ActionRequest, code: ResultCode) -> ComponentEffect {
         .send(
             .reported(
                 ActionReport(

@@ -90,7 +90,7 @@ struct RemoteNodes: Sendable {
                 .send(.reconsider(reason: "remote node \(name) is shutting down")),
                 .connection(.answered(reply), remote: name),
             ]
-        case .programAsked(let message): return [.emit(.remoteProgramSaid(message, of: name))]
+        case .remoteClientRequested(let message): return [.emit(.remoteClientMessage(message, of: name))]
         }
     }
 
@@ -119,7 +119,7 @@ struct RemoteNodes: Sendable {
     }
 
     private func disconnect(_ name: String) -> [ComponentEffect] {
-        [.emit(.remoteProgramsEnded(of: name)), .executor(.stopped, remote: name)]
+        [.emit(.remoteClientsDisconnected(of: name)), .executor(.stopped, remote: name)]
     }
 
     /// Monitors a lost connection at once, so that recovery does not wait for the next monitor interval.

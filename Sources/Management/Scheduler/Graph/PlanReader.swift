@@ -18,7 +18,7 @@ func report(
 }
 
 /// Reads a finished plan to produce the transition graph and the reports.
-struct PlanReader: Situation {
+struct PlanReader: SchedulerContext {
     let state: ClusterState
     let placement: Placement
     var notes: Notes

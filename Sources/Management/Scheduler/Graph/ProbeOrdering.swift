@@ -2,9 +2,9 @@ package import TransitionGraph
 
 /// The last phase: makes restarts and promotions wait for the probes that could show them to be wrong.
 ///
-/// Pacemaker has neither ordering, so `SchedulerOptions.repeatsIncumbent` skips this phase.
+/// Pacemaker has neither ordering, so `SchedulerOptions.matchesPacemaker` skips this phase.
 func orderAfterProbes(_ graph: TransitionGraph, _ options: SchedulerOptions) -> TransitionGraph {
-    if options.repeatsIncumbent { return graph }
+    if options.matchesPacemaker { return graph }
     var graph = graph
     graph.holdRestartsForProbes()
     graph.holdPromotionsForProbes()

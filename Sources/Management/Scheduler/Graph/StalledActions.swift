@@ -5,14 +5,14 @@ import TransitionGraph
 // would then never finish, so such actions are removed with a warning.
 
 extension PlanReader {
-    /// Removes the actions that can never run. With `repeatsIncumbent`, keeps them and adds their missing inputs
+    /// Removes the actions that can never run. With `matchesPacemaker`, keeps them and adds their missing inputs
     /// instead.
     mutating func settleStalled(_ graph: inout TransitionGraph) {
-        let unreachable = state.input.options.repeatsIncumbent ? [] : graph.synapses(routedThrough: deadRouters)
+        let unreachable = state.input.options.matchesPacemaker ? [] : graph.synapses(routedThrough: deadRouters)
         let stalled = graph.stalledSynapses(unreachable: unreachable)
         if stalled.isEmpty { return }
         notes.stalledCount = stalled.count
-        if state.input.options.repeatsIncumbent {
+        if state.input.options.matchesPacemaker {
             var absent: Set<TransitionGraph.ActionID> = []
             let known = Set(graph.actions.map(\.id))
             for synapse in graph.synapses { absent.formUnion(synapse.inputs.filter { !known.contains($0) }) }

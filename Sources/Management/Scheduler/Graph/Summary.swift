@@ -101,7 +101,7 @@ extension PlanReader {
     }
 
     /// Formats the source and destination nodes, with roles where they matter.
-    private func details(_ standing: ResourceStanding, _ from: NodeIndex?, _ to: NodeIndex?) -> String {
+    private func details(_ standing: ResourceWorkingState, _ from: NodeIndex?, _ to: NodeIndex?) -> String {
         let needsRole = standing.currentRole > .started || standing.nextRole > .unpromoted
         let isSameRole = standing.currentRole == standing.nextRole
         let (role, nextRole) = (standing.currentRole.description, standing.nextRole.description)
@@ -119,7 +119,7 @@ extension PlanReader {
 
     /// Returns the same details as XML attributes.
     private func detailAttributes(
-        _ standing: ResourceStanding, _ from: NodeIndex?, _ to: NodeIndex?
+        _ standing: ResourceWorkingState, _ from: NodeIndex?, _ to: NodeIndex?
     ) -> KeyValuePairs<String, String?> {
         let needsRole = standing.currentRole > .started || standing.nextRole > .unpromoted
         let isSameRole = standing.currentRole == standing.nextRole

@@ -41,7 +41,7 @@ extension PlanReader {
     private func ledgerNode(_ index: NodeIndex) -> Ledger.Node {
         let node = state.nodes[index]
         let standing = placement[index]
-        let flags: [(NodeStanding.Flags, Ledger.NodeState)] = [
+        let flags: [(NodeWorkingState.Flags, Ledger.NodeState)] = [
             (.online, .online), (.unclean, .unclean), (.pending, .pending), (.standby, .standby),
             (.failStandby, .failureStandby), (.maintenance, .maintenance), (.shutdown, .shutdown),
         ]
@@ -61,7 +61,7 @@ extension PlanReader {
             (.internalResource, .internal), (.fenceDevice, .fenceDevice), (.migratable, .migratable),
             (.needsFencing, .needsFencing),
         ]
-        let standingFlags: [(ResourceStanding.Flags, Ledger.ResourceState)] = [
+        let standingFlags: [(ResourceWorkingState.Flags, Ledger.ResourceState)] = [
             (.managed, .managed), (.blocked, .blocked), (.failed, .failed), (.startPending, .startPending),
         ]
         var known: Ledger.ResourceState = plan.reloads.contains(index) ? .reload : []

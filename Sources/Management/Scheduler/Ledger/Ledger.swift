@@ -115,7 +115,7 @@ package struct Ledger: Sendable {
         package var isRunnable: Bool
         package var isInGraph: Bool
         package var isPseudo: Bool
-        /// The reason as worded in the transition summary, or a `ChoreReason` raw value.
+        /// The reason as worded in the transition summary, or a `RequiredActionReason` raw value.
         package var reason: String?
         /// The fencing action (`reboot`, `off` or `on`), or the operation that a cancellation applies to.
         package var detail: String?

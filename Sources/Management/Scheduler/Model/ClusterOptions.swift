@@ -53,7 +53,7 @@ struct ClusterOptions: Sendable {
     var batchLimit = "0"
     var migrationLimit: String?
     /// The number of inputs to keep per series (`pe-error-series-max` and so on). Unset options have no entry.
-    var seriesLimits: [InputSeries: Int] = [:]
+    var seriesLimits: [SchedulerInputSeries: Int] = [:]
     /// The `cluster-name` option, if it is set.
     var clusterName: String?
 }

@@ -20,8 +20,8 @@ typealias ScoreRow = [NodeScore]
 ///
 /// It starts as the current state, and each decision updates it.
 struct Placement: Sendable {
-    private var resources: [ResourceStanding] = []
-    private var nodes: [NodeStanding] = []
+    private var resources: [ResourceWorkingState] = []
+    private var nodes: [NodeWorkingState] = []
     /// The resources that have no parent, in placement order.
     var topLevel: [ResourceIndex] = []
     /// The processing order of each clone's instances, where it differs from the configured order.
@@ -39,8 +39,8 @@ struct Placement: Sendable {
 
     /// Grows the tables to a number of resources and nodes, preserving existing cells.
     mutating func resize(resources: Int, nodes: Int) {
-        while self.resources.count < resources { self.resources.append(ResourceStanding()) }
-        while self.nodes.count < nodes { self.nodes.append(NodeStanding()) }
+        while self.resources.count < resources { self.resources.append(ResourceWorkingState()) }
+        while self.nodes.count < nodes { self.nodes.append(NodeWorkingState()) }
         if nodes > stride {
             let wider = max(nodes, stride * 2)
             var moved: [NodeScore] = []
@@ -59,12 +59,12 @@ struct Placement: Sendable {
         }
     }
 
-    subscript(resource: ResourceIndex) -> ResourceStanding {
+    subscript(resource: ResourceIndex) -> ResourceWorkingState {
         _read { yield resources[resource.int] }
         _modify { yield &resources[resource.int] }
     }
 
-    subscript(node: NodeIndex) -> NodeStanding {
+    subscript(node: NodeIndex) -> NodeWorkingState {
         _read { yield nodes[node.int] }
         _modify { yield &nodes[node.int] }
     }

@@ -29,7 +29,7 @@ extension Planner {
         of id: String, among known: [ResourceIndex], in list: XMLElement, on node: NodeIndex
     ) -> [ResourceIndex] {
         let primitives = known.filter { state.resources[$0].isPrimitive }
-        if state.input.options.repeatsIncumbent { return primitives }
+        if state.input.options.matchesPacemaker { return primitives }
         let bundled = replica(among: known, on: node)
         return primitives.filter { resource in
             if let bundled, resource != bundled { return false }
@@ -122,7 +122,7 @@ extension Planner {
     }
 
     /// Schedules the deletion of a resource's history between its stop and start.
-    private mutating func planCleanup(_ index: ResourceIndex, on node: NodeIndex, because reason: ChoreReason) {
+    private mutating func planCleanup(_ index: ResourceIndex, on node: NodeIndex, because reason: RequiredActionReason) {
         let flags = placement[node].flags
         if placement[index].flags.contains(.failed) || flags.contains(.unclean) || !flags.contains(.online) {
             return
@@ -159,7 +159,7 @@ extension Planner {
                 let recurring = action(
                     index, ActionKey(effective, interval: interval), effective, on: node, optional: true)
                 plan.actions[recurring].flags.insert(.reschedule)
-                setReason(recurring, ChoreReason.operationChanged.rawValue)
+                setReason(recurring, RequiredActionReason.operationChanged.rawValue)
             } else if element["op-restart-digest"] != nil {
                 triggerUnfencing(index, on: node, because: "Device parameters changed (reload)")
                 planReload(index, on: node)

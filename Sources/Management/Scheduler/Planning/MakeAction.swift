@@ -164,7 +164,7 @@ extension Planner {
         prioritised: Bool = false
     ) -> ActionIndex {
         let operation = operation ?? state.options.fencingAction
-        let name = Chore.fencingName(of: state.nodes[node].name, operation)
+        let name = RequiredAction.fencingName(of: state.nodes[node].name, operation)
         var isOptional = optional
         let index: ActionIndex
         if let existing = plan.singletons[notes.task(named: name)] {

@@ -1,7 +1,7 @@
 import ClusterTypes
 
 /// Starts the plan with the actions that the current state requires regardless of placement.
-func planChores(_ state: ClusterState, _ constraints: ConstraintSet, _ notes: inout Notes) -> ActionPlan {
+func planRequiredActions(_ state: ClusterState, _ constraints: ConstraintSet, _ notes: inout Notes) -> ActionPlan {
     var plan = ActionPlan()
     plan.orderings = constraints.orderings
     plan.delayedChecks = state.delayedChecks

@@ -86,7 +86,7 @@ extension Planner {
         }
         // The executor cancels recurring operations on a role change, so an instance that is demoted and promoted again
         // needs them rescheduled.
-        if !state.input.options.repeatsIncumbent, let node, changesRole(index, on: node) { isOptional = false }
+        if !state.input.options.matchesPacemaker, let node, changesRole(index, on: node) { isOptional = false }
         let monitor = action(index, operation.key, operation.task, on: node, optional: isOptional)
         if !plan.actions[start].flags.contains(.runnable) {
             plan.actions[monitor].flags.remove(.runnable)
@@ -164,7 +164,7 @@ extension Planner {
     }
 
     private mutating func cancelAction(
-        _ index: ResourceIndex, _ task: Task, _ interval: UInt32, on node: NodeIndex, because reason: ChoreReason
+        _ index: ResourceIndex, _ task: Task, _ interval: UInt32, on node: NodeIndex, because reason: RequiredActionReason
     ) -> ActionIndex {
         let cancel = action(index, ActionKey(task, interval: interval), .cancel, on: node, optional: false)
         plan.actions[cancel].task = .cancel
@@ -178,7 +178,7 @@ extension Planner {
     /// Cancels a recurring operation that is in the history but no longer configured.
     mutating func planCancel(
         _ index: ResourceIndex, _ element: XMLElement, _ task: Task, _ interval: UInt32, on node: NodeIndex,
-        because reason: ChoreReason
+        because reason: RequiredActionReason
     ) {
         let cancel = cancelAction(index, task, interval, on: node, because: reason)
         if let callID = element["call-id"] { plan.actions[cancel].setMeta("call-id", callID) }

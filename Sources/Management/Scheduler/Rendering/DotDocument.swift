@@ -1,4 +1,4 @@
-extension PicturedGraph {
+extension DrawableGraph {
     /// Returns the graph in Graphviz DOT format.
     ///
     /// - Parameter allActions: Whether to include actions that will not be executed.

@@ -4,7 +4,7 @@ import TransitionGraph
 extension PlanReader {
     mutating func output(_ graph: TransitionGraph) -> SchedulerOutput {
         let summary = buildSummary()  // Also sets the node of actions that lack one, which the DOT graph shows.
-        let pictured = state.input.options.picturesGraph ? picture(of: graph) : PicturedGraph()
+        let pictured = state.input.options.drawsGraph ? picture(of: graph) : DrawableGraph()
         var output = SchedulerOutput(
             placement: placedResources(), graph: graph, summary: summary, scores: notes.scoreLines,
             recheckAt: notes.recheckAt.map { WallTime(seconds: $0) }, notices: notes.notices,

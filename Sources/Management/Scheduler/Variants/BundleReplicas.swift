@@ -3,7 +3,7 @@ import XMLTree
 
 // Looks up and places the parts of a bundle: containers, IP addresses, connections and bundled resources.
 
-extension Situation {
+extension SchedulerContext {
     // MARK: - Addresses
 
     /// Returns whether a connection uses its host's name as its address, because the container has no address of its

@@ -23,7 +23,7 @@ extension Placer {
     mutating func setInstanceRoles(_ clone: ResourceIndex) {
         for node in state.nodeOrder { placement[clone, node].count = 0 }
         for instance in children(of: clone) { setInstancePriority(instance, clone) }
-        var promoted = placesTakenByAbsent(clone)
+        var promoted = promotedOnAbsentNodes(clone)
         if promoted > 0, promoted == state.cloneTraits(clone).promotedMaximum { forbidPromotion(clone) }
         sortPromotable(clone)
         for instance in children(of: clone) { setInstanceRole(instance, &promoted) }
@@ -31,7 +31,7 @@ extension Placer {
 
     /// Returns how much of `promoted-max` is used by instances left promoted on nodes in maintenance mode. The result
     /// is capped so that no currently promoted instance has to be demoted.
-    private func placesTakenByAbsent(_ clone: ResourceIndex) -> Int {
+    private func promotedOnAbsentNodes(_ clone: ResourceIndex) -> Int {
         guard let nodes = state.leftPromoted[clone] else { return 0 }
         let present = children(of: clone).count { role(of: $0, current: true) == .promoted }
         return max(0, min(nodes.count, state.cloneTraits(clone).promotedMaximum - present))

@@ -142,7 +142,7 @@ extension PlanReader {
         if action.task == .notify { task = action.metaValue("notify_operation") ?? "" }
         let leaves = ["cancel", "stop", "demote", "migrate_from", "migrate_to"].contains(task)
         let canBegin =
-            state.input.options.repeatsIncumbent
+            state.input.options.matchesPacemaker
             || placement[began].flags.contains(.online) && !placement[began].flags.contains(.unclean)
         return leaves && !isPartial && canBegin ? began : ended
     }

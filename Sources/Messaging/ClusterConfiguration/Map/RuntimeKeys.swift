@@ -44,7 +44,7 @@ extension ConfigurationMap {
         for (position, node) in order.enumerated() {
             map.put("nodelist.node.\(position).nodeid", .uint32(node.id.rawValue))
         }
-        if let shared = settings.totem.sharedAddress {
+        if let shared = settings.totem.multicastAddress {
             map.put("totem.interface.0.mcastaddr", .string(shared.address))
         }
         if let position = order.firstIndex(where: { $0.id == localNode }) {

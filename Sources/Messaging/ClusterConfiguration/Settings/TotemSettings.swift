@@ -7,7 +7,7 @@ package struct TotemSettings: Sendable, Equatable {
     package var configVersion: UInt64 = 0
     package var transport = Transport.knet
     /// Used only with `transport: udp`.
-    package var sharedAddress: SharedAddress?
+    package var multicastAddress: MulticastAddress?
     /// `clear_node_high_bit`: whether to clear the top bit of node IDs derived from IPv4 addresses.
     package var clearsHighBit = false
     package var addressFamily = AddressFamily.preferIPv6

@@ -24,7 +24,7 @@ extension ConfigurationMapService {
             if statisticsTracking.isEmpty { break }
             gatherStatistics(into: &effects)
             effects.append(.arm(.statisticsTracking, after: Self.trackingInterval))
-        case .votingBegan, .flowControlChanged, .groupEvent, .groupMessages, .groupPiece, .bufferRead, .administration,
+        case .votingBegan, .flowControlChanged, .groupEvent, .groupMessages, .groupFragment, .bufferRead, .administration,
             .timerFired:
             break
         }
@@ -117,7 +117,7 @@ extension ConfigurationMapService {
     package mutating func reload(
         _ configured: ConfigurationMap, keeping kept: Set<String>, into effects: inout [ServiceEffect]
     ) {
-        liveChanges = LiveChanges()
+        runtimeOverrides = RuntimeOverrides()
         for change in map.replace(prefixes: ConfigurationMap.configuredPrefixes, with: configured, keeping: kept) {
             publish(change, into: &effects)
         }
@@ -157,7 +157,7 @@ extension ConfigurationMapService {
     }
 
     /// Notifies statistics trackers of a new connection immediately, because it may close before the next poll.
-    mutating func opened(_ connection: ClientFigures.Connection, into effects: inout [ServiceEffect]) {
+    mutating func opened(_ connection: ClientStatistics.Connection, into effects: inout [ServiceEffect]) {
         if statisticsTracking.isEmpty { return }
         for (key, value) in StatisticsKeys.figures(connection) {
             if let change = try? trackedStatistics.set(key, to: value) { tell(change, into: &effects) }
@@ -173,7 +173,7 @@ extension ConfigurationMapService {
 
     private func tell(_ change: MapChange, into effects: inout [ServiceEffect]) {
         for tracker in statisticsTracking.trackers(of: change) {
-            effects.append(.sendEvent(MapAnswer.changed(change, instance: tracker.instance), to: tracker.client))
+            effects.append(.sendEvent(MapResponse.changed(change, instance: tracker.instance), to: tracker.client))
         }
     }
 

@@ -21,7 +21,7 @@ extension ConfigurationMapService {
             case .setInvalid, .delete, .get, .iterate, .next, .endIteration, .track, .endTracking, .chooseMap:
                 return nil
             }
-            guard LiveChanges.follows(key), !map.isReadOnly(key) else { return nil }
+            guard RuntimeOverrides.follows(key), !map.isReadOnly(key) else { return nil }
             self.client = client
         }
 
@@ -35,7 +35,7 @@ extension ConfigurationMapService {
 
     private func tryNext(into effects: inout [ServiceEffect]) {
         guard let tuning = tunings.first else { return }
-        var changes = liveChanges
+        var changes = runtimeOverrides
         changes.set(tuning.key, to: tuning.value?.rendered)
         effects.append(.daemon(.tune(changes)))
     }
@@ -47,7 +47,7 @@ extension ConfigurationMapService {
         guard !tunings.isEmpty else { return }
         let tuning = tunings.removeFirst()
         if let configured {
-            liveChanges.set(tuning.key, to: tuning.value?.rendered)
+            runtimeOverrides.set(tuning.key, to: tuning.value?.rendered)
             let response =
                 tuning.value.map { set(tuning.key, $0, into: &effects) } ?? delete(tuning.key, into: &effects)
             for change in map.replace(prefixes: ["runtime.config."], with: configured) {

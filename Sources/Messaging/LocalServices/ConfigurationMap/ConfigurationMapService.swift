@@ -44,7 +44,7 @@ package struct ConfigurationMapService: LocalService {
     var trackedStatistics = ConfigurationMap()
     private var lastHandle: UInt64 = 0
     /// The settings that clients have changed since the configuration was last loaded.
-    var liveChanges = LiveChanges()
+    var runtimeOverrides = RuntimeOverrides()
     /// The queue of requested setting changes. The first one is being applied.
     var tunings: [Tuning] = []
     /// The unprocessed changes to `resources.…` keys.
@@ -116,7 +116,7 @@ package struct ConfigurationMapService: LocalService {
             if chosen == .configuration { updateTraffic(of: node, for: key) }
             let value = entries(of: chosen)[key]
             response =
-                value.map { MapAnswer.get($0, room: room) } ?? ResponseHeader.status(MapRequest.Function.get, .notExist)
+                value.map { MapResponse.get($0, room: room) } ?? ResponseHeader.status(MapRequest.Function.get, .notExist)
         case (.iterate(let prefix), let chosen):
             if chosen == .configuration { updateTraffic(of: node, for: prefix) }
             response = iterate(prefix, chosen, client)
@@ -196,7 +196,7 @@ extension ConfigurationMapService {
     /// Notifies the key's trackers and performs any side effects of the change.
     mutating func publish(_ change: MapChange, into effects: inout [ServiceEffect]) {
         for tracker in tracking.trackers(of: change) {
-            effects.append(.sendEvent(MapAnswer.changed(change, instance: tracker.instance), to: tracker.client))
+            effects.append(.sendEvent(MapResponse.changed(change, instance: tracker.instance), to: tracker.client))
         }
         obey(change, into: &effects)
     }
@@ -210,18 +210,18 @@ extension ConfigurationMapService {
 
     private mutating func iterate(_ prefix: String, _ chosen: Chosen, _ client: ClientID) -> [UInt8] {
         let function = MapRequest.Function.iterate
-        guard handles(of: client) < Self.handleLimit else { return MapAnswer.handle(function, 0, .noResources) }
+        guard handles(of: client) < Self.handleLimit else { return MapResponse.handle(function, 0, .noResources) }
         let found = entries(of: chosen).entries(withPrefix: prefix)
         let handle = makeHandle()
         // Store the entries in reverse, because they are popped from the end.
         sessions[client]?.iterators[handle] = found.reversed()
-        return MapAnswer.handle(function, handle)
+        return MapResponse.handle(function, handle)
     }
 
     private mutating func next(_ iterator: UInt64, _ client: ClientID) -> [UInt8] {
-        guard sessions[client]?.iterators[iterator] != nil else { return MapAnswer.next(nil, .badHandle) }
+        guard sessions[client]?.iterators[iterator] != nil else { return MapResponse.next(nil, .badHandle) }
         let entry = sessions[client]?.iterators[iterator]?.popLast()
-        return MapAnswer.next(entry, entry == nil ? .noSections : .ok)
+        return MapResponse.next(entry, entry == nil ? .noSections : .ok)
     }
 
     private mutating func track(
@@ -230,8 +230,8 @@ extension ConfigurationMapService {
     ) -> [UInt8] {
         let function = MapRequest.Function.track
         typealias Events = MapTracking<Tracker>.Events
-        guard events & ~Events.all.rawValue == 0 else { return MapAnswer.handle(function, 0, .invalidParameter) }
-        guard handles(of: client) < Self.handleLimit else { return MapAnswer.handle(function, 0, .noResources) }
+        guard events & ~Events.all.rawValue == 0 else { return MapResponse.handle(function, 0, .invalidParameter) }
+        guard handles(of: client) < Self.handleLimit else { return MapResponse.handle(function, 0, .noResources) }
         let tracker = Tracker(client: client, number: makeHandle(), instance: instance)
         switch chosen {
         case .configuration: tracking.add(tracker, key: key, events: Events(rawValue: events))
@@ -239,7 +239,7 @@ extension ConfigurationMapService {
             // For a prefix, only additions and deletions can be tracked.
             let isPrefix = events & Events.prefix.rawValue != 0
             if isPrefix, events & Events.add.rawValue == 0 || events & Events.delete.rawValue == 0 {
-                return MapAnswer.handle(function, 0, .notSupported)
+                return MapResponse.handle(function, 0, .notSupported)
             }
             if statisticsTracking.isEmpty {
                 trackedStatistics = statistics ?? ConfigurationMap()
@@ -249,13 +249,13 @@ extension ConfigurationMapService {
             statisticsTracking.add(tracker, key: key, events: Events(rawValue: meant))
         }
         sessions[client]?.trackers.append(tracker.number)
-        return MapAnswer.handle(function, tracker.number)
+        return MapResponse.handle(function, tracker.number)
     }
 
     private mutating func endTracking(_ number: UInt64, _ client: ClientID) -> [UInt8] {
         let function = MapRequest.Function.endTracking
         guard let place = sessions[client]?.trackers.firstIndex(of: number) else {
-            return MapAnswer.handle(function, 0, .badHandle)
+            return MapResponse.handle(function, 0, .badHandle)
         }
         sessions[client]?.trackers.remove(at: place)
         var instance: UInt64 = 0
@@ -263,7 +263,7 @@ extension ConfigurationMapService {
         for tracker in tracking.all + statisticsTracking.all where isMeant(tracker) { instance = tracker.instance }
         tracking.remove(where: isMeant)
         statisticsTracking.remove(where: isMeant)
-        return MapAnswer.handle(function, instance)
+        return MapResponse.handle(function, instance)
     }
 
     private mutating func choose(_ number: UInt32, _ client: ClientID) -> [UInt8] {

@@ -83,7 +83,7 @@ extension WireReader {
 }
 
 /// Encodes the service's responses and notifications.
-enum MapAnswer {
+enum MapResponse {
     static func get(_ value: MapValue, room: UInt64) -> [UInt8] {
         // A buffer size of 0 requests only the type and length. A buffer that is too small is an error.
         guard room == 0 || room >= UInt64(value.bytes.count) else {

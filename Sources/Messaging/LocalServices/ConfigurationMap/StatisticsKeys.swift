@@ -8,7 +8,7 @@ internal import Totem
 /// - Source: stats.c for names and types; cmap_keys(8).
 enum StatisticsKeys {
     static func gather(
-        _ transport: TransportObservation, _ clients: ClientFigures, _ node: borrowing MessagingNode, at now: Instant
+        _ transport: TransportObservation, _ clients: ClientStatistics, _ node: borrowing MessagingNode, at now: Instant
     ) -> ConfigurationMap {
         var map = ConfigurationMap()
         for entry in transport.counters { map.put("stats.knet.\(entry.key)", entry.value) }
@@ -36,8 +36,8 @@ enum StatisticsKeys {
             ("memb_merge_detect_tx", .uint64(ring.mergeDetections.sent)),
             ("memb_merge_detect_rx", .uint64(ring.mergeDetections.received)),
             ("memb_join_tx", .uint64(ring.joins.sent)), ("memb_join_rx", .uint64(ring.joins.received)),
-            ("mcast_tx", .uint64(ring.messages.sent - min(ring.messages.sent, ring.repeatedMessages))),
-            ("mcast_retx", .uint64(ring.repeatedMessages)), ("mcast_rx", .uint64(ring.messages.received)),
+            ("mcast_tx", .uint64(ring.messages.sent - min(ring.messages.sent, ring.retransmittedMessages))),
+            ("mcast_retx", .uint64(ring.retransmittedMessages)), ("mcast_rx", .uint64(ring.messages.received)),
             ("memb_commit_token_tx", .uint64(ring.commitTokens.sent)),
             ("memb_commit_token_rx", .uint64(ring.commitTokens.received)),
             ("token_hold_cancel_tx", .uint64(ring.holdCancels.sent)),
@@ -59,7 +59,7 @@ enum StatisticsKeys {
     }
 
     /// Returns the statistics entries for a connection.
-    static func figures(_ connection: ClientFigures.Connection) -> [(key: String, value: MapValue)] {
+    static func figures(_ connection: ClientStatistics.Connection) -> [(key: String, value: MapValue)] {
         let place = place(of: connection.client)
         let figures: [(String, MapValue)] = [
             ("queueing", .int32(0)), ("queued", .uint32(0)), ("invalid_request", .uint64(connection.invalidCount)),

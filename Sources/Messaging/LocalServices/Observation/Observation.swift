@@ -57,7 +57,7 @@ package struct TransportObservation: Sendable, Equatable {
 }
 
 /// IPC statistics for the connections of local clients.
-package struct ClientFigures: Sendable {
+package struct ClientStatistics: Sendable {
     package struct Connection: Sendable, Equatable {
         package var client: LocalClient
         package var requestCount: UInt64 = 0

@@ -18,7 +18,7 @@ enum ProcessGroupRequest: Equatable {
     case unshareBuffer(UInt64)
     /// Multicasts the message in a zero-copy buffer.
     case multicastBuffer(UInt64)
-    case multicastPiece(GroupMessagePiece.Place, messageSize: UInt32, payload: ArraySlice<UInt8>)
+    case multicastFragment(GroupMessageFragment.Place, messageSize: UInt32, payload: ArraySlice<UInt8>)
 
     /// The function ID of cpg_mcast_joined(3), which gets no response.
     static let multicastFunction: UInt32 = 2
@@ -86,12 +86,12 @@ enum ProcessGroupRequest: Equatable {
         try body.align()
         let size = try body.uint32()
         try body.align()
-        guard let place = GroupMessagePiece.Place(rawValue: try body.uint32()) else {
+        guard let place = GroupMessageFragment.Place(rawValue: try body.uint32()) else {
             throw ServiceError.invalidParameter
         }
         try body.align()
         guard let count = Int(exactly: size) else { throw ServiceError.invalidParameter }
-        return .multicastPiece(place, messageSize: messageSize, payload: try body.take(count))
+        return .multicastFragment(place, messageSize: messageSize, payload: try body.take(count))
     }
 
     /// Returns the range of the payload in a cpg_mcast_joined(3) request, or `nil` if the request is truncated.

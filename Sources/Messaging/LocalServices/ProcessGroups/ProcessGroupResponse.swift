@@ -72,17 +72,17 @@ enum ProcessGroupResponse {
         return writer.bytes
     }
 
-    static func messages(_ messages: GroupDelivery) -> EventRun {
+    static func messages(_ messages: GroupDelivery) -> EventBatch {
         var writer = ResponseHeader.begin(5, bodySize: nameSize + 24)
         writer.groupName(messages.group)
         let countField = writer.count
         writer.padded(0)
         writer.padded(messages.sender.node.rawValue)
         writer.padded(messages.sender.processID)
-        return EventRun(header: writer.bytes, countField: countField, payloads: messages.payloads)
+        return EventBatch(header: writer.bytes, countField: countField, payloads: messages.payloads)
     }
 
-    static func piece(_ piece: GroupMessagePiece) -> EventRun {
+    static func piece(_ piece: GroupMessageFragment) -> EventBatch {
         var writer = ResponseHeader.begin(17, bodySize: nameSize + 40)
         writer.groupName(piece.group)
         writer.padded(piece.messageSize)
@@ -91,7 +91,7 @@ enum ProcessGroupResponse {
         writer.padded(piece.sender.node.rawValue)
         writer.padded(piece.sender.processID)
         writer.padded(piece.place.rawValue)
-        return EventRun(header: writer.bytes, countField: countField, payloads: ByteStrings(piece.payload))
+        return EventBatch(header: writer.bytes, countField: countField, payloads: ByteStrings(piece.payload))
     }
 
     /// Encodes the event for a new ring and its members.

@@ -28,7 +28,7 @@ package struct ProcessGroupService: LocalService {
     }
 
     let localNode: NodeID
-    let residentProcessID: UInt32
+    let daemonProcessID: UInt32
     var handles = ClientTable<Handle>()
     /// All connections, oldest first. Events are sent in this order.
     private var order: [ClientID] = []
@@ -36,9 +36,9 @@ package struct ProcessGroupService: LocalService {
     private var handlesOfProcess: [UInt32: [ClientID]] = [:]
     var lastIteration: UInt64 = 0
 
-    package init(localNode: NodeID, residentProcessID: UInt32) {
+    package init(localNode: NodeID, daemonProcessID: UInt32) {
         self.localNode = localNode
-        self.residentProcessID = residentProcessID
+        self.daemonProcessID = daemonProcessID
     }
 
     // MARK: Clients
@@ -97,8 +97,8 @@ package struct ProcessGroupService: LocalService {
             let known = handles[client.id]?.iterations.removeValue(forKey: number) != nil
             return ResponseHeader.status(ProcessGroupResponse.endIteration, known ? .ok : .library)
         case .finalize: return ResponseHeader.status(ProcessGroupResponse.finalize, .ok)
-        case .multicastPiece(let place, let messageSize, let payload):
-            let error = multicastPiece(place, messageSize, payload, client.id, &effects)
+        case .multicastFragment(let place, let messageSize, let payload):
+            let error = multicastFragment(place, messageSize, payload, client.id, &effects)
             return ResponseHeader.status(ProcessGroupResponse.pieceSent, error)
         case .shareBuffer(let path, let size):
             return shareBuffer(path, size, client, &effects)
@@ -117,7 +117,7 @@ package struct ProcessGroupService: LocalService {
         _ effects: inout [ServiceEffect]
     ) -> ServiceError {
         guard let handle = handles[client] else { return .badHandle }
-        guard processID != residentProcessID else { return .access }
+        guard processID != daemonProcessID else { return .access }
         if self.handle(of: processID, in: group) != nil { return .exist }
         switch handle.state {
         case .joining, .joined: return .exist
@@ -189,8 +189,8 @@ package struct ProcessGroupService: LocalService {
         return next - first
     }
 
-    private mutating func multicastPiece(
-        _ place: GroupMessagePiece.Place, _ messageSize: UInt32, _ payload: ArraySlice<UInt8>, _ client: ClientID,
+    private mutating func multicastFragment(
+        _ place: GroupMessageFragment.Place, _ messageSize: UInt32, _ payload: ArraySlice<UInt8>, _ client: ClientID,
         _ effects: inout [ServiceEffect]
     ) -> ServiceError {
         guard let handle = handles[client], let group = handle.group,
@@ -202,7 +202,7 @@ package struct ProcessGroupService: LocalService {
         effects.append(
             .messaging(
                 .groupRequested(
-                    .multicastPiece(
+                    .multicastFragment(
                         group, processID: handle.processID, place, messageSize: messageSize, payload: payload))))
         return .ok
     }
@@ -218,7 +218,7 @@ package struct ProcessGroupService: LocalService {
             if !clients.isEmpty { effects.append(.sendEvents(ProcessGroupResponse.messages(messages), to: clients)) }
         case .groupEvent(.groupChanged(let change), let processID):
             groupChanged(change, processID, node, &effects)
-        case .groupPiece(let piece, let processID):
+        case .groupFragment(let piece, let processID):
             guard let client = handle(of: processID, in: piece.group) else { return }
             effects.append(.sendEvents(ProcessGroupResponse.piece(piece), to: [client]))
         case .synchronised(let membership):

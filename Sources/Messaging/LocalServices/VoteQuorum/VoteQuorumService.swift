@@ -141,7 +141,7 @@ package struct VoteQuorumService: LocalService {
                     effects.append(.sendEvent(event, to: tracker.client))
                 }
             }
-        case .synchronised, .flowControlChanged, .groupEvent, .groupMessages, .groupPiece, .bufferRead, .administration,
+        case .synchronised, .flowControlChanged, .groupEvent, .groupMessages, .groupFragment, .bufferRead, .administration,
             .configurationVersion,
             .statisticsGathered, .timerFired:
             break

@@ -8,8 +8,8 @@ package enum GroupRequest: Sendable, Equatable {
     case ended(GroupName, processID: UInt32)
     case multicast(GroupName, processID: UInt32, ByteStrings)
     /// `messageSize` is the size of the complete message, in bytes.
-    case multicastPiece(
-        GroupName, processID: UInt32, GroupMessagePiece.Place, messageSize: UInt32, payload: ArraySlice<UInt8>)
+    case multicastFragment(
+        GroupName, processID: UInt32, GroupMessageFragment.Place, messageSize: UInt32, payload: ArraySlice<UInt8>)
 }
 
 /// A batch of messages from one process to local clients. The payloads still refer to the received packet.
@@ -32,7 +32,7 @@ package struct GroupDelivery: Sendable, Equatable {
 ///
 /// The fragments of a message are delivered in order, with no other message from that sender between them. The receiver
 /// reassembles them.
-package struct GroupMessagePiece: Sendable, Equatable {
+package struct GroupMessageFragment: Sendable, Equatable {
     /// `lib_cpg_partial_types` of ipc_cpg.h.
     package enum Place: UInt32, Sendable { case first = 1, continued = 2, last = 3 }
 

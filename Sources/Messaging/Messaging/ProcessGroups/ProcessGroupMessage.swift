@@ -18,7 +18,7 @@ enum ProcessGroupMessage: Equatable, Sendable {
     struct Piece: Equatable, Sendable {
         var group: GroupName
         var processID: UInt32
-        var place: GroupMessagePiece.Place
+        var place: GroupMessageFragment.Place
         /// The size of the complete message, in bytes.
         var messageSize: UInt32
         var payload: ArraySlice<UInt8>
@@ -76,7 +76,7 @@ extension ProcessGroupMessage {
             let processID = try reader.uint32()
             try reader.align()
             let number = try reader.uint32()
-            guard let place = GroupMessagePiece.Place(rawValue: number) else {
+            guard let place = GroupMessageFragment.Place(rawValue: number) else {
                 throw .invalidValue(field: "fragment type", value: UInt64(number))
             }
             try reader.align()

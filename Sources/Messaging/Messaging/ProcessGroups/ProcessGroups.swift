@@ -13,10 +13,10 @@ struct ProcessGroups: Sendable {
     enum Effect: Equatable {
         case multicast(ProcessGroupMessage)
         /// Multicasts a batch of messages from a process to its group.
-        case multicastRun(GroupName, processID: UInt32, ByteStrings)
+        case multicastBatch(GroupName, processID: UInt32, ByteStrings)
         case deliver(processID: UInt32, MessagingEvent)
         case deliverMessages(processIDs: [UInt32], GroupDelivery)
-        case deliverPiece(processID: UInt32, GroupMessagePiece)
+        case deliverFragment(processID: UInt32, GroupMessageFragment)
         /// `pacemakerNodes` may have changed.
         case pacemakerGroupChanged
         case report(MessagingReport)
@@ -79,11 +79,11 @@ extension ProcessGroups {
             return [.report(.init(.warning, "dropped a message from process \(processID): not a member of \(group)"))]
         }
         if payloads.ranges.allSatisfy({ $0.count <= MessageLimits.payload }) {
-            return [.multicastRun(group, processID: processID, payloads)]
+            return [.multicastBatch(group, processID: processID, payloads)]
         }
         return payloads.map { payload in
             if payload.count <= MessageLimits.payload {
-                return .multicastRun(group, processID: processID, ByteStrings(payload))
+                return .multicastBatch(group, processID: processID, ByteStrings(payload))
             }
             return .report(
                 .init(
@@ -115,7 +115,7 @@ extension ProcessGroups {
             return wasLeaving ? [] : [.multicast(.leave(group, processID: processID, reason: reason))]
         case .multicast(let group, let processID, let payloads):
             return multicast(payloads, to: group, processID: processID)
-        case .multicastPiece(let group, let processID, let place, let messageSize, let payload):
+        case .multicastFragment(let group, let processID, let place, let messageSize, let payload):
             guard let index = index(of: group, processID), clients[index].state != .leaving else { return [] }
             return [
                 .multicast(
@@ -158,11 +158,11 @@ extension ProcessGroups {
 
     private func deliver(_ piece: ProcessGroupMessage.Piece, from sender: GroupMember) -> [Effect] {
         guard groups[piece.group]?.contains(sender) == true else { return [] }
-        let delivered = GroupMessagePiece(
+        let delivered = GroupMessageFragment(
             group: piece.group, sender: sender, place: piece.place, messageSize: piece.messageSize,
             payload: piece.payload)
         return clients.filter { $0.group == piece.group && $0.state != .joining }
-            .map { .deliverPiece(processID: $0.processID, delivered) }
+            .map { .deliverFragment(processID: $0.processID, delivered) }
     }
 
     private func deliver(

@@ -57,20 +57,20 @@ extension VoteQuorum {
             if before.contains(.isRegistered) { return [] }
             device.name = name
             device.word = .isRegistered
-            return [.multicast(.deviceRegistration(isOn: true, name: name)), .multicast(deviceInfo), tellOwnWord()]
+            return [.multicast(.deviceRegistration(isOn: true, name: name)), .multicast(deviceInfo), announceDeviceStatus()]
         case .unregister(let name):
             device.word = []
-            return [tellOwnWord(), .multicast(.deviceRegistration(isOn: false, name: name)), .cancelDeviceTimeout]
+            return [announceDeviceStatus(), .multicast(.deviceRegistration(isOn: false, name: name)), .cancelDeviceTimeout]
                 + endWaiting()
         case .rename(let name, let next): return [.multicast(.deviceRenaming(name, to: next))]
         case .poll(_, let castsVote, _):
             device.word.formUnion(.isAlive)
             if castsVote { device.word.insert(.castsVote) } else { device.word.remove(.castsVote) }
-            let news = device.word == before ? [] : heedDenial() + [tellOwnWord()]
+            let news = device.word == before ? [] : applyDeviceDenial() + [announceDeviceStatus()]
             return news + [.armDeviceTimeout(after: deviceRules.timeout)] + endWaiting()
         case .setWins(_, let wins):
             if wins { device.word.insert(.wins) } else { device.word.remove(.wins) }
-            return device.word == before ? [] : [tellOwnWord()]
+            return device.word == before ? [] : [announceDeviceStatus()]
         }
     }
 
@@ -81,7 +81,7 @@ extension VoteQuorum {
         let report = MessagingReport(
             .warning,
             "lost contact with the quorum device \(device.name): its votes count only if another node still has them")
-        return [.report(report), tellOwnWord()] + endWaiting()
+        return [.report(report), announceDeviceStatus()] + endWaiting()
     }
 
     /// Starts waiting for the device's vote on a new ring, which will replace its vote on the previous ring.
@@ -93,7 +93,7 @@ extension VoteQuorum {
 
     /// Drops the device's votes immediately if it denies them. Waiting for our own multicast would be unsafe: it is
     /// delivered only while all members are alive, and the device may already be voting for another partition.
-    private mutating func heedDenial() -> [Effect] {
+    private mutating func applyDeviceDenial() -> [Effect] {
         guard !isSynchronising, device.word.denies,
             let own = voters.firstIndex(where: { $0.node == localNode })
         else { return [] }
@@ -107,7 +107,7 @@ extension VoteQuorum {
     /// Handles the delivery of this node's own device status. It may be outdated if the ring has changed since it was
     /// sent, in which case the current status is sent again.
     mutating func heard(own word: QuorumDevice.Word) -> QuorumDevice.Word {
-        if word != device.word, !isSynchronising { effects.append(tellOwnWord()) }
+        if word != device.word, !isSynchronising { effects.append(announceDeviceStatus()) }
         return device.word.denies ? device.word : word.intersection(device.word)
     }
 
@@ -116,19 +116,19 @@ extension VoteQuorum {
         return device.isAwaited ? [.deviceAnswered] : []
     }
 
-    private func tellOwnWord() -> Effect { .multicast(.nodeInfo(localInfo)) }
+    private func announceDeviceStatus() -> Effect { .multicast(.nodeInfo(localInfo)) }
 
     var deviceInfo: VoteQuorumMessage {
         .nodeInfo(.init(node: 0, votes: device.votes, expectedVotes: 0, flags: []))
     }
 
     /// Handles another node's report of the device's votes. An inquorate node defers to a quorate one.
-    mutating func deviceVotesTold(_ votes: UInt32, by sender: NodeID) {
+    mutating func deviceVotesReceived(_ votes: UInt32, by sender: NodeID) {
         let isBetterInformed = !isQuorate && voters.contains { $0.node == sender && $0.isQuorate }
         device.votes = isBetterInformed ? votes : max(device.votes, votes)
     }
 
-    mutating func deviceRegistrationTold(isOn: Bool, name: String, by sender: NodeID) {
+    mutating func deviceRegistrationReceived(isOn: Bool, name: String, by sender: NodeID) {
         if !isOn {
             if !voters.contains(where: { $0.state == .member && $0.device.contains(.isRegistered) }) {
                 device.name = ""
@@ -157,7 +157,7 @@ extension VoteQuorumMessage.Flags {
         for (part, flag) in Self.words where word.contains(part) { insert(flag) }
     }
 
-    var deviceWord: QuorumDevice.Word {
+    var deviceStatus: QuorumDevice.Word {
         Self.words.reduce(into: []) { word, pair in if contains(pair.1) { word.insert(pair.0) } }
     }
 }

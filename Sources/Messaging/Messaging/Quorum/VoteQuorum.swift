@@ -119,7 +119,7 @@ package struct VoteQuorum: Sendable {
         let before = view
         switch message {
         case .nodeInfo(let info) where info.node == 0:
-            deviceVotesTold(info.votes, by: sender)
+            deviceVotesReceived(info.votes, by: sender)
             if device.votes > 0 { decideWhenComplete() }
         case .nodeInfo(let info): apply(info)
         case .reconfigure(VoteQuorumMessage.Parameter.expectedVotes, _, let value) where value > 0:
@@ -136,7 +136,7 @@ package struct VoteQuorum: Sendable {
             isWaitingForAll = false
             decideWhenComplete()
         case .reconfigure: effects.append(.report(.init(.warning, "node \(sender) requested an unknown vote change")))
-        case .deviceRegistration(let isOn, let name): deviceRegistrationTold(isOn: isOn, name: name, by: sender)
+        case .deviceRegistration(let isOn, let name): deviceRegistrationReceived(isOn: isOn, name: name, by: sender)
         case .deviceRenaming(let name, let next): if device.name == name { device.name = next }
         }
         if !isSynchronising, view != before { effects.append(.changed(view)) }
@@ -191,7 +191,7 @@ extension VoteQuorum {
                 node: node, votes: info.votes, expectedVotes: isBetterInformed ? info.expectedVotes : expectedVotes,
                 state: isLeaving ? .leaving : members.contains(node) ? .member : .dead,
                 isQuorate: info.flags.contains(.quorate),
-                device: node == localNode ? heard(own: info.flags.deviceWord) : info.flags.deviceWord))
+                device: node == localNode ? heard(own: info.flags.deviceStatus) : info.flags.deviceStatus))
         if info.votes > 1 { endLastManStanding(because: node, votes: info.votes) }
         if rules.waitsForAll, info.flags.contains(.quorate), !info.flags.contains(.waitsForAll) {
             isWaitingForAll = false

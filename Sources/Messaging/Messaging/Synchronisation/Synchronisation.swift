@@ -90,12 +90,12 @@ struct Synchronisation: Sendable {
         guard ring == self.ring, state == .buildingServices else { return [] }  // The message is for an old ring.
         for service in more where !services.contains(service) { services.append(service) }
         services.sort()
-        return hasEverybodyArrived(adding: sender) ? enter(0) : []
+        return haveAllMembersArrived(adding: sender) ? enter(0) : []
     }
 
     private mutating func barrierDelivered(_ ring: RingID, from sender: NodeID) -> [Effect] {
         guard ring == self.ring, case .waiting(let index) = state, services.indices.contains(index) else { return [] }
-        guard hasEverybodyArrived(adding: sender) else { return [] }
+        guard haveAllMembersArrived(adding: sender) else { return [] }
         return [.activate(service: services[index])] + enter(index + 1)
     }
 
@@ -114,7 +114,7 @@ struct Synchronisation: Sendable {
 
     private mutating func forgetArrivals() { arrived = Array(repeating: false, count: members.count) }
 
-    private mutating func hasEverybodyArrived(adding sender: NodeID) -> Bool {
+    private mutating func haveAllMembersArrived(adding sender: NodeID) -> Bool {
         if let index = members.firstIndex(of: sender) { arrived[index] = true }
         return !arrived.contains(false)
     }

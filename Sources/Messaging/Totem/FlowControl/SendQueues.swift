@@ -22,8 +22,8 @@ struct SendQueues: Sendable {
     }
 
     /// Queues each partly sent message again from its beginning (see `RestartableQueue`).
-    mutating func restartCutMessages(prefix: [UInt8]) {
-        synchronisation.restartCutMessage(prefix: prefix)
-        application.restartCutMessage(prefix: prefix)
+    mutating func restartFragmentedMessages(prefix: [UInt8]) {
+        synchronisation.restartFragmentedMessage(prefix: prefix)
+        application.restartFragmentedMessage(prefix: prefix)
     }
 }

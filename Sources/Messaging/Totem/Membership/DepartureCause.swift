@@ -3,7 +3,7 @@ package import ClusterTypes
 /// The reason why a member of the old ring is not in the new one, as far as this node knows.
 package enum DepartureCause: Sendable, Equatable, CustomStringConvertible {
     /// The node sent a leave message.
-    case leftItself
+    case leftCleanly
     /// All links to the node are down.
     case unreachable
     /// The node refused a packet because no daemon is listening.
@@ -15,19 +15,19 @@ package enum DepartureCause: Sendable, Equatable, CustomStringConvertible {
     /// The node reports this node as failed.
     case rejectsThisNode
     /// The node is in the new ring, but has lost its state because it restarted or was in another ring.
-    case comesAnew
+    case restartedOrMerged
     /// Another member reports the node as failed.
     case reported(by: NodeID)
 
     package var description: String {
         switch self {
-        case .leftItself: "it left cleanly"
+        case .leftCleanly: "it left cleanly"
         case .unreachable: "all links to it are down"
         case .daemonGone: "its daemon is not running"
         case .silent: "it did not respond"
         case .disagreed: "it did not agree on the membership within the consensus timeout"
         case .rejectsThisNode: "it considers this node failed"
-        case .comesAnew: "it restarted or was in another ring"
+        case .restartedOrMerged: "it restarted or was in another ring"
         case .reported(let node): "node \(node) reported it as failed"
         }
     }

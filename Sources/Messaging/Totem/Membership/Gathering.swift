@@ -28,7 +28,7 @@ struct Gathering: Sendable, Equatable {
     /// The nodes that have been outside the installed ring since it formed, such as a member whose daemon restarted.
     private var returned = NodeSet()
     /// Whether this node cannot receive the other nodes' messages and will therefore form a ring by itself.
-    private(set) var isOnlyForItself = false
+    private(set) var hasFailedToReceive = false
 
     init(processors: NodeSet) { self.processors = processors }
 
@@ -56,7 +56,7 @@ struct Gathering: Sendable, Equatable {
 
     /// Marks this node as failed, so that the other nodes continue without it.
     mutating func failSelf(_ node: NodeID) {
-        isOnlyForItself = true
+        hasFailedToReceive = true
         failed.insert(node)
     }
 
@@ -109,7 +109,7 @@ struct Gathering: Sendable, Equatable {
     private mutating func judge(
         _ accused: NodeID, accusedBy accuser: NodeID, members: NodeSet, silentSince: Instant?
     ) {
-        if accused == accuser { return learn(NodeSet([accused]), .leftItself) }
+        if accused == accuser { return learn(NodeSet([accused]), .leftCleanly) }
         guard let silentSince else { return }
         if !isHeard(accused, since: silentSince) {
             guard members.contains(accuser) || !members.contains(accused) else { return }

@@ -13,13 +13,13 @@ struct MessagePacker: Sendable, Equatable {
         var continuation: UInt8
         var lengths: [UInt16]
         /// The concatenated messages.
-        var content: GatheredBytes
+        var content: ScatterGatherList
         var guarantee: Guarantee
     }
 
     private let limit: Int
     private var lengths: [UInt16] = []
-    private var content = GatheredBytes()
+    private var content = ScatterGatherList()
     private var guarantee = Guarantee.agreed
     /// The fragment that the first message in `content` continues.
     private var continuation: UInt8 = 0
@@ -36,7 +36,7 @@ struct MessagePacker: Sendable, Equatable {
     var waitingByteCount: Int { content.count }
 
     /// Adds messages and emits every frame that becomes full. Messages above the size limit are skipped.
-    mutating func add(_ run: MessageRun, _ guarantee: Guarantee, emit: (Frame) -> Void) {
+    mutating func add(_ run: MessageBatch, _ guarantee: Guarantee, emit: (Frame) -> Void) {
         var blocks: (heads: Int, payloads: Int)?
         for index in 0..<run.count {
             let size = run.size(index)
@@ -67,7 +67,7 @@ struct MessagePacker: Sendable, Equatable {
 
     /// Appends a range of a message. The range may cover its head, its payload, or both.
     private mutating func append(
-        _ part: Range<Int>, ofMessage index: Int, in run: MessageRun, _ blocks: (heads: Int, payloads: Int)
+        _ part: Range<Int>, ofMessage index: Int, in run: MessageBatch, _ blocks: (heads: Int, payloads: Int)
     ) {
         let head = part.clamped(to: 0..<run.headSize)
         if !head.isEmpty {
@@ -89,7 +89,7 @@ struct MessagePacker: Sendable, Equatable {
         let frame = Frame(
             fragment: fragment, continuation: continuation, lengths: lengths, content: content, guarantee: guarantee)
         lengths = []
-        content = GatheredBytes()
+        content = ScatterGatherList()
         guarantee = .agreed
         continuation = fragment
         return frame

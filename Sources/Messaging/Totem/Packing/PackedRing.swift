@@ -16,7 +16,7 @@ package struct PackedRing: Sendable {
         case packetReceived([UInt8], from: NodeID?)
         case timerFired(RingTimer)
         /// Messages of at most `PackedRing.messageSizeLimit` bytes each. Longer messages and empty ones are dropped.
-        case multicastRequested(MessageRun, Guarantee, Lane)
+        case multicastRequested(MessageBatch, Guarantee, Lane)
         /// A peer's link state has changed. The peer is reachable if at least one link is up.
         case reachabilityChanged(NodeID, isReachable: Bool)
         /// A node refused a packet because no daemon is listening.
@@ -181,7 +181,7 @@ package struct PackedRing: Sendable {
     }
 
     private mutating func multicast(
-        _ run: MessageRun, _ guarantee: Guarantee, _ lane: Lane, at now: Instant, into effects: inout [Effect]
+        _ run: MessageBatch, _ guarantee: Guarantee, _ lane: Lane, at now: Instant, into effects: inout [Effect]
     ) {
         // Outside synchronisation, only one lane may be used, or receivers could not reassemble fragmented messages.
         let lane = ring.queues.isSynchronising ? lane : .application

@@ -30,7 +30,7 @@ struct RestartableQueue: Sendable, Equatable {
     }
 
     /// Puts the sent part of an incomplete message back at the front of the queue, preceded by `forgetMessage`.
-    mutating func restartCutMessage(prefix: [UInt8]) {
+    mutating func restartFragmentedMessage(prefix: [UInt8]) {
         guard let first = sentParts.first, let beginning = PackedFrame.lastPart(of: first) else {
             return
         }

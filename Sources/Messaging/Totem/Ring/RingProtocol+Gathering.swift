@@ -77,7 +77,7 @@ extension RingProtocol {
 
     /// Returns whether to ignore a non-member's request to join a large ring that has only just been installed.
     /// Otherwise, each of many nodes that start in quick succession would cause a new ring.
-    func letsWait(_ node: NodeID) -> Bool {
+    func defersJoin(_ node: NodeID) -> Bool {
         guard case .operational(let since) = phase else { return false }
         return ringMembers.count > Self.smallRing && !ringMembers.contains(node)
             && now < since + .milliseconds(5) * ringMembers.count
@@ -117,7 +117,7 @@ extension RingProtocol {
     /// Creates the ring once all candidates agree, if this node is to be the representative.
     mutating func formRingIfAgreed(into effects: inout [Effect]) {
         guard state == .gathering, gathering.isAgreed, isSettled else { return }
-        if gathering.isOnlyForItself {
+        if gathering.hasFailedToReceive {
             gathering = Gathering(processors: NodeSet([settings.node]))
             createRing(NodeSet([settings.node]), into: &effects)
         } else if gathering.candidates.first == settings.node {
@@ -144,7 +144,7 @@ extension RingProtocol {
     /// responding.
     mutating func watchSilence(into effects: inout [Effect]) {
         guard state == .gathering else { return }
-        if let deadline = gathering.candidates.nodes.compactMap({ deathMoment(of: $0) }).min() {
+        if let deadline = gathering.candidates.nodes.compactMap({ failureDeadline(of: $0) }).min() {
             timers.set(.silence, at: max(now, deadline), now: now, into: &effects)
         } else {
             timers.clear(.silence)
@@ -153,7 +153,7 @@ extension RingProtocol {
 
     mutating func silenceTimerExpired(into effects: inout [Effect]) {
         guard state == .gathering else { return }
-        let dead = gathering.candidates.filter { deathMoment(of: $0).map { $0 <= now } ?? false }
+        let dead = gathering.candidates.filter { failureDeadline(of: $0).map { $0 <= now } ?? false }
         if dead.isEmpty {
             watchSilence(into: &effects)
             return
@@ -166,11 +166,11 @@ extension RingProtocol {
 
     /// Returns when a member will be considered dead unless a packet from it arrives. Returns `nil` for this node, for
     /// a member whose links are up, and before the token rotation time has been measured.
-    private func deathMoment(of node: NodeID) -> Instant? {
+    private func failureDeadline(of node: NodeID) -> Instant? {
         guard node != settings.node, let heard = hearing.lastHeard(node), let rotation = token.shortestRotation,
             let gatheringSince
         else { return nil }
-        let answered = gatheringSince + Hearing.answerTime + rotation * 2
+        let answered = gatheringSince + FailureDetector.answerTime + rotation * 2
         if isRefused(node) { return answered }
         if settings.reportsReachability, links.reachable.contains(node) { return nil }
         return max(answered, heard + settings.timeouts.token)

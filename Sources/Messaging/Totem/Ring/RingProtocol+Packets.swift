@@ -77,7 +77,7 @@ extension RingProtocol {
     /// or if the sender is unreachable or in its merge backoff.
     private func isForeign(_ sender: NodeID, ring: RingID) -> Bool {
         guard sender != settings.node, sender != NodeID(0), canHear(sender) else { return false }
-        if shunning.isShunned(sender, now: now) { return false }
+        if shunning.isInBackoff(sender, now: now) { return false }
         return !(ringMembers.contains(sender) && ring.sequence <= currentRing.sequence)
     }
 
@@ -89,7 +89,7 @@ extension RingProtocol {
         guard merge.ring != currentRing, isForeign(merge.sender, ring: merge.ring) else { return }
         switch state {
         case .operational:
-            if letsWait(merge.sender) { return }
+            if defersJoin(merge.sender) { return }
             gathering.add(merge.sender)
             enterGather(.mergeDetected(from: merge.sender), into: &effects)
         case .gathering:
@@ -109,7 +109,7 @@ extension RingProtocol {
         switch state {
         case .operational:
             if isAgainstRing(join) { return }
-            if !join.isLeave, shunning.isShunned(join.sender, now: now) || letsWait(join.sender) { return }
+            if !join.isLeave, shunning.isInBackoff(join.sender, now: now) || defersJoin(join.sender) { return }
             if installed.members.contains(join.sender), join.ringSequence < currentRing.sequence { return }
             merge(join, into: &effects)
         case .gathering:

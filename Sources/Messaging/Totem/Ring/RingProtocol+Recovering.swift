@@ -86,7 +86,7 @@ extension RingProtocol {
             kind: .regular, ring: currentRing, members: ringMembers.nodes, left: [],
             joined: ringMembers.subtracting(transitional).nodes)
         effects.append(.configurationChanged(regular))
-        if !regular.joined.isEmpty { queues.restartCutMessages(prefix: framePrefix(.agreed, payloadCapacity: 64)) }
+        if !regular.joined.isEmpty { queues.restartFragmentedMessages(prefix: framePrefix(.agreed, payloadCapacity: 64)) }
         let departures = causes(of: left)
         becomeOperational(with: recovery.log)
         leftGracefully = NodeSet()
@@ -100,8 +100,8 @@ extension RingProtocol {
 
     private func causes(of left: NodeSet) -> [Departure] {
         left.nodes.map { node in
-            if leftGracefully.contains(node) { return Departure(node, .leftItself) }
-            if ringMembers.contains(node) { return Departure(node, .comesAnew) }
+            if leftGracefully.contains(node) { return Departure(node, .leftCleanly) }
+            if ringMembers.contains(node) { return Departure(node, .restartedOrMerged) }
             return gathering.departures.first { $0.node == node } ?? Departure(node, .disagreed)
         }
     }
@@ -117,7 +117,7 @@ extension RingProtocol {
         shunning.ringInstalled(
             without: excluded, members: ringMembers, base: settings.timeouts.merge, now: now)
         gathering = Gathering(processors: ringMembers)
-        hearing = Hearing(members: ringMembers, at: now)
+        hearing = FailureDetector(members: ringMembers, at: now)
         timers.clear(.silence)
         queues.isSynchronising = true
         enter(.operational(since: now))
@@ -139,7 +139,7 @@ extension RingProtocol {
     /// Announces the new ring immediately to the nodes that became reachable while it was forming.
     private mutating func announceToOutsiders(into effects: inout [Effect]) {
         guard settings.reportsReachability else { return }
-        for node in links.reachable.subtracting(ringMembers).nodes where !shunning.isShunned(node, now: now) {
+        for node in links.reachable.subtracting(ringMembers).nodes where !shunning.isInBackoff(node, now: now) {
             effects.append(.send(MergeDetect(sender: settings.node, ring: currentRing).packet(to: node), to: node))
         }
     }

@@ -6,7 +6,7 @@ extension RingProtocol {
         guard let lateness = timers.expire(timer, now: now, into: &effects) else { return }
         if lateness > settings.timeouts.token / 2 {
             effects.append(.report(.processPaused(lateness)))
-            if timer.judgesOthers {
+            if timer.declaresFailure {
                 // Packets that arrived during the pause, possibly including the token, must be read first.
                 timers.set(timer, at: now + settings.timeouts.join, now: now, into: &effects)
                 return

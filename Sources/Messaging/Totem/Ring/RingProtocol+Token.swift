@@ -29,7 +29,7 @@ extension RingProtocol {
             installed.release(upTo: everywhere)
         }
         var allowance = budget.allowance(for: visiting, backlog: backlog, windowBase: log.window.base)
-        let repeated = repeatRequested(in: &visiting, limit: allowance, into: &effects)
+        let repeated = retransmitRequestedMessages(in: &visiting, limit: allowance, into: &effects)
         allowance -= repeated
         requestMissing(in: &visiting, into: &effects)
         let sent = sendQueued(limit: allowance, numbering: &visiting, into: &effects)
@@ -92,7 +92,7 @@ extension RingProtocol {
             state == .operational && !queues.isSynchronising && visiting.allReceivedUpTo == visiting.sequence
             && visiting.requests.isEmpty
         let longest = settings.idleRotationsBeforeHold
-        let limit = isSettled ? min(Self.visitsBeforeRest, longest) : longest
+        let limit = isSettled ? min(Self.visitsBeforePause, longest) : longest
         token.isHeld = isRepresentative ? token.idleVisitCount > limit : token.idleVisitCount >= limit
         if !token.isHeld { timers.clear(.tokenHold) }
     }
@@ -110,10 +110,10 @@ extension RingProtocol {
 
     /// The number of idle visits, once all members have all messages, after which the token pauses. By then, every
     /// member knows that the ring is idle.
-    private static let visitsBeforeRest = 1
+    private static let visitsBeforePause = 1
 
     /// Retransmits the requested messages that this node has, removes their requests, and returns their number.
-    private mutating func repeatRequested(
+    private mutating func retransmitRequestedMessages(
         in visiting: inout Token, limit: Int, into effects: inout [Effect]
     ) -> Int {
         if visiting.requests.isEmpty { return 0 }
@@ -128,7 +128,7 @@ extension RingProtocol {
             count += 1
             return true
         }
-        statistics.repeatedMessages &+= UInt64(count)
+        statistics.retransmittedMessages &+= UInt64(count)
         return count
     }
 
@@ -154,7 +154,7 @@ extension RingProtocol {
         limit: Int, numbering visiting: inout Token, into effects: inout [Effect]
     ) -> Int {
         var count = 0
-        let hasHearers = !isAlone
+        let hasReceivers = !isAlone
         while count < limit, let packet = popQueued(numbered: visiting.sequence.next) {
             visiting.sequence = visiting.sequence.next
             token.sentCount &+= 1
@@ -163,7 +163,7 @@ extension RingProtocol {
             } else {
                 installed.insert(packet, at: visiting.sequence)
             }
-            if hasHearers { effects.append(.broadcast(packet)) } else { statistics.sent(packet) }
+            if hasReceivers { effects.append(.broadcast(packet)) } else { statistics.sent(packet) }
             count += 1
         }
         return count
@@ -231,12 +231,12 @@ extension RingProtocol {
         token.forwardedAt = keeping ? nil : now
         token.wasHeld = token.isHeld
         if !keeping { sendToNext(token.forwarded, next, into: &effects) }
-        timers.set(.tokenRetransmit, at: now + repetitionWait, now: now, into: &effects)
+        timers.set(.tokenRetransmit, at: now + retransmitDelay, now: now, into: &effects)
     }
 
     /// How long to wait before retransmitting a forwarded token. On a network that has recently lost tokens, the wait
     /// is close to the rotation time, so that several losses in one rotation do not use up the token timeout.
-    private var repetitionWait: Duration {
+    private var retransmitDelay: Duration {
         let usual = settings.timeouts.tokenRetransmit
         guard let lateAt = token.lateAt, now - lateAt < .seconds(600), let rotation = token.shortestRotation else {
             return usual
@@ -249,7 +249,7 @@ extension RingProtocol {
         switch state {
         case .committing, .recovering, .operational:
             sendToNext(token.forwarded, token.forwardedTo, into: &effects)
-            timers.set(.tokenRetransmit, at: now + repetitionWait, now: now, into: &effects)
+            timers.set(.tokenRetransmit, at: now + retransmitDelay, now: now, into: &effects)
         case .idle, .gathering, .left:
             return
         }

@@ -62,12 +62,12 @@ package struct RingProtocol: Sendable {
     var links: PeerLinks
     /// The nodes that have sent a leave message since the last ring was installed.
     var leftGracefully = NodeSet()
-    var hearing = Hearing()
-    var shunning = Shunning()
+    var hearing = FailureDetector()
+    var shunning = MergeBackoff()
     var lastJoinAt = Instant.origin
     /// The last ring that this node agreed to form, whether or not it was installed.
     var currentRing: RingID
-    var numbers: RingNumbers
+    var numbers: RingSequenceGenerator
     /// The members of `currentRing`.
     var ringMembers = NodeSet()
 
@@ -76,7 +76,7 @@ package struct RingProtocol: Sendable {
     /// All members of the installed ring are known to have received the messages up to this number.
     var safeUpTo: SequenceNumber
     var queues = SendQueues()
-    var budget: TokenBudget
+    var budget: TokenFlowControl
     var token = TokenTracking()
 
     /// Packets from this node to itself, in a single-node ring.
@@ -87,13 +87,13 @@ package struct RingProtocol: Sendable {
         self.settings = settings
         let first = SequenceNumber(settings.firstSequence)
         let none = RingID(representative: NodeID(0), sequence: 0)
-        numbers = RingNumbers(after: settings.storedRingSequence)
+        numbers = RingSequenceGenerator(after: settings.storedRingSequence)
         currentRing = RingID(representative: settings.node, sequence: numbers.first)
         gathering = Gathering(processors: NodeSet([settings.node]))
         links = PeerLinks(reachable: settings.reportsReachability ? NodeSet() : NodeSet(settings.peers))
         installed = MessageLog(ring: none, members: NodeSet(), first: first)
         safeUpTo = first
-        budget = TokenBudget(windowSize: settings.windowSize, messagesPerToken: settings.messagesPerToken)
+        budget = TokenFlowControl(windowSize: settings.windowSize, messagesPerToken: settings.messagesPerToken)
     }
 
     /// Handles one event and appends the resulting effects in order.

@@ -36,7 +36,7 @@ package struct RingSettings: Sendable, Equatable {
     /// A node without a stored sequence number starts with a random one from this range. Otherwise, a node with a new
     /// disk would reuse the ID of its very first ring, and a member that was suspended in the meantime would confuse
     /// the two rings.
-    package static let newNodeSequences = 0..<RingNumbers.startCount
+    package static let newNodeSequences = 0..<RingSequenceGenerator.startCount
     /// The stored numbers that other nodes accept. No cluster forms enough rings to exceed them.
     package static let plausibleSequences = 1..<WireLimits.ringSequenceBlock
 

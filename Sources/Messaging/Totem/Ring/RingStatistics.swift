@@ -23,7 +23,7 @@ package struct RingStatistics: Sendable, Equatable {
     private subscript(kind: PacketKind) -> Packets { packets[Int(kind.rawValue)] }
 
     /// The number of retransmitted messages. They also count as sent.
-    package var repeatedMessages: UInt64 = 0
+    package var retransmittedMessages: UInt64 = 0
     package var rejectedPackets: UInt64 = 0
 
     package var gatherings: UInt64 = 0

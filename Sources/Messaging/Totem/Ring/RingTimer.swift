@@ -23,7 +23,7 @@ package enum RingTimer: UInt8, Sendable, CaseIterable {
     ]
 
     /// Whether the timer declares other nodes failed, so that pending packets must be read before it is handled.
-    var judgesOthers: Bool {
+    var declaresFailure: Bool {
         switch self {
         case .tokenLoss, .consensus, .silence: true
         case .tokenRetransmit, .tokenHold, .join, .mergeDetect, .tokenWarning: false

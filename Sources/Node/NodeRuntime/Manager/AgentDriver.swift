@@ -64,7 +64,7 @@ final class AgentDriver {
     /// Secrets that are in effect but could not be written, keyed by their descriptions.
     private var unwritten: [String: Secret] = [:]
 
-    init(secrets: SecretFolder, loop: EventLoop, log: Log, outlets: Outlets) throws(SystemCallFailure) {
+    init(secrets: SecretDirectory, loop: EventLoop, log: Log, outlets: Outlets) throws(SystemCallFailure) {
         self.secrets = SecretCache(secrets)
         secretsDisk = try WorkQueue(name: "secrets disk")
         self.loop = loop

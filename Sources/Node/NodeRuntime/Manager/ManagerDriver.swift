@@ -22,10 +22,10 @@ final class ManagerDriver {
         case storeFailed(CIBStoreID, String)
         case agentFinished(AgentRun, AgentOutcome)
         case secretsRead([Secret])
-        case remoteLine(RemoteLineEvent)
+        case remoteLine(RemoteSocketEvent)
         case client(RequestID, ClientRequest, by: ClientIdentity)
         /// A message for a client on a remote node.
-        case remoteProgramTold(XMLElement, of: String)
+        case remoteClientReply(XMLElement, of: String)
         /// The messaging layer's description of a new ring, for the timeline.
         case ringFormed(String, interruption: Duration)
         /// corosync.conf was reloaded.
@@ -35,7 +35,7 @@ final class ManagerDriver {
         /// A liveness check for this thread only.
         case probed(@Sendable () -> Void)
         /// The result of changing this node's configuration files. `refusal` is the reason if that failed.
-        case filesChanged(ClusterFileOrder, refusal: String?)
+        case filesChanged(ClusterFileRequest, refusal: String?)
         case shutDown
         /// Stops immediately, without stopping resources.
         case stop
@@ -50,13 +50,13 @@ final class ManagerDriver {
         /// Answered by `.agentFinished` and `.secretsRead`.
         var agents: Mailbox<AgentDriver.Message>
         /// Answered by `.remoteLine`.
-        var remoteLine: @Sendable (RemoteLineRequest) -> Void
+        var remoteLine: @Sendable (RemoteSocketRequest) -> Void
         var respond: @Sendable (RequestID, ClientResponse) -> Void
         var publish: @Sendable (ClusterEvent) -> Void
-        /// Passes on messages from clients on remote nodes. Answered by `.remoteProgramTold`.
-        var remoteProgram: @Sendable (PacemakerPrograms.Message) -> Void
+        /// Passes on messages from clients on remote nodes. Answered by `.remoteClientReply`.
+        var remoteProgram: @Sendable (PacemakerIPCServer.Message) -> Void
         /// Answered by `.filesChanged`.
-        var changeFiles: @Sendable (ClusterFileOrder) -> Void
+        var changeFiles: @Sendable (ClusterFileRequest) -> Void
         /// Asks the daemon to exit.
         var exit: @Sendable (ExitReason) -> Void
     }
@@ -76,7 +76,7 @@ final class ManagerDriver {
     /// Requests that are held at least until the end of this loop iteration, so that many operation results share one
     /// packet.
     private var unsent: [MessagingRequest] = []
-    private var pace = SendingPace()
+    private var pace = SendBatching()
     /// When `unsent` is due to be sent.
     private var turn = Instant.origin
     /// Events from this loop iteration that are not published yet. Waking other threads for each one would cost more
@@ -85,7 +85,7 @@ final class ManagerDriver {
     private var unprivileged = RequestQueue<ResourceManagerNode.Event>()
     private var hasEnded = false
     /// The manager's exit reason, held back while alert agents are still running.
-    private var unsaidExit: ExitReason?
+    private var pendingExit: ExitReason?
     /// The 15-minute period for which the manager's UTC offset was last looked up.
     private var quarter: Int64?
 
@@ -110,7 +110,7 @@ final class ManagerDriver {
         case .secretsRead(let secrets): process(.secretsRead(secrets))
         case .remoteLine(let change): process(.remoteLineChanged(change))
         case .client(let id, let request, let client): take(request, id, from: client)
-        case .remoteProgramTold(let message, let remote): process(.remoteProgramTold(message, of: remote))
+        case .remoteClientReply(let message, let remote): process(.remoteClientReply(message, of: remote))
         case .ringFormed(let description, let interruption):
             publish(
                 ClusterEvent(
@@ -157,7 +157,7 @@ final class ManagerDriver {
 
     private func watchLoad() {
         if hasEnded { return }
-        if let load = SystemReading.recentLoad { process(.loadMeasured(load)) }
+        if let load = SystemLoad.recentLoad { process(.loadMeasured(load)) }
         _ = loop.schedule(after: .seconds(30)) { [unowned self] in watchLoad() }
     }
 
@@ -166,7 +166,7 @@ final class ManagerDriver {
             if case .clientRequested(let id, _, _) = event {
                 outlets.respond(id, .refused(ClientFailure(.unavailable, "this node has left the cluster")))
             }
-            exitOnceSilent()
+            exitAfterAlerts()
             return
         }
         let wallTime = WallTime.now()
@@ -178,7 +178,7 @@ final class ManagerDriver {
         manager.receive(event, at: .now(), wallTime: wallTime, into: &effects)
         for effect in effects where !hasEnded { perform(effect) }
         // A loop iteration with many results can take a long time, especially under load.
-        if !unsent.isEmpty, .now() >= turn + SendingPace.pause { sendAll() }
+        if !unsent.isEmpty, .now() >= turn + SendBatching.pause { sendAll() }
     }
 
     private func perform(_ effect: ResourceManagerNode.Effect) {
@@ -192,8 +192,8 @@ final class ManagerDriver {
             outlets.agents.post(.run(run, invocation))
         case .terminateAgent(let run): outlets.agents.post(.terminate(run))
         case .remoteLine(let request): outlets.remoteLine(request)
-        case .remoteProgramSaid(let message, let remote): outlets.remoteProgram(.remoteSaid(message, of: remote))
-        case .remoteProgramsEnded(let remote): outlets.remoteProgram(.remoteLeft(remote))
+        case .remoteClientMessage(let message, let remote): outlets.remoteProgram(.remoteClientSent(message, of: remote))
+        case .remoteClientsDisconnected(let remote): outlets.remoteProgram(.remoteLeft(remote))
         case .computeSchedule(let id, let snapshot, let now): scheduler.compute(id, document: snapshot, now: now)
         case .storeSecret(let secret, let isCopy, let request):
             outlets.agents.post(.storeSecret(secret, isCopy: isCopy, request))
@@ -209,8 +209,8 @@ final class ManagerDriver {
         case .report(let level, let text): log.write(level, text)
         case .exit(let reason):
             hasEnded = true
-            unsaidExit = reason
-            exitOnceSilent()
+            pendingExit = reason
+            exitAfterAlerts()
         }
     }
 
@@ -242,10 +242,10 @@ final class ManagerDriver {
     }
 
     /// Reports the exit. After a clean shutdown it first waits for running alert agents, each of which has a timeout.
-    private func exitOnceSilent() {
-        guard let reason = unsaidExit else { return }
+    private func exitAfterAlerts() {
+        guard let reason = pendingExit else { return }
         if reason == .shutDown && !alerts.isEmpty { return }
-        unsaidExit = nil
+        pendingExit = nil
         sendAll()
         publishNews()
         outlets.exit(reason)

@@ -8,27 +8,27 @@ internal import SystemAccess
 /// The thread that serves Pacemaker clients, both local and on remote nodes.
 struct PacemakerThread {
     let thread: EventLoopThread
-    let mailbox: Mailbox<PacemakerPrograms.Message>
+    let mailbox: Mailbox<PacemakerIPCServer.Message>
 
     init(
         _ settings: NodeSettings, agents: ManagerSettings, log: Log, manager: Mailbox<ManagerDriver.Message>
     ) throws(SystemCallFailure) {
-        let station = try Station<PacemakerPrograms.Message>()
+        let station = try LoopWorker<PacemakerIPCServer.Message>()
         let mailbox = station.mailbox
         self.mailbox = mailbox
-        let workshop = ProgramWorkshop(loop: station.loop, log: log) { mailbox.post(.worked($0)) }
-        let programs = PacemakerPrograms(
+        let workshop = ClientJobRunner(loop: station.loop, log: log) { mailbox.post(.worked($0)) }
+        let programs = PacemakerIPCServer(
             .init(
                 executor: agents.executor, fencer: agents.fencer, group: settings.cluster.lockstep.group,
                 hasSockets: settings.servicePlaces.contains(.machine)), loop: station.loop,
             outlets: .init(
                 submit: { manager.post(.client($0, $1, by: $2)) },
-                tellRemote: { manager.post(.remoteProgramTold($0, of: $1)) }, work: { workshop.perform($0) }),
+                tellRemote: { manager.post(.remoteClientReply($0, of: $1)) }, work: { workshop.perform($0) }),
             report: { log.warning($0) })
         station.settle { message in
             programs.receive(message)
             if case .ended = message { workshop.close() }
         }
-        thread = try Station.start(station, name: "programs")
+        thread = try LoopWorker.start(station, name: "programs")
     }
 }

@@ -11,19 +11,19 @@ struct RemoteNodeThreads {
     private static let keyLimit = 1 << 20
 
     let threads: [EventLoopThread]
-    let mailbox: Mailbox<RemoteLineRequest>
+    let mailbox: Mailbox<RemoteSocketRequest>
 
     /// - Parameters:
     ///   - keys: candidate files for the shared key. The first one that exists is used.
     ///   - manager: receives the connection events.
-    init(keys: [String], security: LineSecurity, manager: Mailbox<ManagerDriver.Message>) throws(SystemCallFailure) {
-        let station = try Station<RemoteLineRequest>()
+    init(keys: [String], security: TLSPolicy, manager: Mailbox<ManagerDriver.Message>) throws(SystemCallFailure) {
+        let station = try LoopWorker<RemoteSocketRequest>()
         mailbox = station.mailbox
-        let names = try Station<RemoteLines.Lookup>()
+        let names = try LoopWorker<RemoteSockets.Lookup>()
         let lookups = names.mailbox
-        weak var pausedLines: RemoteLines?
-        let handled = station.loop.makeMailbox { (line: RemoteLineID) in pausedLines?.handled(line) }
-        let lines = RemoteLines(
+        weak var pausedLines: RemoteSockets?
+        let handled = station.loop.makeMailbox { (line: RemoteSocketID) in pausedLines?.handled(line) }
+        let lines = RemoteSockets(
             loop: station.loop, security: security, readKey: { try Self.readKey(keys) },
             lookUp: { lookups.post($0) },
             deliver: { event in
@@ -31,11 +31,11 @@ struct RemoteNodeThreads {
                 if case .received(let line, _) = event { manager.post(.probed { handled.post(line) }) }
             })
         pausedLines = lines
-        let found = station.loop.makeMailbox { (found: RemoteLines.Found) in lines.receive(found) }
+        let found = station.loop.makeMailbox { (found: RemoteSockets.Found) in lines.receive(found) }
         station.settle { lines.receive($0) }
-        names.settle { found.post(RemoteLines.answer($0)) }
+        names.settle { found.post(RemoteSockets.answer($0)) }
         threads = [
-            try Station.start(station, name: "remote nodes"), try Station.start(names, name: "remote names"),
+            try LoopWorker.start(station, name: "remote nodes"), try LoopWorker.start(names, name: "remote names"),
         ]
     }
 

@@ -25,7 +25,7 @@ final class CorosyncDriver {
     }
 
     private let messaging: CorosyncMessaging
-    private let reloads: CorosyncReloads
+    private let reloads: CorosyncReloadMonitor
     private let loop: EventLoop
     private let outlets: Outlets
 
@@ -35,7 +35,7 @@ final class CorosyncDriver {
         let table = VoteTable(votes: votes, expected: cluster.expectedVotes, isTwoNode: cluster.quorum.isTwoNode)
         self.loop = loop
         self.outlets = outlets
-        reloads = CorosyncReloads(loop: loop, log: log, reloaded: outlets.reloaded)
+        reloads = CorosyncReloadMonitor(loop: loop, log: log, reloaded: outlets.reloaded)
         messaging = CorosyncMessaging(
             .init(localNode: settings.local.id, group: .resourceManager, votes: table), loop: loop,
             outlets: .init(

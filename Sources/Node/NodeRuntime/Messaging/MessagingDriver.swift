@@ -78,11 +78,11 @@ final class MessagingDriver {
     var keys = KeyState.settled
     /// The local address of each link, as 4 or 16 bytes.
     var ownAddresses: [Int: [UInt8]] = [:]
-    let addressWatch: AddressWatch
+    let addressWatch: LinkAddressMonitor
     private let roles: Roles
     private(set) var daemon: MessagingDaemon
     var transport: (any PacketTransport)?
-    private var programs: LocalPrograms?
+    private var programs: CorosyncClientServer?
     private var timers: [MessagingNode.Timer: TimerID] = [:]
     private var serviceTimers: [ServiceTimer: TimerID] = [:]
     private var effects: [MessagingDaemon.Effect] = []
@@ -107,20 +107,20 @@ final class MessagingDriver {
         var processID: UInt32
         var hasResourceManager: Bool
         /// Where Corosync clients may connect.
-        var servicePlaces: [ServicePlace]
+        var servicePlaces: [ServiceSocketLocation]
         /// Looked up by the creating thread, because the account database may be slow.
         let clusterUser = Account.clusterUser
     }
 
     init(
-        _ settings: ClusterSettings, map: ConfigurationMap, localNode: NodeID, stored: RingDisk.Stored, roles: Roles,
+        _ settings: ClusterSettings, map: ConfigurationMap, localNode: NodeID, stored: RingStateStore.Stored, roles: Roles,
         loop: EventLoop, log: Log, outlets: Outlets
     ) {
         self.loop = loop
         self.log = log
         self.outlets = outlets
         self.roles = roles
-        addressWatch = AddressWatch(loop: loop, log: log)
+        addressWatch = LinkAddressMonitor(loop: loop, log: log)
         self.settings = settings
         self.localNode = localNode
         watchdogTimeout = map.watchdogTimeout ?? ResourceSettings.watchdogTimeout
@@ -131,14 +131,14 @@ final class MessagingDriver {
             quorum: QuorumRules(settings, localNode: localNode, trackedExpectedVotes: stored.expectedVotes),
             configurationVersion: settings.totem.configVersion)
         daemon = MessagingDaemon(
-            node, localNode: localNode, residentProcessID: roles.processID, map: map,
+            node, localNode: localNode, daemonProcessID: roles.processID, map: map,
             lease: settings.watchdogTimes.map { WatchdogLease(grace: $0.grace, wasLeftArmed: stored.isWatchdogArmed) })
     }
 
     func receive(_ message: Message) {
         switch message {
         case .start(let settings): start(settings)
-        case .requests(let requests): process(.residentRequested(requests, processID: roles.processID))
+        case .requests(let requests): process(.inProcessClientRequested(requests, processID: roles.processID))
         case .quorumChange(let change): process(.quorumChangeRequested(change))
         case .quorumRulesChanged(let rules): process(.quorumRulesChanged(rules))
         case .ringSequenceStored(let sequence): process(.ringSequenceStored(sequence))
@@ -230,7 +230,7 @@ final class MessagingDriver {
         // waits for the end of the batch.
         switch event {
         case .clientRequested, .messaging(.packetReceived): return
-        case .messaging, .residentRequested, .clientConnected, .clientDisconnected, .timerFired, .linkChanged,
+        case .messaging, .inProcessClientRequested, .clientConnected, .clientDisconnected, .timerFired, .linkChanged,
             .transportObserved, .reloaded, .tuned, .bufferRead, .systemRead, .watchdog:
             programs?.flush()
         }
@@ -308,7 +308,7 @@ final class MessagingDriver {
         case .report(let report):
             log.write(report.level, report.text)
             if let interruption = report.interruption { outlets.ringFormed(report.text, interruption) }
-        case .deliverMessages, .deliverPiece, .synchronised, .votingBegan, .quorumChanged, .flowControlChanged,
+        case .deliverMessages, .deliverFragment, .synchronised, .votingBegan, .quorumChanged, .flowControlChanged,
             .administration, .configurationVersion:
             break  // The local services handle these.
         }
@@ -334,7 +334,7 @@ final class MessagingDriver {
 
     /// Opens the sockets for Corosync clients.
     private func admitPrograms() {
-        programs = LocalPrograms(
+        programs = CorosyncClientServer(
             at: roles.servicePlaces, clusterUser: roles.clusterUser, loop: loop, log: log,
             access: { [unowned self] user, group in daemon.configurationMap.permits(user: user, group: group) },
             inbox: { [unowned self] event in process(event) },

@@ -21,12 +21,12 @@ final class MessagingThreads {
     }
 
     private func startRingDisk(
-        _ files: RingDisk, _ messaging: Mailbox<MessagingDriver.Message>
-    ) throws -> Mailbox<RingDisk.Request> {
-        let station = try Station<RingDisk.Request>()
+        _ files: RingStateStore, _ messaging: Mailbox<MessagingDriver.Message>
+    ) throws -> Mailbox<RingStateStore.Request> {
+        let station = try LoopWorker<RingStateStore.Request>()
         let mailbox = station.mailbox
         files.serve(station, log: log) { messaging.post(.ringSequenceStored($0)) }
-        threads.append(try Station.start(station, name: "ring disk"))
+        threads.append(try LoopWorker.start(station, name: "ring disk"))
         return mailbox
     }
 
@@ -35,11 +35,11 @@ final class MessagingThreads {
         _ messaging: Mailbox<MessagingDriver.Message>
     ) throws -> (@Sendable (WatchdogRequest) -> Void)? {
         guard settings.cluster.resources.watchdogDevice != nil else { return nil }
-        let station = try Station<WatchdogRequest>()
+        let station = try LoopWorker<WatchdogRequest>()
         let mailbox = station.mailbox
         let device = WatchdogDevice(marker: settings.armedWatchdogMarker, log: log) { messaging.post(.watchdog($0)) }
         station.settle { device.receive($0) }
-        threads.append(try Station.start(station, name: "watchdog"))
+        threads.append(try LoopWorker.start(station, name: "watchdog"))
         return { mailbox.post($0) }
     }
 
@@ -49,9 +49,9 @@ final class MessagingThreads {
         deliver: @escaping @Sendable (MessagingEvent) -> Void,
         ringFormed: @escaping @Sendable (String, Duration) -> Void
     ) throws -> MessagingHandle {
-        let ringDiskFiles = RingDisk(folder: settings.directory.ring)
+        let ringDiskFiles = RingStateStore(directory: settings.directory.ring)
         let stored = try ringDiskFiles.load(watchdogMarker: settings.armedWatchdogMarker) { log.warning($0) }
-        let station = try Station<MessagingDriver.Message>()
+        let station = try LoopWorker<MessagingDriver.Message>()
         let messaging = station.mailbox
         let ringDisk = try startRingDisk(ringDiskFiles, messaging)
         try startMessaging(
@@ -71,7 +71,7 @@ final class MessagingThreads {
     func startOnCorosync(
         _ manager: Mailbox<ManagerDriver.Message>, _ own: Mailbox<Node.Message>
     ) throws -> MessagingHandle {
-        let station = try Station<CorosyncDriver.Message>()
+        let station = try LoopWorker<CorosyncDriver.Message>()
         let mailbox = station.mailbox
         let driver = CorosyncDriver(
             settings, loop: station.loop, log: log,
@@ -82,14 +82,14 @@ final class MessagingThreads {
                 }, failed: { own.post(.messagingFailed($0)) },
                 reloaded: { own.post(.asked(.reload(requester: 0))) }, stopped: { own.post(.messagingStopped) }))
         station.settle { driver.receive($0) }
-        threads.append(try Station.start(station, name: "messaging"))
+        threads.append(try LoopWorker.start(station, name: "messaging"))
         return MessagingHandle(
             start: { mailbox.post(.start) }, send: { mailbox.post(.requests($0)) }, reloaded: { _, _ in },
             tuned: { _ in }, call: { mailbox.post(.called($0)) }, stop: { _ in mailbox.post(.stop) })
     }
 
     private func startMessaging(
-        _ station: sending Station<MessagingDriver.Message>, stored: RingDisk.Stored,
+        _ station: sending LoopWorker<MessagingDriver.Message>, stored: RingStateStore.Stored,
         _ outlets: MessagingDriver.Outlets
     ) throws {
         let log = log
@@ -100,7 +100,7 @@ final class MessagingThreads {
                 processID: UInt32(getpid()), hasResourceManager: settings.cluster.lockstep.runsResourceManager,
                 servicePlaces: settings.servicePlaces), loop: station.loop, log: log, outlets: outlets)
         station.settle { driver.receive($0) }
-        let thread = try Station.start(station, name: "messaging") {
+        let thread = try LoopWorker.start(station, name: "messaging") {
             switch Scheduling.raiseCallingThread(system) {
             case .realTime(let priority): log.info("the messaging thread runs at real-time priority \(priority)")
             case .preferred(let nice): log.info("the messaging thread runs at nice value \(nice)")

@@ -5,7 +5,7 @@ enum NodeRequest: Sendable, Equatable {
     /// Reload the configuration.
     case reload(requester: UInt64)
     /// Apply settings that clients have changed in the configuration map.
-    case tune(LiveChanges)
+    case tune(RuntimeOverrides)
     case reopenLogs
     /// Stop or move all resources, then leave the cluster.
     case leave

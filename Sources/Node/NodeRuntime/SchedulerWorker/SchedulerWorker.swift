@@ -19,7 +19,7 @@ final class SchedulerWorker {
         /// A calculation that takes longer is aborted and counts as failed.
         var timeLimit: Duration = .seconds(60)
         /// The directory in which the CIB of the last failed calculation is saved for developers, or `nil` for none.
-        var evidenceFolder: String?
+        var failedInputDirectory: String?
     }
 
     private struct Job {
@@ -33,7 +33,7 @@ final class SchedulerWorker {
     private let log: Log
     private let answer: (ScheduleID, ScheduleOutcome) -> Void
     private var process: WorkerProcess?
-    private var copy = WorkerCopy()
+    private var copy = WorkerCIBCopy()
     private var current: Job?
     private var next: Job?
     private var limitTimer: TimerID?
@@ -77,7 +77,7 @@ final class SchedulerWorker {
             program: settings.program, arguments: settings.arguments, loop: loop,
             received: { [weak self] in self?.receive($0) }, ended: { [weak self] in self?.lose($0) })
         process = started
-        copy = WorkerCopy()
+        copy = WorkerCIBCopy()
         log.debug("started scheduler process \(started.processID)")
         return started
     }
@@ -88,7 +88,7 @@ final class SchedulerWorker {
         case .compute: lose("it sent a request instead of a reply")
         case .failed:
             // The worker may have failed to apply the diff, so the next request sends the whole CIB.
-            copy = WorkerCopy()
+            copy = WorkerCIBCopy()
             finish(.failed(String(decoding: frame.content, as: UTF8.self)))
         case .computed:
             do {
@@ -129,9 +129,9 @@ final class SchedulerWorker {
     }
 
     private func keepEvidence(_ job: Job) {
-        guard let folder = settings.evidenceFolder else { return }
+        guard let directory = settings.failedInputDirectory else { return }
         // Always the same file, because a failed calculation is retried and must not fill the disk.
-        let path = "\(folder)/failed.xml"
+        let path = "\(directory)/failed.xml"
         evidenceDisk?.submit { [log, document = job.document] in
             do {
                 try File.replace(path, with: Array(document.compact().utf8))
@@ -144,11 +144,11 @@ final class SchedulerWorker {
 extension SchedulerWorker.Settings {
     /// Settings that run this executable as the worker.
     ///
-    /// - Parameter inputFolder: where scheduler inputs are saved, or `nil` for nowhere.
-    init(inputFolder: String?) {
+    /// - Parameter inputDirectory: where scheduler inputs are saved, or `nil` for nowhere.
+    init(inputDirectory: String?) {
         self.init(
             program: "/proc/self/exe",
-            arguments: ["lockstepd", DaemonOptions.schedulerWorkerWord] + (inputFolder.map { [$0] } ?? []),
-            evidenceFolder: inputFolder)
+            arguments: ["lockstepd", DaemonOptions.schedulerWorkerWord] + (inputDirectory.map { [$0] } ?? []),
+            failedInputDirectory: inputDirectory)
     }
 }

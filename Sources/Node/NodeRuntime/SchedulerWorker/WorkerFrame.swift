@@ -5,7 +5,7 @@ internal import ClusterTypes
 /// Wire format: content length (4 bytes), kind (1 byte), request number (8 bytes), content. Integers are little-endian.
 struct WorkerFrame: Equatable {
     enum Kind: UInt8 {
-        /// Content: the time (8 bytes of seconds, 4 bytes of nanoseconds), then the diff against the `WorkerCopy`.
+        /// Content: the time (8 bytes of seconds, 4 bytes of nanoseconds), then the diff against the `WorkerCIBCopy`.
         case compute = 1
         /// Content: a `ComputedSchedule` as XML.
         case computed = 2

@@ -13,16 +13,16 @@ internal import XMLTree
 ///
 /// If a CIB makes the scheduler crash, hang or exhaust memory, the daemon is unaffected.
 enum WorkerProgram {
-    /// - Parameter inputFolder: where scheduler inputs are saved, or `nil` for nowhere.
-    static func run(inputFolder: String? = nil) -> Int32 {
+    /// - Parameter inputDirectory: where scheduler inputs are saved, or `nil` for nowhere.
+    static func run(inputDirectory: String? = nil) -> Int32 {
         // Otherwise `ps` and `top` would show "exe", because the worker is started through /proc/self/exe.
         lockstep_name_thread("lockstep-sched")
         // The daemon's end is non-blocking, but the worker's end must block.
         _ = fcntl(STDIN_FILENO, F_SETFL, fcntl(STDIN_FILENO, F_GETFL) & ~O_NONBLOCK)
         var reader = WorkerFrameReader()
         var buffer = [UInt8](repeating: 0, count: 64 << 10)
-        let archive = inputFolder.flatMap { try? InputArchiver(folder: $0) }
-        var copy = WorkerCopy()
+        let archive = inputDirectory.flatMap { try? InputArchiver(directory: $0) }
+        var copy = WorkerCIBCopy()
         while true {
             do {
                 while let frame = try reader.next() {
@@ -47,12 +47,12 @@ enum WorkerProgram {
     /// The input of a successful scheduler run, and how to archive it.
     private struct Computed {
         var input: SchedulerInput
-        var series: InputSeries
+        var series: SchedulerInputSeries
         var limit: Int
     }
 
     /// Returns the reply to a request and, on success, the scheduler's input.
-    private static func answer(to frame: WorkerFrame, _ copy: inout WorkerCopy) -> (WorkerFrame, Computed?) {
+    private static func answer(to frame: WorkerFrame, _ copy: inout WorkerCIBCopy) -> (WorkerFrame, Computed?) {
         do {
             let request = try copy.take(frame)
             let (document, _) = try CIBDocument.readableForm(of: request.document)

@@ -20,7 +20,7 @@ package struct DaemonOptions: Sendable, Equatable {
     /// `--corosync-ipc` or `--no-corosync-ipc`. The default is to serve clients unless `--root` is given.
     package var servesPrograms: Bool?
     /// Where the worker saves scheduler inputs, or `nil` for nowhere.
-    package var inputFolder: String?
+    package var inputDirectory: String?
 
     package init() {}
 
@@ -30,7 +30,7 @@ package struct DaemonOptions: Sendable, Equatable {
             arguments.count <= 2
         {
             mode = .schedulerWorker
-            inputFolder = arguments.dropFirst().first
+            inputDirectory = arguments.dropFirst().first
             return
         }
         var rest = arguments[...]

@@ -16,11 +16,11 @@ package struct NodeSettings: Sendable {
     /// The transport settings, or `nil` when Corosync does the messaging.
     package private(set) var transport: TransportSettings?
     /// Where Corosync clients may connect to this node.
-    package let servicePlaces: [ServicePlace]
+    package let servicePlaces: [ServiceSocketLocation]
     /// Warnings to log once the log is open.
     package private(set) var warnings: [String]
     /// Changes in the file that take effect only after a restart.
-    package private(set) var refusals: [RestartOnlyChange]
+    package private(set) var refusals: [RestartRequiredChange]
 
     /// The size limit for corosync.conf. A real one has a few kilobytes, so anything larger is the wrong file.
     static let configurationLimit = 4 << 20
@@ -30,22 +30,22 @@ package struct NodeSettings: Sendable {
     /// - Parameter running: on a reload, the current settings. Some of them cannot change without a restart.
     package init(_ options: DaemonOptions, running: NodeSettings? = nil) throws(DaemonFailure) {
         directory = NodeDirectory(root: options.root)
-        var places: [ServicePlace] = []
+        var places: [ServiceSocketLocation] = []
         if options.servesPrograms ?? (options.root == nil) { places.append(.machine) }
-        if options.root != nil, options.servesPrograms != false { places.append(.folder(directory.run)) }
+        if options.root != nil, options.servesPrograms != false { places.append(.directory(directory.run)) }
         servicePlaces = places
         let file = options.configuration ?? directory.configuration
         var warnings: [String] = []
         let text = try Self.read(file, limit: Self.configurationLimit, purpose: "cluster configuration")
         self.text = String(decoding: text, as: UTF8.self)
         var cluster = try Self.cluster(self.text, file: file, warnings: &warnings)
-        refusals = running.map { cluster.keepWhatOnlyARestartChanges(of: $0.cluster) } ?? []
+        refusals = running.map { cluster.revertChangesRequiringRestart(of: $0.cluster) } ?? []
         do {
             let found = try cluster.localNode(
-                named: options.node, hostName: LocalMachine.hostName, addresses: LocalMachine.addresses,
-                lookUp: LocalMachine.addresses(of:))
+                named: options.node, hostName: LocalHost.hostName, addresses: LocalHost.addresses,
+                lookUp: LocalHost.addresses(of:))
             // Nodes started with `--root` share a host, so they do not take its name.
-            if options.root == nil { cluster.nameNode(found.id, LocalMachine.hostName) }
+            if options.root == nil { cluster.nameNode(found.id, LocalHost.hostName) }
             local = cluster.node(found.id) ?? found
         } catch { throw DaemonFailure(.configuration, error.description) }
         self.cluster = cluster
@@ -82,14 +82,14 @@ package struct NodeSettings: Sendable {
     }
 
     /// Returns these settings with run-time changes applied on top of the file. The key is not reloaded.
-    func tuned(by changes: LiveChanges) throws(DaemonFailure) -> NodeSettings {
+    func tuned(by changes: RuntimeOverrides) throws(DaemonFailure) -> NodeSettings {
         var changed = self
         do {
             var parsed = try ClusterSettings.parse(
-                text, file: cluster.file, changes: changes, logging: IncumbentVariables.present.logging,
-                lookUp: LocalMachine.addresses(of:))
+                text, file: cluster.file, changes: changes, logging: PacemakerEnvironment.present.logging,
+                lookUp: LocalHost.addresses(of:))
             parsed.settings.nameNode(local.id, local.name)
-            changed.refusals = parsed.settings.keepWhatOnlyARestartChanges(of: cluster)
+            changed.refusals = parsed.settings.revertChangesRequiringRestart(of: cluster)
             changed.cluster = parsed.settings
             // Some of these come from files in `uidgid.d`, which are not reloaded here.
             changed.cluster.lockstep.allowedUsers = cluster.lockstep.allowedUsers
@@ -119,10 +119,10 @@ package struct NodeSettings: Sendable {
         let admissions = try admissions(beside: file)
         do {
             var (settings, problems) = try ClusterSettings.parse(
-                text, file: file, logging: IncumbentVariables.present.logging, lookUp: LocalMachine.addresses(of:))
+                text, file: file, logging: PacemakerEnvironment.present.logging, lookUp: LocalHost.addresses(of:))
             for admission in admissions { problems += try settings.admit(admission.text, file: admission.file) }
             warnings += problems.map(\.description)
-            let variables = IncumbentVariables.present
+            let variables = PacemakerEnvironment.present
             warnings += variables.remarks + variables.overruled(by: settings.logging)
             let access = AccessList(users: settings.lockstep.allowedUsers, groups: settings.lockstep.allowedGroups)
             warnings += access.unknown.map { "uidgid: this node has no user or group '\($0)'" }
@@ -132,8 +132,8 @@ package struct NodeSettings: Sendable {
 
     /// Reads the files in the `uidgid.d` directory next to the configuration file, sorted by name.
     private static func admissions(beside file: String) throws(DaemonFailure) -> [(file: String, text: String)] {
-        let folder = (file.lastIndex(of: "/").map { file[..<$0] + "/" } ?? "") + "uidgid.d"
-        let files = Directory.regularFiles(in: String(folder))
+        let uidgidDirectory = (file.lastIndex(of: "/").map { file[..<$0] + "/" } ?? "") + "uidgid.d"
+        let files = Directory.regularFiles(in: String(uidgidDirectory))
         return try files.map { (file) throws(DaemonFailure) in
             let text = try read(file, limit: configurationLimit, purpose: "uidgid configuration")
             return (file, String(decoding: text, as: UTF8.self))

@@ -6,7 +6,7 @@ internal import LocalIPC
 ///
 /// - Source: systemd's sd_notify(3) and sd_watchdog_enabled(3).
 struct ServiceManager {
-    private let place: SocketPlace?
+    private let place: UnixSocketAddress?
     /// The service manager's watchdog timeout, or `nil` if it has none.
     let patience: Duration?
     /// Whether a ring has been reported.

@@ -87,7 +87,7 @@ private func showAgent(_ session: Session, _ arguments: Arguments) throws {
             advice: suggestion(for: agent.type, among: session.agents.catalogue.types(of: agent.standard)))
     }
     if agent.standard == .stonith {
-        metadata.parameters += daemonMetadata(IncumbentTool.pacemakerFenced.rawValue)?.parameters ?? []
+        metadata.parameters += daemonMetadata(CompatibleTool.pacemakerFenced.rawValue)?.parameters ?? []
     }
     show(metadata, of: "\(agent)", session.console)
 }

@@ -39,7 +39,7 @@ let shadowCommands: [Command] = [
     ) { session, arguments in
         if arguments.words.contains("force") { session.options.forces = true }
         let name = try shadowInUse(arguments.words.first { $0 != "force" }, session)
-        try session.commitCopy(name)
+        try session.commitShadow(name)
         session.console.note("committed shadow CIB \(name) to the cluster")
     },
     Command("reset", "Reset a shadow CIB to the live configuration", usage: ["SHADOW"], words: [.copy]) {
@@ -113,7 +113,7 @@ func deleteShadow(_ name: String, _ session: Session) throws(CommandFailure) {
 
 /// What a commit would change in the cluster.
 func showShadowChanges(_ name: String?, _ session: Session) throws(CommandFailure) {
-    let copy = try session.returningCopy(try shadowInUse(name, session))
+    let copy = try session.shadowCommit(try shadowInUse(name, session))
     session.console.write(copy.patch.text)
     if !copy.conflicts.isEmpty {
         session.console.warning(

@@ -27,9 +27,9 @@ package let checkLevel = CommandLevel(
     ])
 
 private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
-    let present = try session.presentState(of: session.connection().document())
-    let settings = try? PresentCluster(session).settings
-    let trial = SurvivalTrial(present, settings)
+    let present = try session.clusterSnapshot(of: session.connection().document())
+    let settings = try? LocalCorosyncConfiguration(session).settings
+    let trial = FailureSimulation(present, settings)
     let named = arguments.words.map { NodeName($0).spelling(among: trial.members) }
     for name in named where !trial.members.contains(name) {
         throw CommandFailure.noSuchObject(
@@ -63,5 +63,5 @@ private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
                 + "\(times.shortestWait.timeText), or after stonith-watchdog-timeout if that is longer. "
                 + "Its resources are down until then.")
     }
-    guard isSafe else { throw ProgramEnd(status: ExitCode.failure.rawValue) }
+    guard isSafe else { throw ProgramExit(status: ExitCode.failure.rawValue) }
 }

@@ -54,13 +54,13 @@ struct Survival: Equatable {
 }
 
 /// Tries losses on the present state of a cluster, on paper.
-struct SurvivalTrial {
+struct FailureSimulation {
     /// The names of those who are members now.
     let members: [String]
     let fencing: FencingConfiguration
     /// `watchdog_fencing`: nodes that lose quorum are reset, whatever `no-quorum-policy` says.
     private var resetsWithoutQuorum = false
-    private let present: PresentState
+    private let present: ClusterSnapshot
     private let before: [String: Places]
     /// Fence devices that have failed and run nowhere: nobody can count on them.
     private let failedDevices: Set<String>
@@ -72,7 +72,7 @@ struct SurvivalTrial {
         var (all, promoted): (Set<String>, Set<String>) = ([], [])
     }
 
-    init(_ present: PresentState, votes: @escaping (_ part: [String], _ rivals: [[String]]) -> Votes) {
+    init(_ present: ClusterSnapshot, votes: @escaping (_ part: [String], _ rivals: [[String]]) -> Votes) {
         self.present = present
         self.votes = votes
         members = present.status.nodes.filter { $0.kind == .member && $0.isOnline && !$0.isUnclean }.map(\.name)
@@ -85,7 +85,7 @@ struct SurvivalTrial {
     }
 
     /// With the votes that corosync.conf gives; without one, whoever is left has quorum.
-    init(_ present: PresentState, _ settings: ClusterSettings?) {
+    init(_ present: ClusterSnapshot, _ settings: ClusterSettings?) {
         let members = present.status.nodes.filter { $0.kind == .member && $0.isMember }.map(\.name)
         self.init(present) { settings?.votes(of: $0, among: members, against: $1) ?? Votes() }
         resetsWithoutQuorum = settings?.resources.fencesByWatchdog ?? false
@@ -134,7 +134,7 @@ struct SurvivalTrial {
         let safe = others.filter {
             !fencing.canFence($0, from: nodes, hasMajority: votes.isMajority, without: broken.union(failedDevices))
         }
-        var cluster = PaperCluster(input, unfenceable: Set(safe))
+        var cluster = DryRunCluster(input, unfenceable: Set(safe))
         cluster.settle()
         return Part(
             nodes: nodes, isQuorate: votes.isQuorate, fenced: Set(cluster.fenced), dreaded: cluster.dreaded,

@@ -7,13 +7,13 @@ extension Session {
     ///
     /// That all stops with the only network of three nodes or more is no news, and is left to `check survive`. So are clusters whose
     /// trials would make a status slow: more than 250 services on a pair, 40 on five nodes, or more than eight nodes.
-    func survivalWarnings(_ present: PresentState) -> [String] {
+    func survivalWarnings(_ present: ClusterSnapshot) -> [String] {
         let count = present.status.nodes.count { $0.kind == .member && $0.isOnline }
         guard (2...8).contains(count), count * count * present.status.instances.count <= 1000,
             !present.status.summary.options.isInMaintenance
         else { return [] }
-        let settings = try? PresentCluster(self).settings
-        let trial = SurvivalTrial(present, settings)
+        let settings = try? LocalCorosyncConfiguration(self).settings
+        let trial = FailureSimulation(present, settings)
         let groups = ResourceGroups(in: present.input.cib)
         let losses = trial.members.compactMap { node in
             let lost = trial.survival(of: .node(node)).ends.flatMap(\.lost).map(\.title).uniqued

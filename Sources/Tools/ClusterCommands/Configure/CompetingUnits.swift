@@ -38,23 +38,23 @@ extension ConfigurationDraft {
 extension Session {
 
     /// A sentence for each of these units that this machine starts by itself.
-    package func doubleStarts(_ units: [String]) -> [String] {
+    package func competingUnitWarnings(_ units: [String]) -> [String] {
         guard !units.isEmpty, hasServiceManager(self), place == .cluster else { return [] }
-        return units.filter(startsWithMachine).map {
+        return units.filter(isEnabledAtBoot).map {
             "\($0) is started both by systemd at boot and by the cluster. On every node, run: systemctl disable \($0)"
         }
     }
 
     /// A unit that is static or an alias counts as enabled by the exit status, and cannot be disabled.
-    private func startsWithMachine(_ unit: String) -> Bool {
+    private func isEnabledAtBoot(_ unit: String) -> Bool {
         runShellLine("[ \"$(systemctl is-enabled \"$1\" 2>/dev/null)\" = enabled ]", unit)
     }
 
     /// Has this machine start units no more.
     ///
     /// - Returns: those that it did start.
-    @discardableResult package func stopStarting(_ units: [String], endsThem: Bool) -> [String] {
-        let found = units.filter(startsWithMachine)
+    @discardableResult package func disableUnits(_ units: [String], endsThem: Bool) -> [String] {
+        let found = units.filter(isEnabledAtBoot)
         for unit in found {
             guard runShellLine("systemctl disable --quiet \(endsThem ? "--now " : "")\"$1\" 2>/dev/null", unit) else {
                 console.warning("\(unit) still starts at boot. To disable it, run: systemctl disable --now \(unit)")

@@ -14,10 +14,10 @@ extension Session {
     ///
     /// - Parameter draft: with the new id.
     func copySecrets(of old: String, to new: String, in draft: ConfigurationDraft) throws(CommandFailure) {
-        let folder = SecretFolder(path: NodeDirectory(root: root).secrets)
+        let directory = SecretDirectory(path: NodeDirectory(root: root).secrets)
         for pair in draft.resource(new)?.values(in: "instance_attributes") ?? [] where pair.value == Secret.placeholder
         {
-            guard try connection().isLive, let value = folder.value(of: pair.name, ofResource: old) else {
+            guard try connection().isLive, let value = directory.value(of: pair.name, ofResource: old) else {
                 console.warning(
                     "could not copy the secret \"\(pair.name)\", which \(new) needs to start. As root, run: "
                         + "\(programName) resource secret \(new) set \(pair.name)"

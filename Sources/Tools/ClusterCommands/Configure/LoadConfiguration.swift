@@ -79,7 +79,7 @@ extension ConfigurationDraft {
         let root: XMLElement
         do { root = try XMLElement(parsing: bytes) } catch { throw CommandFailure(.dataError, "\(source): \(error)") }
         var given = root
-        if root.name == "cib", !isFormerSchema(base.root), isFormerSchema(root) {
+        if root.name == "cib", !isLegacySchema(base.root), isLegacySchema(root) {
             // In the words of an older schema things may mean something else.
             do throws(CIBFailure) {
                 let (readable, warnings) = try CIBDocument.readableForm(of: root)

@@ -60,7 +60,7 @@ extension ConfigurationDraft {
                     : "\(object.id) has \(found.count) attributes named \(rest[0]); to change them, use: configure edit \(object.id)"
             )
         }
-        var identifiers = IdentifierMaker(configuration)
+        var identifiers = IDGenerator(configuration)
         configuration.editDescendant(element.name, id: id) { element in
             let name = rest[rest.count - 1]
             if rest.count == 1 {
@@ -77,7 +77,7 @@ extension ConfigurationDraft {
     /// Gives operations the timeouts that the agent advises; starting and stopping are added where they are missing.
     fileprivate mutating func takeTimeouts(of metadata: AgentMetadata, for id: String) throws(CommandFailure) {
         _ = try requirePrimitive(id)
-        var identifiers = IdentifierMaker(configuration)
+        var identifiers = IDGenerator(configuration)
         configuration.withChild("resources") { resources in
             _ = resources.editResource(id) { resource in
                 resource.withChild("operations") { operations in

@@ -36,8 +36,8 @@ private func showPlacement(_ session: Session, _ arguments: Arguments) throws {
     let title = "Placement" + (documentName(arguments).map { ", " + $0 } ?? "")
     switch format {
     case "json": session.console.print(table.json.text)
-    case "svg": session.console.write(PlacementPicture(table, title: title).svg)
-    case "html": session.console.write(PlacementPicture(table, title: title).html)
+    case "svg": session.console.write(PlacementDiagram(table, title: title).svg)
+    case "html": session.console.write(PlacementDiagram(table, title: title).html)
     default: session.console.write(PlacementText(table) { styled(session.console, $0, $1) }.render())
     }
 }
@@ -68,13 +68,13 @@ private func drawTransition(_ session: Session, _ arguments: Arguments) throws {
     }
     var input = try schedulerInput(session, arguments)
     if path.hasSuffix(".dot") || path.hasSuffix(".gv") {
-        input.options.picturesGraph = true
+        input.options.drawsGraph = true
         let dot = schedule(input).pictured.dot(allActions: arguments.has("all"))
         return try writeFile(path, Array(dot.utf8), mode: 0o644)
     }
     let output = schedule(input)
     let title = "Transition" + (documentName(arguments).map { " of " + $0 } ?? "")
-    let picture = TransitionPicture(output.graph, title: title, showsOrderPoints: arguments.has("all"))
+    let picture = TransitionDiagram(output.graph, title: title, showsOrderPoints: arguments.has("all"))
     try writeFile(path, Array(picture.svg.utf8), mode: 0o644)
 }
 

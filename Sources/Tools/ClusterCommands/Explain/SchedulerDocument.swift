@@ -52,7 +52,7 @@ func schedulerInput(_ session: Session, _ arguments: Arguments) throws -> Schedu
             document = RunningConfiguration(cib).snapshot(of: cib)
         } catch { throw CommandFailure(error) }
     } else {
-        document = CIBDocument.presentRoot(of: document)
+        document = CIBDocument.upgradedRoot(of: document)
     }
     let saved = document["execution-date"].flatMap { Int64($0) }.flatMap { $0 == 0 ? nil : WallTime(seconds: $0) }
     // Passwords are often blanked in files that people pass on: that they differ then says nothing.
@@ -79,14 +79,14 @@ private func pathOfTransition(_ text: String, _ session: Session) throws -> Stri
     guard let number = UInt64(text) else {
         throw CommandFailure.usage("invalid value \"\(text)\" for --transition, expected a transition number")
     }
-    let folder = NodeDirectory(root: session.root).schedulerInputs
-    let saved = savedInputs(in: folder)
+    let directory = NodeDirectory(root: session.root).schedulerInputs
+    let saved = savedInputs(in: directory)
     guard let input = saved.first(where: { $0.number == number }) else {
         let known =
             saved.isEmpty
             ? "no transitions are saved" : "saved transitions: \(saved[0].number) to \(saved[saved.count - 1].number)"
         throw CommandFailure(
-            .noInput, "\(folder): transition \(number) was not found on this node; \(known)",
+            .noInput, "\(directory): transition \(number) was not found on this node; \(known)",
             advice: "Transitions are saved on the node that was DC at the time.")
     }
     return input.path
@@ -108,11 +108,11 @@ private func pathOfTransition(before moment: Double, _ session: Session) throws(
                 + "\(session.programName) history events"
         )
     }
-    let folder = NodeDirectory(root: session.root).schedulerInputs
-    let earlier = savedInputs(in: folder).filter { Double($0.time) <= moment }
+    let directory = NodeDirectory(root: session.root).schedulerInputs
+    let earlier = savedInputs(in: directory).filter { Double($0.time) <= moment }
     guard let input = earlier.max(by: { ($0.time, $0.number) < ($1.time, $1.number) }) else {
         throw CommandFailure(
-            .noInput, "\(folder): this node has no saved transition from before \(when)",
+            .noInput, "\(directory): this node has no saved transition from before \(when)",
             advice: "To list the saved transitions, run: \(session.programName) history transitions")
     }
     if next?.name == "daemon-started" {
@@ -124,9 +124,9 @@ private func pathOfTransition(before moment: Double, _ session: Session) throws(
 }
 
 /// The inputs of schedules that a folder has, in the order of their numbers, with the time of each in seconds since 1970.
-func savedInputs(in folder: String) -> [(number: UInt64, time: Int64, path: String)] {
-    folderEntries(folder).compactMap { name in
-        let path = "\(folder)/\(name)"
+func savedInputs(in directory: String) -> [(number: UInt64, time: Int64, path: String)] {
+    directoryEntries(directory).compactMap { name in
+        let path = "\(directory)/\(name)"
         guard let input = SchedulerInputName.parse(name), let time = File.modificationTime(of: path) else { return nil }
         return (input.number, Int64(time), path)
     }.sorted { $0.0 < $1.0 }

@@ -14,20 +14,20 @@ let confirmCommand = Command(
         Without the second command, the change is rolled back after five minutes, even if you are disconnected.
         """
 ) { session, _ in
-    let count = Trials(root: session.root).confirmAll()
+    let count = PendingRollbacks(root: session.root).confirmAll()
     guard count > 0 else { throw CommandFailure.noSuchObject("no change is waiting for confirmation on this node") }
     session.console.note(count == 1 ? "confirmed the change" : "confirmed \(count) changes")
 }
 
 /// What the waiting process does.
-package let takeBackCommand = Command(
-    Trials.revertCommandName, "Roll a change back after a delay", usage: ["ADMIN-EPOCH EPOCH SECONDS"]
+package let rollbackCommand = Command(
+    PendingRollbacks.revertCommandName, "Roll a change back after a delay", usage: ["ADMIN-EPOCH EPOCH SECONDS"]
 ) {
     session, arguments in
     let numbers = arguments.words.compactMap { UInt32($0) }
     guard numbers.count == 3 else { throw CommandFailure.usage("__take-back: expected three numbers") }
     let version = CIBVersion(adminEpoch: numbers[0], epoch: numbers[1], updates: 0)
-    let trials = Trials(root: session.root)
+    let trials = PendingRollbacks(root: session.root)
     for _ in 0..<numbers[2] {
         session.facilities.pause(.seconds(1))
         guard trials.isOpen(version) else { return }

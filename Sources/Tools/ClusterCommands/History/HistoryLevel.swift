@@ -57,8 +57,8 @@ package let historyLevel = CommandLevel(
             words: [.anything], run: undoChange),
         confirmCommand,
         Command("transitions", ["peinputs"], "List the saved transitions (scheduler inputs)") { session, _ in
-            let folder = NodeDirectory(root: session.root).schedulerInputs
-            for input in savedInputs(in: folder) {
+            let directory = NodeDirectory(root: session.root).schedulerInputs
+            for input in savedInputs(in: directory) {
                 session.console.print("\(input.number)\t\(TimeText.local.local(input.time))  \(input.path)")
             }
         },

@@ -62,7 +62,7 @@ package func observeMessaging(root: String?) throws(CommandFailure) -> Messaging
 
 /// Has that daemon have quorum although it has not seen all nodes since it started.
 package func endWaitingForAll(root: String?) throws(CommandFailure) {
-    let place = root.map { ServicePlace.folder(NodeDirectory(root: $0).run) } ?? .machine
+    let place = root.map { ServiceSocketLocation.directory(NodeDirectory(root: $0).run) } ?? .machine
     do { try MapClient(at: place).set("quorum.cancel_wait_for_all", .uint8(1)) } catch {
         throw CommandFailure(messaging: error, root: root)
     }
@@ -75,7 +75,7 @@ extension CommandFailure {
             self.init(
                 .disconnected, "cannot connect to the messaging layer on this node",
                 advice: root == nil
-                    ? SilentDaemon(programName: "lockstep", root: nil).advice
+                    ? DaemonDownAdvice(programName: "lockstep", root: nil).advice
                     : "Check that the daemon for \(NodeDirectory(root: root).run) is running, and without --no-corosync-ipc."
             )
         case .access:

@@ -8,34 +8,34 @@ internal import RegularExpressions
 internal import ToolReports
 internal import XMLTree
 
-/// Writes what one node knows into a folder. What cannot be had is missing, and named in `missing.txt`.
+/// Writes what one node knows into a destination. What cannot be had is missing, and named in `missing.txt`.
 final class ReportCollection {
     /// Of each log only the end is taken, in bytes.
     private static let logLimit = 32 << 20
 
     private let session: Session
-    private let order: ReportOrder
-    private let folder: String
+    private let order: ReportRequest
+    private let destination: String
     private let directory: NodeDirectory
     private let sought: PatternExpression?
     private let redaction: Redaction
     private var missing: [String] = []
 
-    init(_ session: Session, _ order: ReportOrder, folder: String) {
+    init(_ session: Session, _ order: ReportRequest, destination: String) {
         self.session = session
         self.order = order
-        self.folder = folder
+        self.destination = destination
         directory = NodeDirectory(root: session.root)
         redaction = Redaction(
             extraNames: order.hidden,
-            secrets: SecretFolder(path: directory.secrets).all())
+            secrets: SecretDirectory(path: directory.secrets).all())
         if let text = order.sought { sought = PatternExpression(text) } else { sought = nil }
     }
 
     func collect() throws(CommandFailure) {
-        try makeFolder(folder)
+        try makeDirectory(destination)
         takeConfiguration()
-        takeOwnWords()
+        takeCommandOutput()
         takeSystem()
         takeLogs()
         takeTransitions()
@@ -45,7 +45,7 @@ final class ReportCollection {
     private func write(_ name: String, _ text: String) { write(name, Array(text.utf8)) }
 
     private func write(_ name: String, _ bytes: [UInt8]) {
-        do throws(CommandFailure) { try writeFile("\(folder)/\(name)", bytes, mode: 0o600) } catch {
+        do throws(CommandFailure) { try writeFile("\(destination)/\(name)", bytes, mode: 0o600) } catch {
             missing.append("\(name): \(error.message)")
         }
     }
@@ -54,11 +54,11 @@ final class ReportCollection {
 
     /// Comes first: it finds the values that are hidden in everything else.
     private func takeConfiguration() {
-        let store = DocumentStore(directory: directory.cib)
+        let store = CIBFileStore(directory: directory.cib)
         // Of a node whose daemon is down, the last copy on its disk.
         let live = try? session.connection().root()
         for number in store.copies { if let copy = store.copy(number) { redaction.learn(from: copy.root) } }
-        if let key = (try? PresentCluster(session))?.settings.totem.crypto.key { redaction.learn(value: key) }
+        if let key = (try? LocalCorosyncConfiguration(session))?.settings.totem.crypto.key { redaction.learn(value: key) }
         if var root = live ?? store.copies.last.flatMap({ store.copy($0) })?.root {
             redaction.learn(from: root)
             redaction.hide(in: &root)
@@ -71,7 +71,7 @@ final class ReportCollection {
 
     private func takeTransitions() {
         let inputs = savedInputs(in: directory.schedulerInputs).filter { order.period.contains(Double($0.time)) }
-        guard !inputs.isEmpty, (try? makeFolder("\(folder)/pengine")) != nil else { return }
+        guard !inputs.isEmpty, (try? makeDirectory("\(destination)/pengine")) != nil else { return }
         for input in inputs.suffix(200) {
             guard var root = try? readXMLFile(input.path) else { continue }
             redaction.hide(in: &root)
@@ -82,7 +82,7 @@ final class ReportCollection {
 
     // MARK: What the commands say
 
-    private func takeOwnWords() {
+    private func takeCommandOutput() {
         let root = session.root.map { ["--root", $0] } ?? []
         let commands: [(file: String, words: [String])] = [
             ("crm_mon.txt", ["status", "full"]), ("messaging.txt", ["messaging"]), ("verify.txt", ["verify"]),

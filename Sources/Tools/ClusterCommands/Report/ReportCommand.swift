@@ -49,27 +49,27 @@ private let reportOptions = [
 ]
 
 private func makeReport(_ session: Session, _ arguments: Arguments) throws {
-    let order = try ReportOrder(session, arguments)
+    let order = try ReportRequest(session, arguments)
     var template = Array("/tmp/report.XXXXXX".utf8CString)
     guard mkdtemp(&template) != nil else { throw CommandFailure(.cannotCreate, "/tmp: \(systemError())") }
     let work = String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
     defer { _ = runShellLine("rm -rf '\(work)'") }
-    let folder = "\(work)/\(order.name)"
-    try makeFolder(folder)
-    let collection = ReportCollection(session, order, folder: "\(folder)/\(order.localNode)")
+    let destination = "\(work)/\(order.name)"
+    try makeDirectory(destination)
+    let collection = ReportCollection(session, order, destination: "\(destination)/\(order.localNode)")
     try collection.collect()
     // Another node asked for this one's part, and unpacks it.
     if order.destination == "-" {
-        guard runShellLine("tar -C '\(folder)' -cf - .") else { throw CommandFailure(.ioError, "tar failed") }
+        guard runShellLine("tar -C '\(destination)' -cf - .") else { throw CommandFailure(.ioError, "tar failed") }
         return
     }
     for node in order.otherNodes {
         session.console.progress("Collecting from \(node) …")
-        if !order.fetch(node, into: folder) {
+        if !order.fetch(node, into: destination) {
             session.console.progress("")
             session.console.warning("could not collect data from \(node). On that node, run: crm report --single-node")
         }
     }
     session.console.progress("")
-    session.console.print("Collected results are available in \(try order.deliver(folder))")
+    session.console.print("Collected results are available in \(try order.deliver(destination))")
 }

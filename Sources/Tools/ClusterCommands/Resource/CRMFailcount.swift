@@ -22,7 +22,7 @@ package let crmFailcountProgram = Command(
         CommandOption("operation", "n", value: "NAME", "Count only failures of this operation"),
         CommandOption("interval", "I", value: "TIME", "Interval of the operation given with -n"),
         CommandOption("quiet", "q", "Print only the count"),
-    ] + commonIncumbentOptions
+    ] + commonToolOptions
 ) { session, arguments in
     guard
         let resource = arguments.value("resource") ?? arguments.value("resource-id")

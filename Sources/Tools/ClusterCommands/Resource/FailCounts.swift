@@ -21,7 +21,7 @@ func manageFailCount(_ session: Session, _ arguments: Arguments) throws {
     let draft = try session.currentDraft()
     _ = try draft.requireResource(words[0])
     let node = try draft.requireNode(words[2])["uname"] ?? words[2]
-    if words[1] == "delete" { try session.announceForgiveness(of: words[0], on: node, draft) }
+    if words[1] == "delete" { try session.announceCleanup(of: words[0], on: node, draft) }
     guard words[1] == "set" else {
         var request = Arguments(words: [])
         for (name, value) in [("resource", words[0]), ("node", node), (words[1] == "show" ? "query" : "delete", "")] {
@@ -59,7 +59,7 @@ func manageFailCount(_ session: Session, _ arguments: Arguments) throws {
 
 extension Session {
     /// Says what happens when failures of a resource, or of all, no longer count on a node, or on all.
-    func announceForgiveness(of resource: String?, on node: String?, _ draft: ConfigurationDraft) throws {
+    func announceCleanup(of resource: String?, on node: String?, _ draft: ConfigurationDraft) throws {
         guard commandLine.isEmpty, try connection().isLive else { return }
         var prefixes = [FailureAttribute.count.prefix]
         if let resource {

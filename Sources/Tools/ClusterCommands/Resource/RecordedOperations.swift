@@ -68,6 +68,6 @@ extension XMLElement {
         }
         if let time = self["exec-time"] { parts.append("exec=\(time)ms") }
         return "\(self["operation_key"] ?? id ?? "") (\(parts.joined(separator: ", "))): "
-            + "\(OperationJudgement(recorded: self).status)"
+            + "\(OperationEvaluation(recorded: self).status)"
     }
 }

@@ -136,7 +136,7 @@ private func setTargetRole(_ role: String, _ session: Session, _ arguments: Argu
     if ["Promoted", "Unpromoted"].contains(role) {
         for id in arguments.words {
             let draft = try session.currentDraft()
-            let element = try draft.requireResource(draft.meantResources([id]).first ?? id)
+            let element = try draft.requireResource(draft.resolveTargets([id]).first ?? id)
             guard ["clone", "master"].contains(element.name) else {
                 throw CommandFailure(.configuration, "\"\(id)\" is a \(element.name), expected a promotable clone")
             }
@@ -175,9 +175,9 @@ private func requireRunning(_ ids: [String], _ session: Session) throws(CommandF
 /// Sets a meta attribute of the resources that are meant, and removes it from what is inside them.
 private func setMeta(_ name: String, _ value: String, _ session: Session, _ ids: [String]) throws {
     guard !ids.isEmpty else { throw CommandFailure.usage("no resource specified") }
-    let resources = try session.currentDraft().meantResources(ids)
+    let resources = try session.currentDraft().resolveTargets(ids)
     // Who gives a resource a role knows what happens to it. Managing it again may do anything.
-    let consequences: Announcement = name == "target-role" ? .toldOfOthers(resources) : .told
+    let consequences: ImpactNotice = name == "target-role" ? .toldOfOthers(resources) : .told
     try session.edit(checks: false, consequences: consequences) { draft throws(CommandFailure) in
         for id in resources {
             try draft.setValue(name, value, in: "meta_attributes", ofResource: id)
@@ -206,20 +206,20 @@ private func setMaintenance(_ session: Session, _ arguments: Arguments) throws {
 
 private func restartResources(_ session: Session, _ arguments: Arguments) throws {
     try requireWords(arguments, session, "RESOURCE …")
-    try restartResources(arguments.words, session, wantedAsBefore: false)
+    try restartResources(arguments.words, session, restoresTargetRole: false)
 }
 
 /// Stops, waits, starts again.
 ///
-/// - Parameter wantedAsBefore: `target-role` is then configured as it was, and not as `Started`. That is one change, because each has
+/// - Parameter restoresTargetRole: `target-role` is then configured as it was, and not as `Started`. That is one change, because each has
 ///   the cluster decide anew where everything belongs.
-package func restartResources(_ ids: [String], _ session: Session, wantedAsBefore: Bool) throws {
+package func restartResources(_ ids: [String], _ session: Session, restoresTargetRole: Bool) throws {
     let before = session.options.waits
     guard try session.connection().isLive else {
         throw CommandFailure(.unavailable, "restarting a resource requires a running cluster, not a CIB file")
     }
     if let obstacle = try session.unmanaged(ids, for: "restarted") { throw obstacle }
-    let roles = wantedAsBefore ? try session.currentDraft().targetRoles(of: ids) : nil
+    let roles = restoresTargetRole ? try session.currentDraft().targetRoles(of: ids) : nil
     func runningMembers() throws -> [String] {
         try ids.flatMap(session.currentDraft().expandTag).flatMap(session.status().resources(named:))
             .flatMap(\.instances).filter(\.isPartlyActive).map(\.configuredID)
@@ -237,7 +237,7 @@ package func restartResources(_ ids: [String], _ session: Session, wantedAsBefor
     }
     do { try start(ids, roles, session) } catch {
         // Wanted started, and not there yet: that is told as it is.
-        session.forgetDocument()
+        session.invalidateCachedCIB()
         if let draft = try? session.currentDraft(), !draft.isAnyStopped(ids) { throw error }
         throw startAgain(after: error, ids, roles, session)
     }
@@ -250,9 +250,9 @@ package func restartResources(_ ids: [String], _ session: Session, wantedAsBefor
 /// - Parameter roles: the `target-role` that each of them had, and whatever is in them; `nil`: `Started` for all.
 private func start(_ ids: [String], _ roles: [String: String]?, _ session: Session) throws {
     guard let roles else { return try setTargetRole("Started", session, Arguments(words: ids)) }
-    session.forgetDocument()
+    session.invalidateCachedCIB()
     try session.edit(checks: false) { draft throws(CommandFailure) in
-        for id in draft.meantResources(ids) where roles[id] == nil {
+        for id in draft.resolveTargets(ids) where roles[id] == nil {
             try draft.setValue("target-role", nil, in: "meta_attributes", ofResource: id)
         }
         for (id, role) in roles.sorted(by: { $0.key < $1.key }) where draft.resource(id) != nil {
@@ -265,7 +265,7 @@ private func start(_ ids: [String], _ roles: [String: String]?, _ session: Sessi
 extension ConfigurationDraft {
     /// Whether one of the resources is wanted stopped.
     fileprivate func isAnyStopped(_ ids: [String]) -> Bool {
-        meantResources(ids).contains { id in
+        resolveTargets(ids).contains { id in
             resource(id)?.values(in: "meta_attributes").contains { $0.name == "target-role" && $0.value == "Stopped" }
                 == true
         }
@@ -274,7 +274,7 @@ extension ConfigurationDraft {
     /// How resources, and whatever is in them, are configured to be; nothing of those that are not.
     fileprivate func targetRoles(of ids: [String]) -> [String: String] {
         var roles: [String: String] = [:]
-        for resource in meantResources(ids).compactMap(resource) {
+        for resource in resolveTargets(ids).compactMap(resource) {
             resource.forEachDescendant { part in
                 guard let id = part.id else { return }
                 roles[id] = part.values(in: "meta_attributes").first { $0.name == "target-role" }?.value
@@ -330,7 +330,7 @@ package func forgetHistory(
         }
     }
     let node = try node.flatMap { (node) throws(CommandFailure) in try draft.requireNode(node)["uname"] }
-    try session.announceForgiveness(of: resource, on: node, draft)
+    try session.announceCleanup(of: resource, on: node, draft)
     try session.connection().perform(kind.request(resource: resource, node: node))
     if session.options.waits {
         try session.settle()

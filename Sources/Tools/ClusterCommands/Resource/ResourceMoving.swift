@@ -137,7 +137,7 @@ package func restartInstance(of id: String, on node: String, _ session: Session)
         try? clearResource(session, place)
         throw error
     }
-    session.forgetDocument()
+    session.invalidateCachedCIB()
     try clearResource(session, place)
 }
 
@@ -212,7 +212,7 @@ extension ConfigurationDraft {
     fileprivate mutating func removeMoves(
         of resource: String, onNode node: String?, preferencesOnly: Bool, expiredBy time: WallTime? = nil
     ) {
-        let rules = time.map { PresentRules(configuration, clock: CivilClock(now: $0, offset: 0)) }
+        let rules = time.map { StandaloneRuleEvaluator(configuration, clock: CivilClock(now: $0, offset: 0)) }
         configuration.withChild("constraints") { constraints in
             constraints.removeChildren { element in
                 guard let id = element.id else { return false }

@@ -14,7 +14,7 @@ package func workOnSecret(_ words: [String], usesCIB: Bool = true, _ session: Se
         throw CommandFailure.usage(
             "expected set, get, check, stash, unstash or delete with RESOURCE PARAMETER, or sync")
     }
-    if verb != "get", verb != "check" { try session.refuseTrial(of: "changes to secrets") }
+    if verb != "get", verb != "check" { try session.refuseConfirmWithin(of: "changes to secrets") }
     let parameter = SecretParameter(session: session, resource: words[1], name: words[2], usesCIB: usesCIB)
     switch verb {
     case "set": try parameter.set(words.count == 4 ? words[3] : session.console.readSecret(prompt: "Secret: ") ?? "")
@@ -62,7 +62,7 @@ private struct SecretParameter {
 
     /// What this node has, whatever the CIB says.
     private var kept: String? {
-        SecretFolder(path: NodeDirectory(root: session.root).secrets).value(of: name, ofResource: resource)
+        SecretDirectory(path: NodeDirectory(root: session.root).secrets).value(of: name, ofResource: resource)
     }
 
     private func localValue() throws(CommandFailure) -> String {

@@ -12,7 +12,7 @@ struct TraceRequest {
     /// `nil` for all operations.
     var operation: String?
     var interval: Duration?
-    var folder: String?
+    var directory: String?
 
     /// Reads `RESOURCE [OPERATION [INTERVAL] [FOLDER]]`; a probe is a monitor that runs once.
     init(_ words: [String], usage: String) throws(CommandFailure) {
@@ -28,8 +28,8 @@ struct TraceRequest {
             interval = time
             rest.removeFirst()
         }
-        folder = rest.popFirst()
-        guard rest.isEmpty, folder?.hasPrefix("/") != false else { throw .usage("expected \(usage)") }
+        directory = rest.popFirst()
+        guard rest.isEmpty, directory?.hasPrefix("/") != false else { throw .usage("expected \(usage)") }
     }
 
     fileprivate func concerns(_ element: XMLElement) -> Bool {
@@ -50,8 +50,8 @@ func traceResource(_ session: Session, _ arguments: Arguments) throws {
     // Services that are restarted for it are named here.
     try session.edit(checks: false, consequences: .told) { draft throws(CommandFailure) in try draft.trace(request) }
     let what = request.resource + (request.operation.map { ":" + $0 } ?? "")
-    let folder = request.folder ?? "/var/lib/heartbeat/trace_ra"
-    session.console.note("Trace for \(what) is written to \(folder)/\(agent?.type ?? "")")
+    let directory = request.directory ?? "/var/lib/heartbeat/trace_ra"
+    session.console.note("Trace for \(what) is written to \(directory)/\(agent?.type ?? "")")
 }
 
 func untraceResource(_ session: Session, _ arguments: Arguments) throws {
@@ -87,7 +87,7 @@ extension ConfigurationDraft {
             }
             missing = [name]
         }
-        var identifiers = IdentifierMaker(configuration)
+        var identifiers = IDGenerator(configuration)
         edit(request.resource) { resource in
             resource.withChild("operations") { operations in
                 let new = missing.map { XMLElement("op", ["name": $0, "interval": "0"]) }
@@ -95,7 +95,7 @@ extension ConfigurationDraft {
                 for index in operations.children.indices where request.concerns(operations.children[index]) {
                     operations.children[index].withChild("instance_attributes") { set in
                         set.setPair("trace_ra", "1")
-                        if let folder = request.folder { set.setPair("trace_dir", folder) }
+                        if let directory = request.directory { set.setPair("trace_dir", directory) }
                     }
                 }
             }

@@ -10,7 +10,7 @@ internal import XMLTree
 
 /// `fencing status`: the devices of each node in the order in which they are tried, what came of them, and what is proven.
 package func showFencing(_ session: Session, _ arguments: Arguments) throws {
-    let present = try session.presentState(of: session.connection().document())
+    let present = try session.clusterSnapshot(of: session.connection().document())
     let (status, fencing) = (present.status, present.fencing())
     let events = try session.connection().fencing()
     let console = session.console
@@ -29,7 +29,7 @@ package func showFencing(_ session: Session, _ arguments: Arguments) throws {
             let devices = way.map { device(fencing, $0, status) }.joined(separator: ", and ")
             say("  \(index == 0 ? "fenced by" : "fallback:") \(devices)")
         }
-        if let time = fencing.failedTrial(of: name) {
+        if let time = fencing.failedFencingTest(of: name) {
             say(
                 "  "
                     + console.styled(
@@ -59,7 +59,7 @@ extension FencingConfiguration.Standing {
     var words: String {
         switch self {
         case .impossible: "cannot be fenced"
-        case .neverProven: "never tested"
+        case .neverTested: "never tested"
         case .changedSince(let time): "tested on \(TimeText.local.local(time)), but the devices have changed since"
         case .proven(let time): "tested successfully on \(TimeText.local.local(time))"
         }
@@ -79,7 +79,7 @@ extension Session {
     package func danger(in fencing: FencingConfiguration, _ status: ClusterStatus) -> String? {
         guard status.summary.options.isFencingEnabled, status.summary.options.hasFencing else { return nil }
         let nodes = status.nodes.filter { $0.kind == .member }.map(\.name)
-        if let node = nodes.first(where: { fencing.failedTrial(of: $0) != nil }) {
+        if let node = nodes.first(where: { fencing.failedFencingTest(of: $0) != nil }) {
             let devices = fencing.ways(toFence: node).joined().uniqued.joined(separator: " ")
             return
                 "\(node) kept running during a fencing test: the device may have powered off a different host, and "
@@ -110,7 +110,7 @@ extension Session {
     }
 }
 
-extension PresentState {
+extension ClusterSnapshot {
     /// What the configuration says of fencing, as the cluster reads it.
     ///
     /// - Parameter withBans: also which nodes must not run a device, which is another look at all constraints.

@@ -33,7 +33,7 @@ struct LinkCondition: Equatable {
 extension Session {
     /// The links that are down while others keep the cluster together. Only root may ask the messaging layer about them.
     func linkWarnings(_ activity: NodeStatus) -> [String] {
-        guard root != nil || geteuid() == 0, let settings = try? PresentCluster(self).settings,
+        guard root != nil || geteuid() == 0, let settings = try? LocalCorosyncConfiguration(self).settings,
             settings.links.count > 1, let own = settings.node(named: activity.node),
             let client = try? AdministrationClient(at: servicePlace),
             let ownLinks = try? client.status(of: own.id.rawValue).links
@@ -41,7 +41,7 @@ extension Session {
         let peers = activity.members.filter { $0 != activity.node }.compactMap { name in
             settings.node(named: name).flatMap { try? client.status(of: $0.id.rawValue) }.map { (name, $0.links) }
         }
-        let addresses = Set(MachineAddress.ofThisMachine().map(\.address))
+        let addresses = Set(InterfaceAddress.ofLocalHost().map(\.address))
         return settings.links.map(\.number).filter(ownLinks.indices.contains).compactMap { number in
             var link = LinkCondition(number: number)
             link.unreachable = peers.filter { $0.1[number].isEnabled && !$0.1[number].isConnected }.map(\.0)
@@ -54,5 +54,5 @@ extension Session {
     }
 
     /// Where this node's messaging layer is reached.
-    var servicePlace: ServicePlace { root.map { .folder(NodeDirectory(root: $0).run) } ?? .machine }
+    var servicePlace: ServiceSocketLocation { root.map { .directory(NodeDirectory(root: $0).run) } ?? .machine }
 }

@@ -12,7 +12,7 @@ package struct Monitoring {
     private let isOnce: Bool
     private let isDaemon: Bool
     private let pidFile: String
-    private let agent: OperationAgent?
+    private let agent: ExternalAgentRunner?
 
     package init(_ session: Session, _ arguments: Arguments, _ request: StatusRequest) throws(CommandFailure) {
         self.session = session
@@ -25,9 +25,9 @@ package struct Monitoring {
         }
         self.interval = interval
         agent = arguments.value("external-agent").map {
-            OperationAgent(
+            ExternalAgentRunner(
                 path: $0, recipient: arguments.value("external-recipient"),
-                hearsOfFencing: arguments.has("watch-fencing"))
+                watchesFencing: arguments.has("watch-fencing"))
         }
         isDaemon = arguments.has("daemonize")
         pidFile = arguments.value("pid-file") ?? "/tmp/ClusterMon.pid"

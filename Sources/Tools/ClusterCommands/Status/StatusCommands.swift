@@ -76,7 +76,7 @@ package func showSimpleStatus(_ session: Session) throws {
         let problems =
             (status.controller == nil ? ["No DC"] : []) + (offline.isEmpty ? [] : [offline.joined(separator: " ")])
         session.console.print("CLUSTER WARN: " + problems.joined(separator: ", "))
-        throw ProgramEnd(status: ExitCode.failure.rawValue)
+        throw ProgramExit(status: ExitCode.failure.rawValue)
     }
     let standby = status.nodes.count(where: \.isStandby)
     let maintained = status.nodes.count { !$0.isStandby && $0.isInMaintenance }

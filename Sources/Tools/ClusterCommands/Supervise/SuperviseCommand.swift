@@ -44,15 +44,15 @@ package let superviseCommand = Command(
         CommandOption("grace", value: "TIME", "Delay between that signal and SIGKILL (default: 10s)"),
     ], words: [.file]
 ) { session, arguments in
-    let order = SupervisionOrder(
+    let order = SupervisionRequest(
         command: arguments.words, settings: try supervisionSettings(arguments), root: session.root)
-    throw ProgramEnd(status: session.facilities.supervise(order))
+    throw ProgramExit(status: session.facilities.supervise(order))
 }
 
-package func superviseOnThisMachine(_ order: SupervisionOrder, _ environment: [String: String]) -> Int32 {
+package func superviseOnThisMachine(_ order: SupervisionRequest, _ environment: [String: String]) -> Int32 {
     ProcessSupervisor.run(
         order.command, order.settings, environment: environment,
-        place: order.root.map { .folder(NodeDirectory(root: $0).run) } ?? .machine,
+        place: order.root.map { .directory(NodeDirectory(root: $0).run) } ?? .machine,
         complain: { text in
             // Not the console, which ends the program when nobody reads any more.
             let line = Array("lockstep supervise: \(text)\n".utf8)

@@ -3,7 +3,7 @@ package import Agents
 /// Where agents are looked up: the machine's folders, or a list in tests.
 package protocol AgentSource: AnyObject {
     /// The agents of this machine.
-    var catalogue: AgentCatalogue { get }
+    var catalogue: AgentCatalog { get }
     /// What the agent says about itself, `nil` when it is not here or does not answer.
     func metadata(of agent: AgentReference) -> AgentMetadata?
     /// The same in its own words.

@@ -17,8 +17,8 @@ package struct ConfigurationChange {
 
     /// All that is known, the oldest first.
     package static func all(root: String?) throws(CommandFailure) -> [ConfigurationChange] {
-        let folder = NodeDirectory(root: root).cib
-        let store = DocumentStore(directory: folder)
+        let directory = NodeDirectory(root: root).cib
+        let store = CIBFileStore(directory: directory)
         var changes: [ConfigurationChange] = []
         var last: (document: CIBDocument, time: Double)?
         for number in store.copies {
@@ -31,7 +31,7 @@ package struct ConfigurationChange {
         }
         guard last != nil else {
             throw CommandFailure(
-                .noInput, "cannot read any saved CIB version in \(folder)",
+                .noInput, "cannot read any saved CIB version in \(directory)",
                 advice: "Only root can read them.")
         }
         return changes

@@ -20,7 +20,7 @@ package func report(_ session: Session, _ body: () throws -> Void) -> Int32 {
     do {
         try body()
         return ExitCode.ok.rawValue
-    } catch let end as ProgramEnd {
+    } catch let end as ProgramExit {
         return end.status
     } catch let failure as CommandFailure {
         for line in failure.message.split(separator: "\n", omittingEmptySubsequences: false) {

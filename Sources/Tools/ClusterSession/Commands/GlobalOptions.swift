@@ -21,13 +21,13 @@ package let globalOptions: [CommandOption] = [
 package struct GlobalOptions: Sendable, Equatable {
     package var root: String?
     /// The CIB to work on; `nil` for the one that the environment names.
-    package var place: CIBPlace?
+    package var place: CIBSource?
     package var waits = false
     /// Seconds that `--wait` waits.
     package var waitLimit = 60
     package var forces = false
     /// Seconds in which a change must be confirmed, or it is taken back; `nil` for one that stays.
-    package var trialLimit: Int?
+    package var confirmTimeout: Int?
     /// The user in whose name the cluster or file is asked, with that user's rights; `nil` for one's own.
     package var user: String?
 
@@ -41,7 +41,7 @@ package struct GlobalOptions: Sendable, Equatable {
         if arguments.value("wait") == "" { waits = true }
         if arguments.has("force") { forces = true }
         if let seconds = try Self.seconds("timeout", arguments) { waitLimit = seconds }
-        if let seconds = try Self.seconds("confirm-within", arguments) { trialLimit = seconds }
+        if let seconds = try Self.seconds("confirm-within", arguments) { confirmTimeout = seconds }
     }
 
     private static func seconds(_ option: String, _ arguments: Arguments) throws(CommandFailure) -> Int? {

@@ -11,7 +11,7 @@ package struct HostedProgram: Sendable {
     package var name: String
     package var summary: String
     /// The program that it stands for when the executable is called by that name: `crm_simulate`.
-    package var tool: IncumbentTool?
+    package var tool: CompatibleTool?
     /// Whether it reads a CIB from a file named by `-x`, and so can be given the cluster's.
     package var readsCIB: Bool
     /// For help and completion; the program reads its words itself.
@@ -20,7 +20,7 @@ package struct HostedProgram: Sendable {
     package var run: @Sendable ([String]) -> Int32
 
     package init(
-        _ name: String, _ summary: String, tool: IncumbentTool? = nil, readsCIB: Bool = false,
+        _ name: String, _ summary: String, tool: CompatibleTool? = nil, readsCIB: Bool = false,
         options: [CommandOption] = [], run: @escaping @Sendable ([String]) -> Int32
     ) {
         self.name = name
@@ -32,7 +32,7 @@ package struct HostedProgram: Sendable {
     }
 
     /// A command that has the name of the program that it stands for.
-    package init(_ tool: IncumbentTool, _ summary: String, run: @escaping @Sendable ([String]) -> Int32) {
+    package init(_ tool: CompatibleTool, _ summary: String, run: @escaping @Sendable ([String]) -> Int32) {
         self.init(tool.rawValue, summary, tool: tool, run: run)
     }
 
@@ -40,7 +40,7 @@ package struct HostedProgram: Sendable {
 }
 
 /// Ends a command with an exit status of its own, without a message.
-package struct ProgramEnd: Error {
+package struct ProgramExit: Error {
     package var status: Int32
 
     package init(status: Int32) {
@@ -56,7 +56,7 @@ extension HostedProgram {
         var words = Array(words)
         let namesFile = words.contains { $0.hasPrefix("-x") || $0.hasPrefix("--xml") || $0.hasPrefix("-X") }
         guard readsCIB, !namesFile, !words.contains("--help"), !words.contains("-h") else {
-            throw ProgramEnd(status: run(words))
+            throw ProgramExit(status: run(words))
         }
         words.removeAll { $0 == "-L" || $0 == "--live-check" }
         if tool == .crmSimulate { words.append("--lockstep-plan") }
@@ -64,7 +64,7 @@ extension HostedProgram {
         let path = (session.environment["TMPDIR"] ?? "/tmp") + "/lockstep-cib.\(getpid()).xml"
         try writeFile(path, Array(document.formatted().utf8), mode: 0o600)
         defer { unlink(path) }
-        throw ProgramEnd(status: run(["-x", path] + words))
+        throw ProgramExit(status: run(["-x", path] + words))
     }
 }
 

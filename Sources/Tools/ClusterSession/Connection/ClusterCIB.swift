@@ -9,11 +9,11 @@ internal import ToolReports
 ///   access rules do not permit it.
 package func readClusterCIB(_ environment: [String: String]) throws(CommandFailure) -> [UInt8] {
     let directory = NodeDirectory(root: environment["LOCKSTEP_ROOT"])
-    switch CIBPlace(environment: { environment[$0] }) {
+    switch CIBSource(environment: { environment[$0] }) {
     case .cluster: break
     case .file(let path): return try readFile(path)
     case .shadow(let name):
-        return try readFile(ShadowCopies(ShadowFolder(system: directory.shadows) { environment[$0] }).file(of: name))
+        return try readFile(ShadowCIBStore(ShadowDirectory(system: directory.shadows) { environment[$0] }).file(of: name))
     }
     let client = NodeClient(socketPath: directory.socket, clientName: "lockstep")
     do { return try client.xml() } catch {

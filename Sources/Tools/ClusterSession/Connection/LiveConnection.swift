@@ -11,13 +11,13 @@ package import XMLTree
 /// A running cluster, behind the local API of one node.
 package final class LiveConnection: ClusterConnection {
     private let client: NodeClient
-    private let silence: SilentDaemon
+    private let silence: DaemonDownAdvice
     private let warn: (String) -> Void
 
     /// - Parameters:
     ///   - silence: what is to be said when nobody answers.
     ///   - warn: shows a remark on an answer to the person at the terminal.
-    package init(client: NodeClient, silence: SilentDaemon, warn: @escaping (String) -> Void) {
+    package init(client: NodeClient, silence: DaemonDownAdvice, warn: @escaping (String) -> Void) {
         self.client = client
         self.silence = silence
         self.warn = warn

@@ -5,13 +5,13 @@ package import LocalServices
 
 /// Asks a running daemon, lockstepd or corosync, for everything that its messaging tells programs.
 package struct MessagingObservation {
-    private let place: ServicePlace
+    private let place: ServiceSocketLocation
     private var map: [String: MapValue] = [:]
     private var statistics: [String: MapValue] = [:]
 
     /// - Parameter root: the node's directory, `nil` for the system's places.
     package init(root: String?) {
-        place = root.map { ServicePlace.folder(NodeDirectory(root: $0).run) } ?? .machine
+        place = root.map { ServiceSocketLocation.directory(NodeDirectory(root: $0).run) } ?? .machine
     }
 
     package mutating func snapshot() throws(ServiceError) -> MessagingSnapshot {

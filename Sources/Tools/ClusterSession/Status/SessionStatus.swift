@@ -6,7 +6,7 @@ package import ToolReports
 internal import XMLTree
 
 /// How a cluster stands: its document as the scheduler gets it, and what that says, worked out once for all who ask.
-package struct PresentState {
+package struct ClusterSnapshot {
     package let input: SchedulerInput
     package let status: ClusterStatus
 
@@ -25,14 +25,14 @@ extension Session {
     }
 
     package func status(of document: CIBDocument, withDetails: Bool = false) throws(CommandFailure) -> ClusterStatus {
-        try presentState(of: document, withDetails: withDetails).status
+        try clusterSnapshot(of: document, withDetails: withDetails).status
     }
 
-    package func presentState(of document: CIBDocument, withDetails: Bool = false) throws(CommandFailure)
-        -> PresentState
+    package func clusterSnapshot(of document: CIBDocument, withDetails: Bool = false) throws(CommandFailure)
+        -> ClusterSnapshot
     {
         let options = SchedulerOptions(reportsDetails: withDetails, isSanitized: try !connection().isLive)
-        return PresentState(try schedulerInput(document, options))
+        return ClusterSnapshot(try schedulerInput(document, options))
     }
 
     /// A document as the scheduler gets it now: that of a running cluster as the cluster itself reads it.
@@ -43,7 +43,7 @@ extension Session {
         if try connection().isLive {
             root = RunningConfiguration(document).snapshot(of: document)
         } else {
-            do { root = try CIBDocument.presentForm(of: document.root).root } catch { throw CommandFailure(error) }
+            do { root = try CIBDocument.upgradedForm(of: document.root).root } catch { throw CommandFailure(error) }
         }
         let now = facilities.now()
         var input = SchedulerInput(cib: root, now: now, options: options)

@@ -14,13 +14,13 @@ internal import ToolReports
 /// has it proven when that is wanted.
 func setUpFencing(_ session: Session, _ arguments: Arguments) throws {
     try session.requireCluster(for: "setting up fencing")
-    try session.refuseTrial(of: "\"fencing setup\"")
+    try session.refuseConfirmWithin(of: "\"fencing setup\"")
     guard !arguments.has("for-real") || arguments.has("yes") || session.console.isTerminal else {
         throw CommandFailure.usage(
             "fencing setup --for-real power-cycles nodes and needs confirmation, but there is no terminal",
             advice: "To proceed without confirmation, use --yes.")
     }
-    let present = try session.presentState(of: session.connection().document())
+    let present = try session.clusterSnapshot(of: session.connection().document())
     let (status, fencing) = (present.status, present.fencing())
     let nodes = try session.fencedNodes([], status)
     let bare = nodes.filter { fencing.ways(toFence: $0).isEmpty }
@@ -29,12 +29,12 @@ func setUpFencing(_ session: Session, _ arguments: Arguments) throws {
     } else {
         try giveDevices(to: bare, beside: fencing.devices, isPair: nodes.count == 2, session, arguments)
     }
-    try offerTrials(session, arguments)
+    try offerFencingTests(session, arguments)
 }
 
 /// Has every node switched off and on whose devices were not seen to work yet. This one comes last: whoever typed that is gone with it.
-private func offerTrials(_ session: Session, _ arguments: Arguments) throws {
-    let present = try session.presentState(of: session.connection().document())
+private func offerFencingTests(_ session: Session, _ arguments: Arguments) throws {
+    let present = try session.clusterSnapshot(of: session.connection().document())
     let nodes = try session.fencedNodes([], present.status)
     let own = try session.connection().activity()?.node
     let unproven = nodes.filter { !present.fencing().standing(of: $0).isGood }
@@ -55,7 +55,7 @@ private func offerTrials(_ session: Session, _ arguments: Arguments) throws {
     for node in order {
         // The devices, and what the last one has moved, must stand first.
         try session.settle()
-        try FencingTrial(session, of: node)?.run(limit)
+        try FencingTest(session, of: node)?.run(limit)
     }
 }
 
@@ -65,7 +65,7 @@ private func giveDevices(
     var setup = FencingSetup(session: session, nodes: nodes, answers: try FencingAnswers(arguments.words, nodes))
     try setup.chooseAgent()
     let devices = try setup.devices()
-    try setup.requireOwnMachines(devices, beside: others)
+    try setup.requireDistinctTargets(devices, beside: others)
     for device in devices { try setup.check(device) }
     try session.requireConsent(
         "This will add \(list(devices.map(\.id), last: "and")) to the configuration.",
@@ -132,7 +132,7 @@ private struct FencingSetup {
     let session: Session
     let nodes: [String]
     var answers: FencingAnswers
-    private var form: FenceForm?
+    private var form: FenceAgentPrompts?
 
     init(session: Session, nodes: [String], answers: FencingAnswers) {
         self.session = session
@@ -145,7 +145,7 @@ private struct FencingSetup {
     // MARK: - Finding out
 
     mutating func chooseAgent() throws(CommandFailure) {
-        let traits = session.facilities.machineTraits()
+        let traits = session.facilities.fencingHardware()
         let installed = session.agents.catalogue.types(of: .stonith)
         if answers.agent == nil {
             for way in traits.ways { console.note("\(way.finding): \(way.agent)") }
@@ -176,19 +176,19 @@ private struct FencingSetup {
                 "\(agent) has no parameter \"\(name)\"",
                 advice: suggestion(for: name, among: metadata.parameters.map(\.name)))
         }
-        if answers["ip"] == nil, agent == "fence_ipmilan", let address = traits.boardAddress,
+        if answers["ip"] == nil, agent == "fence_ipmilan", let address = traits.bmcAddress,
             let own = try session.connection().activity()?.node, answers["ip", for: own] == nil
         {
             answers["\(own):ip"] = address
             console.note("the BMC of \(own) has the address \(address)")
         }
-        form = FenceForm(agent: agent, metadata)
+        form = FenceAgentPrompts(agent: agent, metadata)
     }
 
     /// What most machines are switched off by, for whoever has to choose.
     private func showAgents(_ installed: [String]) {
         console.printLines("Could not detect a fence device. Choose a fence agent, for example:")
-        for (agent, device) in FenceForm.usualAgents where installed.contains(agent) {
+        for (agent, device) in FenceAgentPrompts.usualAgents where installed.contains(agent) {
             console.printLines("  \(agent.padded(to: 18)) \(device)", hanging: 21)
         }
         console.print("To list all installed agents, run: \(session.programName) ra list stonith")
@@ -254,7 +254,7 @@ private struct FencingSetup {
     // MARK: - Trying and writing
 
     /// Refuses two devices that would switch the same machine: both answer well, and one node is never made sure to be off.
-    func requireOwnMachines(_ devices: [PlannedDevice], beside others: [FencingDevice]) throws(CommandFailure) {
+    func requireDistinctTargets(_ devices: [PlannedDevice], beside others: [FencingDevice]) throws(CommandFailure) {
         guard let own = form?.questions.first(where: \.isForOneNode)?.parameter else { return }
         var taken = others.map { (id: $0.id, agent: $0.agent, address: $0["ip"], machine: $0[own]) }
         for device in devices {
@@ -293,7 +293,7 @@ private struct FencingSetup {
             throw CommandFailure(
                 .failure,
                 "could not query the fence device of \(device.node): "
-                    + (outcome?.lastComplaint ?? answer.map { "\(device.agent) exited with status \($0.status)" }
+                    + (outcome?.lastErrorLine ?? answer.map { "\(device.agent) exited with status \($0.status)" }
                         ?? "timed out"),
                 advice: "Nothing was changed. To try again, run: \(session.programName) fencing setup "
                     + answers.typed(secrets: device.secrets))

@@ -13,7 +13,7 @@ internal import ToolReports
 func testFencing(_ session: Session, _ arguments: Arguments) throws {
     try session.requireCluster(for: "testing fencing")
     let document = try session.connection().document()
-    let present = try session.presentState(of: document)
+    let present = try session.clusterSnapshot(of: document)
     let (status, fencing) = (present.status, present.fencing())
     let nodes = try session.fencedNodes(arguments.words, status)
     if arguments.has("for-real") {
@@ -21,10 +21,10 @@ func testFencing(_ session: Session, _ arguments: Arguments) throws {
             throw CommandFailure.usage("fencing test --for-real: specify exactly one node")
         }
         let limit = try returnLimit(arguments)
-        try FencingTrial(session, of: node)?.run(limit) { (warning) throws(CommandFailure) in
+        try FencingTest(session, of: node)?.run(limit) { (warning) throws(CommandFailure) in
             try session.requireConsent(warning, isGiven: arguments.has("yes"))
         }
-        let now = try session.presentState(of: session.connection().document())
+        let now = try session.clusterSnapshot(of: session.connection().document())
         if let advice = try session.advice(on: now.fencing(), now.status) { session.console.note(advice) }
         return
     }
@@ -86,7 +86,7 @@ private func ask(
 }
 
 /// Switching a node off and on, to see whether that works when it must.
-struct FencingTrial {
+struct FencingTest {
     private let session: Session
     private let node: String
     private let document: CIBDocument
@@ -101,7 +101,7 @@ struct FencingTrial {
         self.node = node
         self.activity = activity
         document = try session.connection().document()
-        let present = try session.presentState(of: document)
+        let present = try session.clusterSnapshot(of: document)
         (status, fencing) = (present.status, present.fencing())
     }
 
@@ -115,15 +115,15 @@ struct FencingTrial {
             "\(node)\(isHere ? " (this node)" : "") will now be power-cycled without a clean shutdown."
                 + (isHere ? " Your connection will be lost." : ""))
         session.console.note("fencing \(node) …")
-        if isHere { return try switchOffThisMachine() }
+        if isHere { return try fenceLocalNode() }
         // The cluster remembers that it was gone when its device had answered.
         try session.connection().perform(.fence(node: node, action: .reboot, isTrial: true, delay: nil))
         let event = try session.connection().fencing().last { $0.target == node && $0.state == .succeeded }
         let wasGone = event?.wasGone == true
         if wasGone { session.console.note("\(node) was down when its fence device reported success: fencing works") }
         let isBack = try waitForReturn(limit, wasGone: wasGone)
-        guard wasGone || isBack else { throw wrongMachine("stopped only when it learned that it had been fenced") }
-        if !wasGone { try remember(as: FencingProof.attribute) }
+        guard wasGone || isBack else { throw wrongHostFailure("stopped only when it learned that it had been fenced") }
+        if !wasGone { try remember(as: FencingTestRecord.attribute) }
         guard isBack else {
             throw CommandFailure(
                 .timeout, "\(node) has not rejoined the cluster after \(limit) s",
@@ -137,20 +137,20 @@ struct FencingTrial {
     private var isHere: Bool { node == activity.node }
 
     /// Others do it, and remember that it worked; who is still here to read the end has seen it fail.
-    private func switchOffThisMachine() throws(CommandFailure) {
+    private func fenceLocalNode() throws(CommandFailure) {
         do throws(CommandFailure) {
             try session.connection().perform(.fence(node: node, action: .reboot, isTrial: true, delay: nil))
         } catch {
             guard error.code == .disconnected else { throw error }
         }
         session.facilities.pause(.seconds(5))
-        throw wrongMachine("is still running now")
+        throw wrongHostFailure("is still running now")
     }
 
     /// Has the cluster remember it too, so that nobody is sent to try the same again.
-    private func wrongMachine(_ conduct: String) -> CommandFailure {
+    private func wrongHostFailure(_ conduct: String) -> CommandFailure {
         // The failure matters more than that the node which was asked may be gone with it.
-        try? remember(as: FencingProof.failureAttribute)
+        try? remember(as: FencingTestRecord.failureAttribute)
         return CommandFailure(
             .failure, "the fence device reported that \(node) was powered off, but \(node) kept running and \(conduct)",
             advice: "The device may have powered off a different host. Check its address and plug parameters.")
@@ -179,7 +179,7 @@ struct FencingTrial {
                 && !status.resources(named: resource).flatMap(\.places).contains { $0.node != node }
         }.keys.sorted()
         let count = status.nodes.count { $0.kind == .member }
-        let settings = try? PresentCluster(session).settings
+        let settings = try? LocalCorosyncConfiguration(session).settings
         let losesQuorum =
             count > 2
             && settings?.votes(of: activity.members.filter { $0 != node }, among: activity.members).isQuorate != true
@@ -201,7 +201,7 @@ struct FencingTrial {
     }
 
     /// What a cluster without the node does: the same as with one in standby.
-    private func consequences() throws(CommandFailure) -> Consequences {
+    private func consequences() throws(CommandFailure) -> ChangeImpact {
         guard let id = status.nodes.first(where: { $0.name == node })?.id else {
             throw .noSuchObject("node \"\(node)\" does not exist")
         }
@@ -232,7 +232,7 @@ struct FencingTrial {
     }
 
     private func remember(as attribute: String) throws(CommandFailure) {
-        let proof = FencingProof(time: session.facilities.now().seconds, devices: fencing.devicesDigest(of: node))
+        let proof = FencingTestRecord(time: session.facilities.now().seconds, devices: fencing.devicesDigest(of: node))
         try session.connection().setAttribute(
             node: node, name: attribute, value: proof.text, lifetime: .forever)
     }

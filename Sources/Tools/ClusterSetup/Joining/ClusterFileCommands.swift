@@ -25,7 +25,7 @@ let addressCommand = Command(
         throw CommandFailure.usage("cluster address: expected a node and its new address")
     }
     let addresses = Array(arguments.words.dropFirst())
-    let settings = try PresentCluster(session).settings
+    let settings = try LocalCorosyncConfiguration(session).settings
     guard let node = settings.node(named: name) else {
         throw CommandFailure.noSuchObject(
             "node \"\(name)\" does not exist; the cluster nodes are: \(settings.nodes.map(\.name).joined(separator: ", "))"
@@ -100,8 +100,8 @@ let newKeyCommand = Command(
 @discardableResult private func changeFiles(
     _ step: ClusterFileChange.Step, _ session: Session
 ) throws(CommandFailure) -> Bool {
-    try session.refuseTrial(of: "changes to corosync.conf or the cluster key")
-    let cluster = try PresentCluster(session)
+    try session.refuseConfirmWithin(of: "changes to corosync.conf or the cluster key")
+    let cluster = try LocalCorosyncConfiguration(session)
     let change = ClusterFileChange(step, basis: cluster.settings.nodeListDigest)
     guard (try? session.connection().activity()) != nil else {
         guard case .setAddresses = step else {

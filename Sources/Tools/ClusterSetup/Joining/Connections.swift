@@ -5,7 +5,7 @@ internal import NetworkAddresses
 /// TCP between two machines.
 enum Connections {
     /// - Throws: why nobody answers at any address of the host.
-    static func open(to host: String, port: UInt16) throws(LineBreak) -> Int32 {
+    static func open(to host: String, port: UInt16) throws(JoinConnectionError) -> Int32 {
         var reason = "the host name has no address"
         for address in try addresses(of: host, port: port) {
             do throws(AddressFailure) {
@@ -15,7 +15,7 @@ enum Connections {
                 close(descriptor)
             } catch { reason = error.description }
         }
-        throw LineBreak(reason)
+        throw JoinConnectionError(reason)
     }
 
     /// Gives up after 10 s, where connect(2) alone would wait for two minutes.
@@ -27,12 +27,12 @@ enum Connections {
     }
 
     /// Listens at an address of this machine: at the port, or at any when somebody else has that.
-    static func listen(at host: String, port: UInt16) throws(LineBreak) -> (descriptor: Int32, port: UInt16) {
+    static func listen(at host: String, port: UInt16) throws(JoinConnectionError) -> (descriptor: Int32, port: UInt16) {
         guard let address = try addresses(of: host, port: port).first else {
-            throw LineBreak("\(host) has no address")
+            throw JoinConnectionError("\(host) has no address")
         }
         let descriptor = socket(address.family, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
-        guard descriptor >= 0 else { throw LineBreak(systemError()) }
+        guard descriptor >= 0 else { throw JoinConnectionError(systemError()) }
         var isOn: Int32 = 1
         setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &isOn, socklen_t(MemoryLayout<Int32>.size))
         if address.withPointer({ bind(descriptor, $0, $1) }) == 0, Glibc.listen(descriptor, 8) == 0 {
@@ -44,12 +44,12 @@ enum Connections {
             let other = UInt16.random(in: 49152...65535)
             return try listen(at: host, port: other)
         }
-        throw LineBreak("\(host): " + String(cString: strerror(code)))
+        throw JoinConnectionError("\(host): " + String(cString: strerror(code)))
     }
 
-    private static func addresses(of host: String, port: UInt16) throws(LineBreak) -> [HostAddress] {
+    private static func addresses(of host: String, port: UInt16) throws(JoinConnectionError) -> [HostAddress] {
         do throws(AddressFailure) { return try HostAddress.all(of: host, port: port) } catch {
-            throw LineBreak("\(host): \(error)")
+            throw JoinConnectionError("\(host): \(error)")
         }
     }
 }

@@ -56,8 +56,8 @@ private func daemonProgram() throws(CommandFailure) -> String {
     let own = realpath("/proc/self/exe", nil)
     defer { free(own) }
     let path = own.map { String(cString: $0) } ?? ""
-    let folder = path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
-    let places = [folder + "/lockstepd", folder + "/../sbin/lockstepd", "/usr/sbin/lockstepd"]
+    let directory = path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
+    let places = [directory + "/lockstepd", directory + "/../sbin/lockstepd", "/usr/sbin/lockstepd"]
     guard let program = places.first(where: { access($0, X_OK) == 0 }) else {
         throw CommandFailure(.notInstalled, "cannot find lockstepd in the directory of \(path) or in /usr/sbin")
     }

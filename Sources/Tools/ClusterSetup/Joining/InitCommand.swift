@@ -16,51 +16,51 @@ let initCommand = Command(
           cluster init --name pair -i eth0 -i eth1
           cluster init -N beta
         """,
-    options: mannerOptions + [CommandOption("name", "n", value: "NAME", "Cluster name (default: hacluster)")]
+    options: quietAndYesOptions + [CommandOption("name", "n", value: "NAME", "Cluster name (default: hacluster)")]
         + addressOptions + [
             CommandOption("ipv6", "I", "Use an IPv6 address"),
             CommandOption("node", "N", value: "HOST", "Also add HOST to the cluster over SSH (may be repeated)"),
             CommandOption("unicast", "u", "Ignored: unicast is always used"),
             CommandOption("no-overwrite-sshkey", "Ignored: SSH keys are never changed"),
-        ] + foreignOptions.map(\.option)
+        ] + unsupportedOptions.map(\.option)
 ) { session, arguments in
-    try arguments.refuse(foreignOptions, of: "init")
+    try arguments.refuse(unsupportedOptions, of: "init")
     if let stage = arguments.word(0) {
         throw CommandFailure.usage(
             "cluster init: stages such as \"\(stage)\" are not supported; the command performs all steps at once")
     }
     try beginCluster(session, arguments)
     let hosts = arguments.all("node")
-    for host in hosts { try addByShell(host, session) }
+    for host in hosts { try addOverSSH(host, session) }
     if hosts.isEmpty { try invite(session, arguments) }
 }
 
-private let foreignOptions = [
-    ForeignOption("multicast", "U", "For multicast, set \"transport: udp\" in corosync.conf."),
-    ForeignOption("multi-heartbeats", "M", "Specify two interfaces instead: -i eth0 -i eth1"),
-    ForeignOption(
+private let unsupportedOptions = [
+    UnsupportedOption("multicast", "U", "For multicast, set \"transport: udp\" in corosync.conf."),
+    UnsupportedOption("multi-heartbeats", "M", "Specify two interfaces instead: -i eth0 -i eth1"),
+    UnsupportedOption(
         "admin-ip", "A", value: "IP",
         "Afterwards, run: crm configure primitive admin-ip ocf:heartbeat:IPaddr2 params ip=IP"),
-    ForeignOption("watchdog", "w", value: "DEVICE", "In corosync.conf, set: resources { watchdog_device: DEVICE }"),
-    ForeignOption(
+    UnsupportedOption("watchdog", "w", value: "DEVICE", "In corosync.conf, set: resources { watchdog_device: DEVICE }"),
+    UnsupportedOption(
         "enable-sbd", "S",
         "In corosync.conf, set: resources { watchdog_device: /dev/watchdog  watchdog_fencing: yes }"),
-    ForeignOption(
+    UnsupportedOption(
         "sbd-device", "s", value: "DEVICE", "Afterwards, run: crm configure primitive fence stonith:fence_sbd"),
-    ForeignOption(
+    UnsupportedOption(
         "ocfs2-device", "o", value: "DEVICE",
         "Create the file system yourself, and mount it with ocf:heartbeat:Filesystem."),
-    ForeignOption("cluster-lvm2", "C", "Manage volumes with ocf:heartbeat:LVM-activate."),
-    ForeignOption("mount-point", "m", value: "PLACE", "Mount file systems with ocf:heartbeat:Filesystem."),
-    ForeignOption(
+    UnsupportedOption("cluster-lvm2", "C", "Manage volumes with ocf:heartbeat:LVM-activate."),
+    UnsupportedOption("mount-point", "m", value: "PLACE", "Mount file systems with ocf:heartbeat:Filesystem."),
+    UnsupportedOption(
         "qnetd-hostname", nil, value: "HOST",
         "Add quorum { device { … } } to corosync.conf, and run corosync-qdevice."),
 ]
 
 private func beginCluster(_ session: Session, _ arguments: Arguments) throws(CommandFailure) {
-    let machine = try FreshMachine(session)
-    let wish = AddressWish(arguments)
-    let known = MachineAddress.ofThisMachine(areForOthers: true)
+    let machine = try NewNodeSetup(session)
+    let wish = AddressSelection(arguments)
+    let known = InterfaceAddress.ofLocalHost(reachableOnly: true)
     let addresses = try wish.chosen(from: known, usual: NetworkInterfaces.address(isIPv6: wish.wantsIPv6))
     let name = session.nodeName(arguments)
     guard Admission.isUsable(name) else {
@@ -75,7 +75,7 @@ private func beginCluster(_ session: Session, _ arguments: Arguments) throws(Com
     for address in addresses { try requireFreePort(UInt16(LinkSettings.defaultPort), at: address.address) }
     session.warnOfFirewalls()
     let directory = NodeDirectory(root: session.root)
-    let text = FirstConfiguration(clusterName: cluster, nodeName: name, addresses: addresses.map(\.address)).text
+    let text = InitialCorosyncConfiguration(clusterName: cluster, nodeName: name, addresses: addresses.map(\.address)).text
     let key = fileExists(directory.authKey) ? nil : newClusterKey()
     let files = NodeFiles(configuration: text, key: key)
     do throws(CommandFailure) {
@@ -104,7 +104,7 @@ private func beginCluster(_ session: Session, _ arguments: Arguments) throws(Com
 }
 
 /// Puts a machine's files into place; a former life's stay beside them.
-func establish(_ files: NodeFiles, on machine: FreshMachine, _ session: Session) throws(CommandFailure) {
+func establish(_ files: NodeFiles, on machine: NewNodeSetup, _ session: Session) throws(CommandFailure) {
     for path in try machine.establish(files) {
         session.console.note("moved files from a previous cluster to \(path)")
     }

@@ -29,21 +29,21 @@ let inviteCommand = Command(
     ]
 ) { session, arguments in
     if let place = BackgroundProcess.secret(session.environment) {
-        let folder = InvitationFolder(path: place)
-        return arguments.word(0) == visitorWord ? serveVisitor(folder, session) : keepDoor(folder, session)
+        let invitations = InvitationStore(path: place)
+        return arguments.word(0) == joinHandlerArgument ? serveJoiningHost(invitations, session) : runInvitationListener(invitations, session)
     }
     guard arguments.has("withdraw") else { return try invite(session, arguments) }
     withdrawInvitations(session)
 }
 
 /// A process in the background with a machine that has called.
-private let visitorWord = "visitor"
+private let joinHandlerArgument = "visitor"
 
 /// Their doors notice it within a second, and close.
 func withdrawInvitations(_ session: Session) {
-    let top = InvitationFolder.top(root: session.root)
-    for host in folderEntries(top) {
-        for name in folderEntries("\(top)/\(host)") where name != "lock" && name != "door" {
+    let top = InvitationStore.top(root: session.root)
+    for host in directoryEntries(top) {
+        for name in directoryEntries("\(top)/\(host)") where name != "lock" && name != "door" {
             unlink("\(top)/\(host)/\(name)")
         }
     }
@@ -71,7 +71,7 @@ func invite(_ session: Session, _ arguments: Arguments) throws(CommandFailure) {
     defer { session.facilities.interruptions.release() }
     while !patience.isOver {
         if session.facilities.interruptions.isWaiting() {
-            InvitationFolder(root: session.root, host: token.host).withdraw(InvitationToken.name(of: token.secret))
+            InvitationStore(root: session.root, host: token.host).withdraw(InvitationToken.name(of: token.secret))
             throw CommandFailure(.failure, "interrupted: the invitation was withdrawn")
         }
         let members = (try? session.connection().activity())?.members ?? before
@@ -97,7 +97,7 @@ func openInvitation(
     guard let activity = try session.connection().activity() else {
         throw CommandFailure(.unavailable, "this command requires a running cluster, not a CIB file")
     }
-    let present = try PresentCluster(session)
+    let present = try LocalCorosyncConfiguration(session)
     _ = try present.files(configuration: present.text)
     guard let host = arguments.value("address") ?? present.settings.node(named: activity.node)?.addresses.first?.address
     else {
@@ -114,11 +114,11 @@ func openInvitation(
     }
     do {
         let secret = InvitationToken.secret(from: randomBytes(InvitationToken.secretLength))
-        let folder = InvitationFolder(root: session.root, host: host)
-        let found = try folder.invite(secret, for: time.components.seconds, at: port) {
+        let invitations = InvitationStore(root: session.root, host: host)
+        let found = try invitations.invite(secret, for: time.components.seconds, at: port) {
             let door = try Connections.listen(at: host, port: port ?? InvitationToken.standardPort)
             defer { close(door.descriptor) }
-            return (try startInBackground([], folder, door.descriptor, session), door.port)
+            return (try startInBackground([], invitations, door.descriptor, session), door.port)
         }
         return InvitationToken(secret: secret, host: host, port: found)
     } catch let error as CommandFailure {
@@ -131,31 +131,31 @@ func openInvitation(
 // MARK: - The member's side
 
 private func startInBackground(
-    _ words: [String], _ folder: InvitationFolder, _ input: Int32, _ session: Session
+    _ words: [String], _ invitations: InvitationStore, _ input: Int32, _ session: Session
 ) throws(CommandFailure) -> pid_t {
     let place = session.root.map { ["--root", $0] } ?? []
     return try BackgroundProcess.start(
-        [session.programName] + place + ["cluster", "invite"] + words, input: input, secret: folder.path)
+        [session.programName] + place + ["cluster", "invite"] + words, input: input, secret: invitations.path)
 }
 
 /// Waits at the socket that is standard input until nobody is invited any more.
-private func keepDoor(_ folder: InvitationFolder, _ session: Session) {
+private func runInvitationListener(_ invitations: InvitationStore, _ session: Session) {
     signal(SIGCHLD, SIG_DFL)
     var listener = JoinListener(STDIN_FILENO)
-    while !folder.closesDoor() {
-        listener.runOnce { try? startInBackground([visitorWord], folder, $0, session) }
+    while !invitations.stopListeningIfIdle() {
+        listener.runOnce { try? startInBackground([joinHandlerArgument], invitations, $0, session) }
     }
 }
 
 /// Talks to a machine at the socket that is standard input, and logs the outcome. A peer without a token gets no answer.
-private func serveVisitor(_ folder: InvitationFolder, _ session: Session) {
+private func serveJoiningHost(_ invitations: InvitationStore, _ session: Session) {
     let address = HostAddress.other(of: STDIN_FILENO)?.text ?? "an unknown address"
     var name = ""
-    let line = try? SecureLine(STDIN_FILENO) { given in
+    let line = try? JoinConnection(STDIN_FILENO) { given in
         name = given
-        return folder.secret(named: given)
+        return invitations.secret(named: given)
     }
-    guard let line, folder.take(name) else {
+    guard let line, invitations.take(name) else {
         return session.logSecurityEvent("join from \(address) refused: no valid token", isWarning: true)
     }
     let subject = "join from \(address) with invitation \(name)"
@@ -163,7 +163,7 @@ private func serveVisitor(_ folder: InvitationFolder, _ session: Session) {
     do {
         try receive(line, session) { node in
             let machine = "\(node) at \(address)"
-            let owner = try folder.bind(name, to: machine)
+            let owner = try invitations.bind(name, to: machine)
             guard owner == machine else {
                 throw JoinRefusal(
                     "this token was already used by \(owner). For a new one, run on a cluster node: crm cluster invite")
@@ -171,13 +171,13 @@ private func serveVisitor(_ folder: InvitationFolder, _ session: Session) {
             if !hasSentKey { session.logSecurityEvent("\(subject): sending the cluster key to \(node)") }
             hasSentKey = true
         }
-        folder.withdraw(name)
+        invitations.withdraw(name)
         session.logSecurityEvent("\(subject) succeeded")
     } catch {
-        folder.giveBack(name)
+        invitations.giveBack(name)
         let advice = ". That host has the cluster key; if you do not trust it, run: crm cluster key --new"
         session.logSecurityEvent("\(subject) failed: \(error)\(hasSentKey ? advice : "")", isWarning: true)
-        if !(error is LineBreak) { try? line.send(JoinAnswer.refusal("\(error)").json) }
+        if !(error is JoinConnectionError) { try? line.send(JoinAnswer.refusal("\(error)").json) }
     }
 }
 
@@ -185,12 +185,12 @@ private func serveVisitor(_ folder: InvitationFolder, _ session: Session) {
 ///
 /// - Parameter authorize: called with the machine's node name before the key is sent to it; throws to prevent that.
 /// - Throws: why it has not become a node.
-private func receive(_ line: SecureLine, _ session: Session, authorize: (String) throws -> Void) throws {
+private func receive(_ line: JoinConnection, _ session: Session, authorize: (String) throws -> Void) throws {
     let request = try JoinRequest(try line.receive(within: .seconds(30)))
     // Another machine may join, or leave, before this one is ready.
     let patience = Patience(.seconds(45))
     while !patience.isOver {
-        let present = try PresentCluster(session)
+        let present = try LocalCorosyncConfiguration(session)
         let online = try session.connection().activity()?.members ?? []
         let admission = try Admission(of: request, to: present.settings, online: online)
         let offer = JoinAnswer.offer(
@@ -199,19 +199,19 @@ private func receive(_ line: SecureLine, _ session: Session, authorize: (String)
         try authorize(request.name)
         try line.send(offer.json)
         guard try line.receive(within: .seconds(60))["ready"]?.bool == true else {
-            throw LineBreak("the joining host did not confirm that it is ready")
+            throw JoinConnectionError("the joining host did not confirm that it is ready")
         }
         do throws(CommandFailure) {
             if case .new(let change) = admission { try session.connection().perform(.changeFiles(change)) }
         } catch {
-            let isOther = try PresentCluster(session).text != present.text
+            let isOther = try LocalCorosyncConfiguration(session).text != present.text
             guard error.code == .outdated || isOther else { throw error }
             session.facilities.pause(.milliseconds(500))
             continue
         }
         try line.send(JoinAnswer.welcome.json)
         guard try line.receive(within: .seconds(30))["done"]?.bool == true else {
-            throw LineBreak("the joining host did not install its files")
+            throw JoinConnectionError("the joining host did not install its files")
         }
         return
     }
@@ -219,7 +219,7 @@ private func receive(_ line: SecureLine, _ session: Session, authorize: (String)
 }
 
 extension Admission {
-    fileprivate func configuration(after present: PresentCluster) throws -> String {
+    fileprivate func configuration(after present: LocalCorosyncConfiguration) throws -> String {
         switch self {
         case .known: present.text
         case .new(let change): try ClusterSettings.text(present.text, file: present.settings.file, after: change)
@@ -227,7 +227,7 @@ extension Admission {
     }
 }
 
-extension PresentCluster {
+extension LocalCorosyncConfiguration {
     /// What a new node needs.
     func files(configuration: String) throws(CommandFailure) -> NodeFiles {
         var files = NodeFiles(configuration: configuration)

@@ -19,22 +19,22 @@ let joinCommand = Command(
         Running resources are not affected. Use - to read the token from standard input, which hides it from other users
         of this host.
         """,
-    options: mannerOptions + [
+    options: quietAndYesOptions + [
         CommandOption("cluster-node", "c", value: "HOST", "Fetch an invitation from this cluster node over SSH")
-    ] + addressOptions + foreignOptions.map(\.option)
+    ] + addressOptions + unsupportedOptions.map(\.option)
 ) { session, arguments in
-    try arguments.refuse(foreignOptions, of: "join")
+    try arguments.refuse(unsupportedOptions, of: "join")
     let typed = arguments.word(0) == "-" ? session.console.readSecret(prompt: "Token: ") ?? "" : arguments.word(0)
     if let typed { hideFromProcessList(typed) }
     // An attempt that was interrupted had come so far that only the start was missing.
     if let word = typed, let token = try? InvitationToken(reading: word),
-        (try? session.connection().activity()) == nil, let present = try? PresentCluster(session).settings,
+        (try? session.connection().activity()) == nil, let present = try? LocalCorosyncConfiguration(session).settings,
         present.node(named: session.nodeName(arguments)) != nil,
         present.nodes.contains(where: { $0.addresses.contains { $0.address == token.host } })
     {
         return try begin(session, session.nodeName(arguments), isQuiet: arguments.has("quiet"))
     }
-    let machine = try FreshMachine(session)
+    let machine = try NewNodeSetup(session)
     let token: InvitationToken
     switch (typed, arguments.value("cluster-node")) {
     case (let word?, nil): token = try InvitationToken(reading: word)
@@ -55,17 +55,17 @@ private func hideFromProcessList(_ argument: String) {
     }
 }
 
-private let foreignOptions = [
-    ForeignOption("watchdog", "w", value: "DEVICE", "In corosync.conf, set: resources { watchdog_device: DEVICE }")
+private let unsupportedOptions = [
+    UnsupportedOption("watchdog", "w", value: "DEVICE", "In corosync.conf, set: resources { watchdog_device: DEVICE }")
 ]
 
 private func join(
-    _ token: InvitationToken, _ machine: FreshMachine, _ session: Session, _ arguments: Arguments
+    _ token: InvitationToken, _ machine: NewNodeSetup, _ session: Session, _ arguments: Arguments
 ) throws(CommandFailure) {
     let line = try call(token, session)
     let usual = NetworkInterfaces.address(towards: token.host)
-    let wish = AddressWish(arguments)
-    let known = MachineAddress.ofThisMachine(areForOthers: true)
+    let wish = AddressSelection(arguments)
+    let known = InterfaceAddress.ofLocalHost(reachableOnly: true)
     let likely = known.filter { $0.address == usual } + known.filter { $0.address != usual }
     let request = JoinRequest(
         name: session.nodeName(arguments),
@@ -76,7 +76,7 @@ private func join(
         try line.send(request.json)
         while true {
             guard let answer = JoinAnswer(try line.receive(within: .seconds(90))) else {
-                throw LineBreak("received an invalid reply")
+                throw JoinConnectionError("received an invalid reply")
             }
             switch answer {
             case .refusal(let reason):
@@ -88,14 +88,14 @@ private func join(
                 try machine.prepare(files)
                 try line.send(.object(["ready": .bool(true)]))
             case .welcome:
-                guard let prepared else { throw LineBreak("received replies in an unexpected order") }
+                guard let prepared else { throw JoinConnectionError("received replies in an unexpected order") }
                 // The cluster counts on this machine from now on.
                 session.facilities.interruptions.hold()
                 defer { session.facilities.interruptions.release() }
                 do throws(CommandFailure) {
                     try establish(prepared, on: machine, session)
                     try? line.send(.object(["done": .bool(true)]))
-                    if hasServiceManager(session) { session.stopStarting(units, endsThem: true) }
+                    if hasServiceManager(session) { session.disableUnits(units, endsThem: true) }
                     return try begin(session, request.name, isQuiet: arguments.has("quiet"))
                 } catch {
                     let remedy =
@@ -116,12 +116,12 @@ private func join(
     }
 }
 
-private func call(_ token: InvitationToken, _ session: Session) throws(CommandFailure) -> SecureLine {
+private func call(_ token: InvitationToken, _ session: Session) throws(CommandFailure) -> JoinConnection {
     let remedy =
         "An invitation is valid for one host and a limited time. To get a new one, run on a cluster node: "
         + "\(session.programName) cluster invite"
-    do throws(LineBreak) {
-        return try SecureLine(try Connections.open(to: token.host, port: token.port), secret: token.secret)
+    do throws(JoinConnectionError) {
+        return try JoinConnection(try Connections.open(to: token.host, port: token.port), secret: token.secret)
     } catch {
         throw error.isForeign
             ? CommandFailure(.notPermitted, "\(token.host) does not recognize this invitation token", advice: remedy)
@@ -192,7 +192,7 @@ private func invitation(of host: String) throws(CommandFailure) -> InvitationTok
 }
 
 /// Invites another machine and has it join.
-func addByShell(_ host: String, _ session: Session) throws(CommandFailure) {
+func addOverSSH(_ host: String, _ session: Session) throws(CommandFailure) {
     let token = try openInvitation(session, Arguments(words: []), for: .seconds(120))
     _ = try shellOutput(on: host, "crm cluster join -", input: token.text)
 }

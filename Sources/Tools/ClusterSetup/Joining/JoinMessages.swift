@@ -10,7 +10,7 @@ struct JoinRequest: Sendable, Equatable {
     var version = lockstepVersion
     var name: String
     /// Those that a person chose, or all, the likeliest first.
-    var addresses: [MachineAddress]
+    var addresses: [InterfaceAddress]
     var isChosen: Bool
 
     var json: JSON {
@@ -27,7 +27,7 @@ struct JoinRequest: Sendable, Equatable {
         ])
     }
 
-    init(name: String, addresses: [MachineAddress], isChosen: Bool) {
+    init(name: String, addresses: [InterfaceAddress], isChosen: Bool) {
         self.name = name
         self.addresses = addresses
         self.isChosen = isChosen
@@ -51,7 +51,7 @@ struct JoinRequest: Sendable, Equatable {
             guard let address = entry["address"]?.string, case .integer(let prefix) = entry["prefix"] else {
                 return nil
             }
-            return MachineAddress(
+            return InterfaceAddress(
                 interface: entry["interface"]?.string ?? "", address: address, prefixLength: Int(clamping: prefix))
         }
     }

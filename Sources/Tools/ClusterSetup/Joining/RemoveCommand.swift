@@ -17,26 +17,26 @@ let removeCommand = Command(
         configuration on the removed host, run the command there with --force and without NODE. The host can then join
         again or create a new cluster.
         """,
-    options: mannerOptions + [
+    options: quietAndYesOptions + [
         CommandOption("cluster-node", "c", value: "NODE", "Node to remove (same as the NODE argument)")
-    ] + foreignOptions.map(\.option), words: [.node]
+    ] + unsupportedOptions.map(\.option), words: [.node]
 ) { session, arguments in
-    try arguments.refuse(foreignOptions, of: "remove")
-    try session.refuseTrial(of: "the removal of a node")
+    try arguments.refuse(unsupportedOptions, of: "remove")
+    try session.refuseConfirmWithin(of: "the removal of a node")
     let names = arguments.words + arguments.all("cluster-node")
     if names.isEmpty, session.options.forces { return try giveUp(session) }
     guard !names.isEmpty else { throw CommandFailure.usage("cluster remove: no node specified") }
     for name in names { try remove(name, session, isQuiet: arguments.has("quiet")) }
 }
 
-private let foreignOptions = [ForeignOption("qdevice", nil, "Remove the \"device\" section from corosync.conf.")]
+private let unsupportedOptions = [UnsupportedOption("qdevice", nil, "Remove the \"device\" section from corosync.conf.")]
 
 private func remove(_ name: String, _ session: Session, isQuiet: Bool) throws(CommandFailure) {
     let program = session.programName
     guard let activity = try session.connection().activity() else {
         throw CommandFailure(.unavailable, "this command requires a running cluster, not a CIB file")
     }
-    let settings = try PresentCluster(session).settings
+    let settings = try LocalCorosyncConfiguration(session).settings
     guard
         let node = settings.nodes.first(where: {
             NodeName(name).matches($0.name) || $0.addresses.contains { $0.address == name }
@@ -65,7 +65,7 @@ private func remove(_ name: String, _ session: Session, isQuiet: Bool) throws(Co
     try forget(node.name, session)
     guard !isQuiet else { return }
     session.console.note("removed \(node.name) from the cluster")
-    let fencing = try session.presentState(of: session.connection().document()).fencing()
+    let fencing = try session.clusterSnapshot(of: session.connection().document()).fencing()
     for device in fencing.devices where device["pcmk_host_list"] == node.name {
         session.console.note(
             "fence device \(device.id) is no longer needed. To delete it, run: \(program) --force configure delete \(device.id)"

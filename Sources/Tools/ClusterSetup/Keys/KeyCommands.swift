@@ -26,7 +26,7 @@ package let keygenCommand = Command(
                 "Nodes with different keys cannot communicate. To overwrite the key, use --force, then copy it to all nodes."
         )
     }
-    try makeFolder(ofFile: path)
+    try makeDirectory(ofFile: path)
     try writeFile(path, newClusterKey(), mode: 0o400)
     session.console.note(
         "key written to \(path); copy it to the same path on the other nodes, with the same permissions")
@@ -34,7 +34,7 @@ package let keygenCommand = Command(
 
 func newClusterKey() -> [UInt8] { randomBytes(256) }
 
-func makeFolder(ofFile path: String) throws(CommandFailure) {
+func makeDirectory(ofFile path: String) throws(CommandFailure) {
     guard let slash = path.lastIndex(of: "/"), slash != path.startIndex else { return }
     do { try Directory.create(String(path[..<slash]), mode: 0o755, isDurable: true) } catch {
         throw CommandFailure(.cannotCreate, error.description)

@@ -100,7 +100,7 @@ extension Session {
     func leaveToCluster(_ units: [String]) throws(CommandFailure) {
         guard !units.isEmpty, hasServiceManager(self), let activity = try connection().activity() else { return }
         // What runs here goes on: the cluster finds it.
-        let ours = stopStarting(units, endsThem: false)
+        let ours = disableUnits(units, endsThem: false)
         for member in activity.members where member != activity.node {
             for unit in ours {
                 let order = "systemctl disable --now \(unit)"

@@ -43,14 +43,14 @@ extension ConfigurationDraft {
         let old = existing(id, like: element)
         if old == nil || collision == .refuse {
             // A node is created by the cluster itself, so a line that names it is an edit in any case.
-            guard element.name == "node" || !IdentifierMaker(configuration).isUsed(id) else {
+            guard element.name == "node" || !IDGenerator(configuration).isUsed(id) else {
                 throw CommandFailure(
                     .exists, "an object with the ID \"\(id)\" already exists",
                     advice: "Choose another ID, or change the object with: configure edit \(id)")
             }
         }
         resolveReferences(in: &element)
-        if !isFormerSchema(base.root) { retireRequirements(of: &element) }
+        if !isLegacySchema(base.root) { convertOperationRequires(of: &element) }
         if let old, element.name == "node", collision == .refuse { return merge(element, intoNode: old) }
         // What a file replaces was erased before, and yet is the same object.
         let former = old ?? (collision == .replace ? ConfigurationDraft(base).existing(id, like: element) : nil)
@@ -64,7 +64,7 @@ extension ConfigurationDraft {
     }
 
     /// Older guides say `op start requires=nothing`, for which the schema has no place any more: crmsh makes a parameter of it.
-    private mutating func retireRequirements(of resource: inout XMLElement) {
+    private mutating func convertOperationRequires(of resource: inout XMLElement) {
         guard let place = resource.children.firstIndex(where: { $0.name == "operations" }) else { return }
         for (index, operation) in resource.children[place].children.enumerated() {
             guard let value = operation["requires"] else { continue }
@@ -80,7 +80,7 @@ extension ConfigurationDraft {
 
     /// Adds what a line says of a node to what is known of it.
     private mutating func merge(_ node: XMLElement, intoNode old: XMLElement) {
-        var identifiers = IdentifierMaker(configuration)
+        var identifiers = IDGenerator(configuration)
         var news = node
         identifiers.fill(&news, prefix: "")
         var node = old
@@ -114,8 +114,8 @@ extension ConfigurationDraft {
     /// An access rule in the words of the configuration's schema.
     private func adapted(_ rule: XMLElement) throws(CommandFailure) -> XMLElement {
         let isFormer =
-            if case .version(let version) = StatedSchema(base.root) { version.major < 2 } else { false }
-        if isFormer { return rule.withFormerPermissions }
+            if case .version(let version) = DeclaredSchema(base.root) { version.major < 2 } else { false }
+        if isFormer { return rule.withLegacyPermissions }
         guard rule.name == "acl_user" else { return rule }
         throw CommandFailure(
             .configuration,
@@ -212,7 +212,7 @@ extension ConfigurationDraft {
                 if let index = element.childIndex(old.name, id: old.id) { element.children[index].children = [] }
             }
         }
-        var identifiers = IdentifierMaker(configuration)
+        var identifiers = IDGenerator(configuration)
         identifiers.fill(&element, prefix: element.id ?? element.name)
         let finished = element
         configuration.withChild(section.rawValue) { section in
@@ -232,7 +232,7 @@ extension ConfigurationDraft {
 
     private mutating func addOperation(_ operation: XMLElement, to resource: String) throws(CommandFailure) {
         _ = try requireResource(resource)
-        var identifiers = IdentifierMaker(configuration)
+        var identifiers = IDGenerator(configuration)
         var operation = operation
         identifiers.fill(&operation, prefix: resource)
         let finished = operation
@@ -252,7 +252,7 @@ extension ConfigurationDraft {
             }
         }
         configuration.withChild("fencing-topology") { $0.children = [] }
-        var identifiers = IdentifierMaker(configuration)
+        var identifiers = IDGenerator(configuration)
         for index in levels.indices { identifiers.fill(&levels[index], prefix: "fencing") }
         let finished = levels
         configuration.withChild("fencing-topology") { $0.children = finished }

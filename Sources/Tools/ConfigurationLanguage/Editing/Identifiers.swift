@@ -3,7 +3,7 @@ package import XMLTree
 /// Makes the ids of elements below an object, as the crm shell does: `vip-instance_attributes`, `vip-monitor-10s`, …
 ///
 /// An id that is taken gets the first free of `-0`, `-1`, … behind it.
-package struct IdentifierMaker {
+package struct IDGenerator {
     private var used: Set<String> = []
 
     /// - Parameter configuration: every id in it counts as taken.

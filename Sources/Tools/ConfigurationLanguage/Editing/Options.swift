@@ -12,13 +12,13 @@ extension ConfigurationDraft {
         }
         var element = element
         if element.name == "cluster_property_set" {
-            element = try takeFormerOptions(outOf: element)
+            element = try convertLegacyOptions(outOf: element)
             if element.children.isEmpty { return }
         }
         let id = element.id ?? defaultSetID(section, element)
         updateOtherNames(of: element, inSet: id, of: section)
         // Ids are made outside the set, so that a set of this id that is there keeps its own.
-        var identifiers = IdentifierMaker(configuration)
+        var identifiers = IDGenerator(configuration)
         configuration.withChild(section.rawValue) { section in
             section.withChild(element.name, id: id) { set in
                 for attribute in element.attributes where attribute.name != "id" {
@@ -111,7 +111,7 @@ extension ConfigurationDraft {
         pairID: String? = nil
     ) throws(CommandFailure) {
         _ = try requireResource(id)
-        var identifiers = IdentifierMaker(configuration)
+        var identifiers = IDGenerator(configuration)
         configuration.withChild("resources") { resources in
             _ = resources.editResource(id) { resource in
                 if let setID, value != nil, !resource.children.contains(where: { $0.id == setID }) {
@@ -133,7 +133,7 @@ extension ConfigurationDraft {
     ) throws(CommandFailure) {
         let entry = try requireNode(node)
         let id = entry.id
-        var identifiers = IdentifierMaker(configuration)
+        var identifiers = IDGenerator(configuration)
         configuration.withChild("nodes") { nodes in
             if value != nil, nodes.childIndex("node", id: id) == nil { nodes.children.append(entry) }
             guard let index = nodes.childIndex("node", id: id) else { return }
@@ -153,7 +153,7 @@ extension ConfigurationDraft {
 }
 
 /// Sets one option in a set, or adds a rule or a reference to it.
-func mergePart(_ child: XMLElement, into set: inout XMLElement, _ identifiers: inout IdentifierMaker) {
+func mergePart(_ child: XMLElement, into set: inout XMLElement, _ identifiers: inout IDGenerator) {
     if child.name == "nvpair", let name = child["name"],
         let index = set.children.firstIndex(where: { $0.name == "nvpair" && $0["name"] == name })
     {
@@ -172,7 +172,7 @@ func mergePart(_ child: XMLElement, into set: inout XMLElement, _ identifiers: i
 
 extension XMLElement {
     fileprivate mutating func setValue(
-        _ name: String, _ value: String?, in setName: String, _ identifiers: inout IdentifierMaker,
+        _ name: String, _ value: String?, in setName: String, _ identifiers: inout IDGenerator,
         setID: String? = nil, wanted: String? = nil, pairID: String? = nil
     ) {
         var isDone = false

@@ -70,7 +70,7 @@ extension ConfigurationDraft {
         guard isIdentifier(new) else {
             throw .usage("\"\(new)\" is not a valid ID, expected a letter followed by letters, digits, _, - or .")
         }
-        guard !IdentifierMaker(configuration).isUsed(new) else {
+        guard !IDGenerator(configuration).isUsed(new) else {
             throw CommandFailure(.exists, "an object with the ID \"\(new)\" already exists")
         }
         configuration.rename(old, to: new)

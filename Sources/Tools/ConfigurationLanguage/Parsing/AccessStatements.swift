@@ -22,7 +22,7 @@ func parseRoleHolder(_ reader: inout WordReader, elementName: String) throws(Com
 }
 
 /// Reads `user NAME {role:ROLE … | {read|write|deny} WHAT …}`: a user as configurations before pacemaker-2 have it.
-func parseFormerUser(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
+func parseLegacyUser(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
     var user = XMLElement("acl_user", ["id": try reader.takeIdentifier("a user name")])
     repeat {
         if let word = reader.next, word.hasPrefix("role:") {
@@ -87,7 +87,7 @@ private func selection(_ word: String, _ reader: WordReader) throws(CommandFailu
 
 extension XMLElement {
     /// The same access rule in the words of configurations before pacemaker-2: `<read ref="a"/>`.
-    var withFormerPermissions: XMLElement {
+    var withLegacyPermissions: XMLElement {
         var rule = self
         rule.children = children.map { permission in
             guard permission.name == "acl_permission" else { return permission }

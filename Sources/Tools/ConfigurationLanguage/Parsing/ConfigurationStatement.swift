@@ -67,7 +67,7 @@ package func parseStatement(_ words: [String]) throws(CommandFailure) -> Configu
     case "monitor": return try parseMonitor(&reader)
     case "role": return try parseRole(&reader)
     case "acl_target", "acl_group": return try parseRoleHolder(&reader, elementName: keyword)
-    case "user": return try parseFormerUser(&reader)
+    case "user": return try parseLegacyUser(&reader)
     case "xml": return try parseXMLStatement(&reader)
     default:
         throw .usage(

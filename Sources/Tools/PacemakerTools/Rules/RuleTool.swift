@@ -15,7 +15,7 @@ package func runRuleTool(_ words: [String], _ console: ToolConsole) -> Int32 {
     switch RuleTool.description.start(words, console) {
     case .done(let code): return code
     case .arguments(let arguments):
-        guard let output = ToolAnswer("crm_rule", words, arguments, console) else { return ExitCode.failure.rawValue }
+        guard let output = ToolOutputWriter("crm_rule", words, arguments, console) else { return ExitCode.failure.rawValue }
         var tool = RuleTool(arguments: arguments, console: console, answer: output)
         return tool.run()
     }
@@ -24,7 +24,7 @@ package func runRuleTool(_ words: [String], _ console: ToolConsole) -> Int32 {
 private struct RuleTool {
     let arguments: ToolArguments
     let console: ToolConsole
-    var answer: ToolAnswer
+    var answer: ToolOutputWriter
 
     mutating func run() -> Int32 {
         let code: ExitCode

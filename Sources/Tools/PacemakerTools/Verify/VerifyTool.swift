@@ -18,7 +18,7 @@ package func runVerifyTool(_ words: [String], _ console: ToolConsole) -> Int32 {
     switch VerifyTool.description.start(words, console) {
     case .done(let code): return code
     case .arguments(let arguments):
-        guard var output = ToolAnswer("crm_verify", words, arguments, console) else { return ExitCode.failure.rawValue }
+        guard var output = ToolOutputWriter("crm_verify", words, arguments, console) else { return ExitCode.failure.rawValue }
         let code = VerifyTool(arguments: arguments, console: console).run()
         return output.finish(code)
     }
@@ -120,7 +120,7 @@ private struct VerifyTool {
             console.write(.error, "\(error.message)\n")
             return .faulty
         }
-        if StatedSchema(readable) == .unchecked {
+        if DeclaredSchema(readable) == .unchecked {
             console.write(
                 .error,
                 "Schema validation of configuration is disabled (enabling is encouraged and prevents common "
@@ -151,13 +151,13 @@ private struct VerifyTool {
     private func unfenceableNodes(_ root: XMLElement) -> [String] {
         guard root.child("status") != nil else { return [] }
         let clock = console.clock()
-        var input = SchedulerInput(cib: CIBDocument.presentRoot(of: root), now: WallTime(seconds: clock.seconds))
+        var input = SchedulerInput(cib: CIBDocument.upgradedRoot(of: root), now: WallTime(seconds: clock.seconds))
         input.utcOffset = clock.offset
         return schedule(input).unfenceable
     }
 
     private func schemaFailure(_ root: XMLElement) -> CIBFailure? {
-        if case .unknown(let name) = StatedSchema(root) {
+        if case .unknown(let name) = DeclaredSchema(root) {
             return CIBFailure(
                 .unknownSchema, "cib has validate-with=\"\(name)\", which is not a known schema",
                 line: Int(root.line))

@@ -7,7 +7,7 @@ struct SimulatedCIB: Sendable {
     /// Whether to add a configuration entry for a modified node that has none.
     var makesNodeEntries = false
     /// Built on demand, and discarded whenever the status section's entries may have changed.
-    private var places: HistoryPlaces?
+    private var places: HistoryIndex?
 
     /// The reason why an edit cannot be made.
     enum Failure: Error, Equatable {
@@ -91,7 +91,7 @@ struct SimulatedCIB: Sendable {
     ///
     /// It does not compare before and after, because a result is always a change and there can be 100,000 of them.
     mutating func editHistories(
-        of node: String, _ body: (inout HistoryPlaces, _ position: Int, inout XMLElement) -> Void
+        of node: String, _ body: (inout HistoryIndex, _ position: Int, inout XMLElement) -> Void
     ) {
         var places = indexed()
         guard let position = places.states(of: node).first else { return }
@@ -101,9 +101,9 @@ struct SimulatedCIB: Sendable {
         count("num_updates")
     }
 
-    private mutating func indexed() -> HistoryPlaces {
+    private mutating func indexed() -> HistoryIndex {
         if let places { return places }
-        let found = HistoryPlaces(document.child("status"))
+        let found = HistoryIndex(document.child("status"))
         places = found
         return found
     }

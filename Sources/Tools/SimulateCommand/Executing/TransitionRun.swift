@@ -22,7 +22,7 @@ struct TransitionRun {
     /// The nodes that were fenced.
     private(set) var fenced: [String] = []
     /// The number of executed actions, excluding pseudo-actions.
-    private(set) var deedCount = 0
+    private(set) var executedActionCount = 0
 
     init(
         _ graph: TransitionGraph, cib: SimulatedCIB, recordedNames: Set<String>, failures: [String], time: Int64
@@ -48,7 +48,7 @@ struct TransitionRun {
             remaining -= 1
             for action in members where !isHopeless(action) {
                 try perform(action, &output)
-                if action.kind != .pseudo { deedCount += 1 }
+                if action.kind != .pseudo { executedActionCount += 1 }
                 queue.settle(action.id, hasFailed: failed.contains(action.id))
             }
         }

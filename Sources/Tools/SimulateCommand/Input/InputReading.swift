@@ -28,7 +28,7 @@ func readInput(_ source: SimulateOptions.Source) throws(InputFailure) -> XMLElem
                 + document.name, exit: .dataError)
     }
     if document.child("status") == nil { document.children.append(XMLElement("status")) }
-    if case .unknown(let name) = StatedSchema(document) {
+    if case .unknown(let name) = DeclaredSchema(document) {
         throw InputFailure(message: "\(place): unknown schema \"\(name)\"", exit: .configuration)
     }
     do throws(CIBFailure) {
@@ -40,7 +40,7 @@ func readInput(_ source: SimulateOptions.Source) throws(InputFailure) -> XMLElem
             guard let restated = CIBDocument.restatedSchema(of: root) else { throw error }
             root = restated
         }
-        warnings += try CIBDocument.presentForm(of: root).warnings
+        warnings += try CIBDocument.upgradedForm(of: root).warnings
         for warning in warnings { complain(warning) }
         return root
     } catch {
@@ -57,12 +57,12 @@ extension SimulateOptions.Source {
             return nil
         }
         let environment = { (name: String) in getenv(name).map { String(cString: $0) } }
-        switch CIBPlace(environment: environment) {
+        switch CIBSource(environment: environment) {
         case .cluster: return nil
         case .file(let file): return file
         case .shadow(let name):
             let node = NodeDirectory(root: environment("LOCKSTEP_ROOT"))
-            return ShadowFolder(system: node.shadows, environment: environment).file(of: name)
+            return ShadowDirectory(system: node.shadows, environment: environment).file(of: name)
         }
     }
 }

@@ -6,7 +6,7 @@ package struct UsageFailure: Error, Equatable {
 }
 
 /// The parts of a command line that are not ordinary options.
-package struct ToolWords: Equatable {
+package struct RemainingArguments: Equatable {
     /// The requested help topic: empty for `--help`, or `nil` if no help was requested.
     package var helpTopic: String?
     /// The positional arguments. Most tools ignore them.
@@ -22,8 +22,8 @@ package struct ToolWords: Equatable {
 package func readOptions<Option: ToolOption>(
     _ arguments: [String], _ options: [Option], helpTopics: [String],
     take: (_ option: Option, _ value: String, _ form: String) throws(UsageFailure) -> Void
-) throws(UsageFailure) -> ToolWords {
-    var found = ToolWords()
+) throws(UsageFailure) -> RemainingArguments {
+    var found = RemainingArguments()
     var rest = arguments[...]
     while let word = rest.popFirst(), found.helpTopic == nil {
         if word == "--" {

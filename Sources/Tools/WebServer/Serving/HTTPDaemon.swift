@@ -86,7 +86,7 @@ struct HTTPClientConnection {
     /// Queues the response to the current request. Returns false on failure.
     ///
     /// - Parameter stream: replaces the body of `answer`.
-    func send(_ answer: WebAnswer, stream: EventStreamBody? = nil) -> Bool {
+    func send(_ answer: WebResponse, stream: EventStreamBody? = nil) -> Bool {
         var body = answer.body
         let size = body.count
         let created =

@@ -17,12 +17,12 @@ final class RequestHandler: Sendable {
     private static let eventTimeout = Duration.seconds(10)
     private static let headerLimit = 16 << 10
     private static let bodyLimit = 64 << 10
-    private static let bodyTooLarge = WebAnswer.failure(413, "the request body is larger than \(bodyLimit) bytes")
+    private static let bodyTooLarge = WebResponse.failure(413, "the request body is larger than \(bodyLimit) bytes")
 
     private let connections: OpenConnections
-    private let answer: @Sendable (WebRequest) -> WebAnswer
+    private let answer: @Sendable (WebRequest) -> WebResponse
 
-    init(_ connections: OpenConnections, answer: @escaping @Sendable (WebRequest) -> WebAnswer) {
+    init(_ connections: OpenConnections, answer: @escaping @Sendable (WebRequest) -> WebResponse) {
         self.connections = connections
         self.answer = answer
     }
@@ -67,7 +67,7 @@ final class RequestHandler: Sendable {
     /// Returns the error response for an unacceptable header, or `nil` if the header is acceptable.
     ///
     /// libmicrohttpd 0.9.75 accepts requests whose length is ambiguous (RFC 9112, 6.3), so they are rejected here.
-    private static func rejection(of request: WebRequest, headerSize: Int) -> WebAnswer? {
+    private static func rejection(of request: WebRequest, headerSize: Int) -> WebResponse? {
         let (encodings, lengths) = (request.values("transfer-encoding"), request.values("content-length"))
         if headerSize > headerLimit { return .failure(431, "the request header is larger than \(headerLimit) bytes") }
         if !request.target.utf8.allSatisfy({ 0x21...0x7E ~= $0 }) {

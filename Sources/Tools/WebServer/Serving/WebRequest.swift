@@ -40,7 +40,7 @@ package struct WebRequest: Sendable {
 
     /// Whether cross-site request forgery is ruled out. Another site cannot send JSON without a CORS preflight, which this server
     /// never approves, and browsers report the source of a request in the `Origin` header.
-    var isFromOwnPage: Bool {
+    var isSameOrigin: Bool {
         guard values("content-type").first?.lowercased().hasPrefix("application/json") == true else { return false }
         guard let source = values("origin").first else { return true }
         return values("host").first.map { source == "https://" + $0 } ?? false

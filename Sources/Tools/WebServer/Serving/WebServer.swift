@@ -22,7 +22,7 @@ package struct WebServer {
     ///
     /// - Parameter answer: called on the thread of the connection. It may block.
     package init(
-        certificate: ServerCertificate, answer: @escaping @Sendable (WebRequest) -> WebAnswer
+        certificate: ServerCertificate, answer: @escaping @Sendable (WebRequest) -> WebResponse
     ) throws(WebServerError) {
         try Self.loadLibrary()
         // A write to an evicted connection must fail instead of killing the process.
@@ -81,9 +81,9 @@ package struct WebServer {
         if !(first == Self.handshakeRecord ? https : http).adopt(client, from: address) { connections.remove(client) }
     }
 
-    private static func redirect(_ request: WebRequest) -> WebAnswer {
+    private static func redirect(_ request: WebRequest) -> WebResponse {
         guard let host = request.values("host").first else { return .failure(400, "the request has no Host header") }
-        var answer = WebAnswer(status: 301, type: "text/plain", body: Array("The web UI requires HTTPS.\n".utf8))
+        var answer = WebResponse(status: 301, type: "text/plain", body: Array("The web UI requires HTTPS.\n".utf8))
         answer.fields += [("Location", "https://\(host)\(request.target)"), ("Connection", "close")]
         return answer
     }

@@ -53,7 +53,7 @@ import XMLTree
         var world = ReplicaWorld(2)
         world.installGroup()
         world.settle()
-        world.give(.changeRequested(CIBRequestID(1), creation("a"), isForPresentGroup: true), to: NodeID(1))
+        world.give(.changeRequested(CIBRequestID(1), creation("a"), isForCurrentGroup: true), to: NodeID(1))
         world.request(CIBRequestID(2), creation("b"), at: NodeID(1))
         world.installGroup()
         world.settle()

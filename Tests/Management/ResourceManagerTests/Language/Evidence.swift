@@ -28,10 +28,10 @@ enum Evidence {
         Case("fenced", Conduct.troubles), Case("devices", Conduct.errands),
     ].compactMap { $0 }
 
-    private static let folder = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Documents")
+    private static let directory = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Documents")
 
     private static func document(_ name: String) -> XMLElement? {
-        (try? Data(contentsOf: folder.appending(path: name + ".xml"))).flatMap { try? XMLElement(parsing: Array($0)) }
+        (try? Data(contentsOf: directory.appending(path: name + ".xml"))).flatMap { try? XMLElement(parsing: Array($0)) }
     }
 
     /// Whether a document shows that the item does something: with one of its values, or left out, the cluster does something else.
@@ -82,7 +82,7 @@ enum Evidence {
 
     /// For what no document here can show: the scenario or test that does, by item. Its text must at least name the item.
     static let elsewhere: [String: String] = {
-        let lines = (try? String(contentsOf: folder.appending(path: "shown-elsewhere.txt"), encoding: .utf8)) ?? ""
+        let lines = (try? String(contentsOf: directory.appending(path: "shown-elsewhere.txt"), encoding: .utf8)) ?? ""
         return Dictionary(
             lines.split(separator: "\n").filter { !$0.hasPrefix("#") }.compactMap { line in
                 let parts = line.split(separator: " | ")
@@ -94,7 +94,7 @@ enum Evidence {
     static func isShownElsewhere(_ item: LanguageItem) -> Bool {
         guard let path = elsewhere[item.description] else { return false }
         // Tests/Management/ResourceManagerTests/Language/Documents
-        let top = (0..<5).reduce(folder) { folder, _ in folder.deletingLastPathComponent() }
+        let top = (0..<5).reduce(directory) { directory, _ in directory.deletingLastPathComponent() }
         return (try? String(contentsOf: top.appending(path: path), encoding: .utf8))?.contains(item.name) ?? false
     }
 }

@@ -70,7 +70,7 @@ final class TestCluster {
         (.exited(0), .milliseconds(10))
     }
     /// Why a member cannot change its node list; `nil`: it can.
-    var nodeListRefusal: (Int, ClusterFileOrder) -> String? = { _, _ in nil }
+    var nodeListRefusal: (Int, ClusterFileRequest) -> String? = { _, _ in nil }
     /// Sees everything that a node wants done.
     var observer: (ResourceManagerNode.Effect) -> Void = { _ in }
     var scheduler: (XMLElement, WallTime) -> ScheduleOutcome
@@ -382,7 +382,7 @@ final class TestCluster {
             }
         case .changeFiles(let order):
             let refusal = nodeListRefusal(number, order)
-            if refusal == nil, !order.isRehearsal {
+            if refusal == nil, !order.isDryRun {
                 let others = nodes.map { NamedNode(id: $0.id, name: name(Int($0.id.rawValue))) }
                 var present = others.filter { $0 != order.change.node }
                 if case .add(let node, _) = order.change.step { present.append(node) }
@@ -390,9 +390,9 @@ final class TestCluster {
             }
             schedule(.zero, number, .filesChanged(order, refusal: refusal))
         case .remoteLine(let request): remoteLine(request, number)
-        case .remoteProgramSaid(let message, let name): hearPrograms(.remoteSaid(message, of: name), number)
-        case .remoteProgramsEnded(let name): hearPrograms(.remoteLeft(name), number)
-        case .respond(let id, let response) where id.isOfPrograms: hearPrograms(.responded(id, response), number)
+        case .remoteClientMessage(let message, let name): hearPrograms(.remoteClientSent(message, of: name), number)
+        case .remoteClientsDisconnected(let name): hearPrograms(.remoteLeft(name), number)
+        case .respond(let id, let response) where id.isOfPacemakerClient: hearPrograms(.responded(id, response), number)
         case .readSecrets:
             if !nodes[index].secrets.isEmpty { schedule(.zero, number, .secretsRead(nodes[index].secrets)) }
         case .respond(let id, let response): nodes[index].responses[id] = response

@@ -10,7 +10,7 @@ import XMLTree
 struct TestRemote {
     struct Line: Hashable {
         var member: Int
-        var id: RemoteLineID
+        var id: RemoteSocketID
     }
 
     var isUp = true
@@ -24,7 +24,7 @@ struct TestRemote {
 }
 
 extension TestCluster {
-    func remoteLine(_ request: RemoteLineRequest, _ member: Int) {
+    func remoteLine(_ request: RemoteSocketRequest, _ member: Int) {
         switch request {
         case .open(let id, let address):
             guard remotes[address.host]?.isUp == true else {
@@ -108,7 +108,7 @@ extension TestCluster {
             switch effect {
             case .ask(let id, let request, let identity):
                 schedule(.zero, member, .clientRequested(id, request, by: identity))
-            case .tellRemote(let message, let name): schedule(.zero, member, .remoteProgramTold(message, of: name))
+            case .tellRemote(let message, let name): schedule(.zero, member, .remoteClientReply(message, of: name))
             case .respond, .tell, .disconnect, .work, .readOn: break  // There are no others.
             }
         }

@@ -161,7 +161,7 @@ struct RingNetwork {
     }
 
     mutating func multicast(_ body: [UInt8], from id: NodeID, guarantee: Guarantee = .agreed) {
-        apply(.multicastRequested(MessageRun(body), guarantee, .application), to: id)
+        apply(.multicastRequested(MessageBatch(body), guarantee, .application), to: id)
     }
 
     /// A message that says who sent it and can be checked for damage; `size` at least 16.
@@ -277,7 +277,7 @@ struct RingNetwork {
             histories.withLast(of: id) { $0.entries.append(.configuration(change)) }
             if change.kind == .regular {
                 nodes[id]?.barriers = []
-                apply(.multicastRequested(MessageRun(barrier(change.ring)), .agreed, .synchronisation), to: id)
+                apply(.multicastRequested(MessageBatch(barrier(change.ring)), .agreed, .synchronisation), to: id)
             }
         case .storeRingSequence(let sequence):
             schedule(.event(.ringSequenceStored(sequence)), on: id, after: faults.slowDisks[id] ?? faults.store)

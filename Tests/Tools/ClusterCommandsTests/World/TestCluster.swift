@@ -107,7 +107,7 @@ final class TestCluster: ClusterConnection {
         var words = ["\(change.node) \(change.name)=\(change.value ?? "nothing") \(change.lifetime.rawValue)"]
         if change.part != .value { words.append(change.part.rawValue) }
         if let delay = change.delay { words.append("after \(delay)") }
-        if change.mayBeForStranger { words.append("for a stranger") }
+        if change.allowsUnknownNode { words.append("for a stranger") }
         if change.isPrivate { words.append("private") }
         if let set = change.set { words.append("in \(set)") }
         calls.append(words.joined(separator: " "))
@@ -135,11 +135,11 @@ extension NodeStatus {
 
 /// The agents that tests know: `ocf:heartbeat:IPaddr2`, which requires `ip`, `Dummy` of two providers, and a fence agent for boards.
 final class TestAgents: AgentSource {
-    let catalogue = AgentCatalogue(
+    let catalogue = AgentCatalog(
         providers: [
-            .init(folder: "/r/heartbeat", names: ["IPaddr2", "Dummy", "apache"]),
-            .init(folder: "/r/pacemaker", names: ["Dummy", "Stateful"]),
-        ], fenceFolders: [.init(folder: "/sbin", names: ["fence_test"])])
+            .init(directory: "/r/heartbeat", names: ["IPaddr2", "Dummy", "apache"]),
+            .init(directory: "/r/pacemaker", names: ["Dummy", "Stateful"]),
+        ], fenceDirectories: [.init(directory: "/sbin", names: ["fence_test"])])
 
     func metadata(of agent: AgentReference) -> AgentMetadata? {
         metadataText(of: agent).flatMap { try? AgentMetadata(parsing: $0) }
@@ -218,7 +218,7 @@ func run(
         sink: { stream, text in if stream == .output { outcome.output += text } else { outcome.errors += text } })
     let session = Session(
         programName: "crm", console: console, environment: environment,
-        facilities: Facilities(
+        facilities: SessionServices(
             connect: { options in
                 guard case .file(let path)? = options.place else { return cluster }
                 let origin = CIBOrigin(node: "n1", client: "test", user: "root", seconds: 0)

@@ -3,7 +3,7 @@ package import Replication
 package import XMLTree
 
 /// A member's summary of its CIB, sent when the members compare copies.
-package struct ReportedCopy: Sendable, Equatable {
+package struct ReplicaVersion: Sendable, Equatable {
     static let viewPrefix = "from "
 
     var version: CIBVersion
@@ -15,12 +15,12 @@ package struct ReportedCopy: Sendable, Equatable {
     /// Whether `digest` names a view instead of containing a digest.
     var namesMembership: Bool { digest.hasPrefix(Self.viewPrefix) }
 
-    func isSameDocument(as other: ReportedCopy) -> Bool { version == other.version && digest == other.digest }
+    func isSameDocument(as other: ReplicaVersion) -> Bool { version == other.version && digest == other.digest }
 }
 
 /// A message between CIB replicas.
 package enum ReplicaMessage: ReplicatedMessage, Equatable {
-    case copy(ReportedCopy)
+    case copy(ReplicaVersion)
     case document(XMLElement)
     case change(RequestedChange)
     /// The sender has written this many configuration changes since the last synchronization, and this lineage, to
@@ -34,14 +34,14 @@ package enum ReplicaMessage: ReplicatedMessage, Equatable {
         var request: CIBRequestID
         var change: CIBChange
         /// Whether it is dropped if the view changes before it is applied.
-        var isForPresentGroup: Bool
+        var isForCurrentGroup: Bool
     }
 
     package var lifetime: MessageLifetime {
         switch self {
         case .copy, .document: .state
         case .stable, .notStored: .view
-        case .change(let requested): requested.isForPresentGroup ? .view : .untilDelivered
+        case .change(let requested): requested.isForCurrentGroup ? .view : .untilDelivered
         }
     }
 
@@ -58,7 +58,7 @@ package enum ReplicaMessage: ReplicatedMessage, Equatable {
         case .change(let requested):
             writer.write(UInt8(3))
             writer.write(requested.request.rawValue)
-            writer.write(requested.isForPresentGroup)
+            writer.write(requested.isForCurrentGroup)
             writer.write(requested.change)
         case .stable(let index, let lineage):
             writer.write(UInt8(4))
@@ -75,14 +75,14 @@ package enum ReplicaMessage: ReplicatedMessage, Equatable {
         switch try reader.read(UInt8.self) {
         case 1:
             self = .copy(
-                ReportedCopy(
+                ReplicaVersion(
                     version: try reader.readVersion(), lineage: try reader.readLineage(),
                     digest: try reader.readText()))
         case 2: self = .document(try reader.readElement())
         case 3:
-            let (request, isForPresentGroup) = (CIBRequestID(try reader.read()), try reader.readFlag())
+            let (request, isForCurrentGroup) = (CIBRequestID(try reader.read()), try reader.readFlag())
             self = .change(
-                RequestedChange(request: request, change: try reader.readChange(), isForPresentGroup: isForPresentGroup)
+                RequestedChange(request: request, change: try reader.readChange(), isForCurrentGroup: isForCurrentGroup)
             )
         case 4: self = .stable(try reader.read(), try reader.readLineage())
         case 5: self = .notStored(try reader.read(), try reader.readText())

@@ -19,7 +19,7 @@ package struct SchemaCheck {
         var checked = root
         if let index = checked.childIndex("status") { checked.children[index] = XMLElement("status") }
         if let before = before?.child("configuration") {
-            checked.withChild("configuration") { $0.omitWhatStands(in: before) }
+            checked.withChild("configuration") { $0.omitUnchanged(in: before) }
         }
         // Text content has no meaning in a CIB. Pacemaker drops it on reading.
         if checked.hasText { checked.removeText() }
@@ -87,7 +87,7 @@ extension XMLElement {
     /// elements.
     ///
     /// - Complexity: Linear in the number of direct children of the changed sections.
-    mutating func omitWhatStands(in other: XMLElement) {
+    mutating func omitUnchanged(in other: XMLElement) {
         // Comparing unmodified sections is fast, because they share storage.
         for index in children.indices {
             guard let former = other.child(children[index].name) else { continue }
@@ -101,7 +101,7 @@ extension XMLElement {
 
     /// Returns the sections that have new content, or `nil` if anything other than section contents changed.
     ///
-    /// - Parameter before: The CIB before the change. `omitWhatStands(in:)` must already have reduced this CIB to the
+    /// - Parameter before: The CIB before the change. `omitUnchanged(in:)` must already have reduced this CIB to the
     ///   difference.
     fileprivate func sectionsChanged(since before: XMLElement) -> [XMLElement]? {
         guard attributes == before.attributes, children.map(\.name) == before.children.map(\.name),
@@ -130,10 +130,10 @@ extension CIBDocument {
     ///
     /// - Parameter admit: Receives the XML that is about to be validated, and may reject it.
     func validate(changing before: CIBDocument, admit: (XMLElement) throws(CIBFailure) -> Void) throws(CIBFailure) {
-        if case .unknown(let name) = StatedSchema(root), before.schemaName != schemaName {
+        if case .unknown(let name) = DeclaredSchema(root), before.schemaName != schemaName {
             throw CIBFailure(.unknownSchema, "unknown schema \"\(name)\"")
         }
-        guard case .version(let version) = StatedSchema(root), before.schemaName == schemaName else {
+        guard case .version(let version) = DeclaredSchema(root), before.schemaName == schemaName else {
             try admit(SchemaCheck(root).checked)
             try validate()
             return
@@ -171,7 +171,7 @@ extension CIBDocument {
     /// - Returns: The version that was used, or `nil` if validation is disabled, and any warnings.
     static func checkSchema(_ root: XMLElement) throws(CIBFailure) -> (SchemaVersion?, [CIBProblem]) {
         let check = SchemaCheck(root)
-        switch StatedSchema(root) {
+        switch DeclaredSchema(root) {
         case .unchecked: return (nil, [])
         case .version(let version):
             if let violation = check.violation(of: version) { throw violation }
@@ -194,7 +194,7 @@ extension CIBDocument {
 }
 
 /// The meaning of a CIB's `validate-with` attribute.
-package enum StatedSchema: Equatable {
+package enum DeclaredSchema: Equatable {
     case version(SchemaVersion)
     /// The attribute is missing or names a draft or pre-1.0 schema.
     case vague

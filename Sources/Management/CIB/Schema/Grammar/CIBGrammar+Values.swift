@@ -93,8 +93,8 @@ extension CIBGrammar {
         case 3:
             "<choice><group><attribute name=\"name\"><value>cluster-infrastructure</value></attribute>"
                 + "<attribute name=\"value\"><data type=\"string\"><except>"
-                + values(OptionsBefore3.formerStacks) + "</except></data></attribute></group><group>"
-                + nameExcept(["cluster-infrastructure"] + OptionsBefore3.formerNames) + value + "</group></choice>"
+                + values(LegacyOptions.formerStacks) + "</except></data></attribute></group><group>"
+                + nameExcept(["cluster-infrastructure"] + LegacyOptions.formerNames) + value + "</group></choice>"
         case 4:
             "<choice><group>"
                 + nameExcept([

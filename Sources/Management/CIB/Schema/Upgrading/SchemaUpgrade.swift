@@ -15,7 +15,7 @@ package struct SchemaUpgrade: Sendable {
     /// - Throws: `.schemaViolation` if the CIB is invalid for its declared version and all later ones.
     /// - Source: The behavior of `cibadmin --upgrade`.
     package init(_ root: XMLElement, to target: SchemaVersion = .newest) throws(CIBFailure) {
-        let stated: SchemaVersion? = if case .version(let version) = StatedSchema(root) { version } else { nil }
+        let stated: SchemaVersion? = if case .version(let version) = DeclaredSchema(root) { version } else { nil }
         let check = SchemaCheck(root)
         guard let first = check.oldestConforming(from: stated) else {
             let version = stated ?? SchemaVersion(named: CIBDocument.defaultSchema) ?? .newest
@@ -60,7 +60,7 @@ extension CIBDocument {
     package static func readableForm(
         of root: XMLElement
     ) throws(CIBFailure) -> (root: XMLElement, warnings: [String]) {
-        switch StatedSchema(root) {
+        switch DeclaredSchema(root) {
         case .unchecked: return (root, [])
         case .version(let version) where version >= .oldestRead: return (root, [])
         case .version, .vague, .unknown: break
@@ -91,27 +91,27 @@ extension CIBDocument {
     ///
     /// - Returns: The root element and warnings about settings that no longer have an effect.
     /// - Throws: `.schemaViolation`, like `readableForm(of:)`.
-    package static func presentForm(
+    package static func upgradedForm(
         of root: XMLElement
     ) throws(CIBFailure) -> (root: XMLElement, warnings: [String]) {
         var (result, warnings) = try readableForm(of: root)
-        warnings += useWordsOf4(&result)
+        warnings += convertToSchema4(&result)
         return (result, warnings)
     }
 
-    /// Like `presentForm(of:)`, but returns the CIB unchanged if it is invalid.
-    package static func presentRoot(of root: XMLElement) -> XMLElement { (try? presentForm(of: root))?.root ?? root }
+    /// Like `upgradedForm(of:)`, but returns the CIB unchanged if it is invalid.
+    package static func upgradedRoot(of root: XMLElement) -> XMLElement { (try? upgradedForm(of: root))?.root ?? root }
 
     /// Converts a CIB to pacemaker-4 syntax and returns warnings about settings that no longer have an effect.
-    static func useWordsOf4(_ root: inout XMLElement) -> [String] {
-        if case .version(let version) = StatedSchema(root), version.major > 3 { return [] }
+    static func convertToSchema4(_ root: inout XMLElement) -> [String] {
+        if case .version(let version) = DeclaredSchema(root), version.major > 3 { return [] }
         return UpgradeTo4.rewrite(&root, keepsLifetimes: true)
     }
 
     /// For a CIB that is invalid for its declared schema, returns it relabeled with the oldest newer schema that fits,
     /// or `nil` if there is none.
     package static func restatedSchema(of root: XMLElement) -> XMLElement? {
-        guard case .version(let stated) = StatedSchema(root),
+        guard case .version(let stated) = DeclaredSchema(root),
             let version = SchemaCheck(root).oldestConforming(from: stated), version > stated
         else { return nil }
         var result = root

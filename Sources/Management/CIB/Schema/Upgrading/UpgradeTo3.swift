@@ -46,7 +46,7 @@ struct UpgradeTo3 {
         set.children = set.children.compactMap { pair in
             guard pair.name == "nvpair", let name = pair["name"] else { return pair }
             var pair = pair
-            switch OptionsBefore3.fate(of: name, value: pair["value"]) {
+            switch LegacyOptions.fate(of: name, value: pair["value"]) {
             case nil: return pair
             case .renamed(let new): pair["name"] = new
             case .moved(let section, let new, let value):
@@ -148,7 +148,7 @@ struct UpgradeTo3 {
             return kept(child)
         }
         guard let index = primitive.childIndex("operations") else { return }
-        var operations = OperationsBefore3(primitive)
+        var operations = LegacyOperations(primitive)
         operations.rewrite(&primitive.children[index])
         primitive.children += operations.resourceSets
         warnings += operations.warnings

@@ -1,2 +1,0 @@
-/// The Pacemaker version that is reported to clients, which use it to decide which options and terms to expect.
-package let incumbentVersion = "2.1.5"

@@ -1,0 +1,23 @@
+package import ClusterTypes
+
+/// Lets each log message through once a minute, because unauthenticated peers can trigger any number of them.
+package struct LogRateLimiter {
+    private static let interval: Duration = .seconds(60)
+    /// The number of distinct messages tracked. Further ones are suppressed until an entry expires.
+    private static let limit = 32
+
+    private var lastPassed: [String: Instant] = [:]
+
+    package init() {}
+
+    /// Returns whether a message should be logged now.
+    package mutating func admits(_ text: String, at now: Instant) -> Bool {
+        if let last = lastPassed[text], now - last < Self.interval { return false }
+        if lastPassed.count >= Self.limit {
+            lastPassed = lastPassed.filter { now - $0.value < Self.interval }
+            if lastPassed.count >= Self.limit { return false }
+        }
+        lastPassed[text] = now
+        return true
+    }
+}

@@ -1,0 +1,34 @@
+package import SystemAccess
+
+/// An event loop and its mailbox, before the thread is started and before the receiver exists.
+///
+/// This lets threads that need each other's mailboxes be set up before any of them starts.
+package final class LoopWorker<Message: Sendable> {
+    package let loop: EventLoop
+    package let mailbox: Mailbox<Message>
+    private let resident: Resident
+
+    private final class Resident {
+        var receive: ((Message) -> Void)?
+    }
+
+    package init() throws(SystemCallFailure) {
+        let resident = Resident()
+        self.resident = resident
+        loop = try EventLoop()
+        mailbox = loop.makeMailbox { resident.receive?($0) }
+    }
+
+    /// Sets the receiver of the messages. Call it once, before the thread starts.
+    package func settle(_ receive: @escaping (Message) -> Void) { resident.receive = receive }
+
+    /// Starts the thread. From then on it owns the loop and everything that the receiver uses.
+    package static func start(
+        _ station: sending LoopWorker<Message>, name: String, setUp: @escaping @Sendable () -> Void = {}
+    ) throws(SystemCallFailure) -> EventLoopThread {
+        try EventLoopThread.start(name: name, loop: station.loop) { _ in
+            setUp()
+            return nil
+        }
+    }
+}

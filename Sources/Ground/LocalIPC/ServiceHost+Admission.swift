@@ -1,0 +1,152 @@
+internal import CLinux
+internal import EventLoop
+internal import Glibc
+internal import SystemAccess
+
+// Accepts, admits and refuses new clients.
+extension ServiceHost {
+    /// Accepts a connection. The peer is known immediately, so the user's quota applies even before the handshake.
+    func accept(on socket: Int32, _ listener: Listener) {
+        let descriptor = lockstep_accept(socket)
+        guard descriptor >= 0 else {
+            if errno == EMFILE || errno == ENFILE { pause(socket, listener) }
+            return
+        }
+        var peer = Peer()
+        guard lockstep_peer_credentials(descriptor, &peer.process, &peer.user, &peer.group) == 0 else {
+            return refuse(descriptor, errno)
+        }
+        let rank = rank(of: peer)
+        if rank == .unauthorized {
+            complain(
+                of: "unauthorized \(peer.user)",
+                "\(listener.service.name): user \(peer.user), group \(peer.group) may not connect (process \(peer.process))"
+            )
+        }
+        guard let place = quota.take(user: peer.user, rank: rank) else {
+            // An unauthorized user gets no reply here. It may be connecting in a loop, so each attempt must be cheap.
+            if rank == .unauthorized { return refuse(descriptor, nil) }
+            complainOfLimit(listener.service, peer, rank)
+            return refuse(descriptor, EMFILE)
+        }
+        let timer = loop.schedule(after: Self.patience) { [unowned self] in dismiss(descriptor) }
+        newcomers[descriptor] = Newcomer(listener: listener, peer: peer, place: place, timer: timer)
+        do {
+            try loop.watch(descriptor, for: .readable) { [unowned self] _ in hear(descriptor) }
+        } catch { dismiss(descriptor) }
+    }
+
+    private func rank(of peer: Peer) -> ConnectionQuota.Rank {
+        let privileged = rank(ofPrivileged: peer.user)
+        guard privileged == .administrator || peer.group == 0 || access(peer.user, peer.group) else {
+            return .unauthorized
+        }
+        return privileged ?? .member
+    }
+
+    private var clientLimit: Int { quota.limit - Self.waitingRoom }
+
+    private func complainOfLimit(_ service: IPCService, _ peer: Peer, _ rank: ConnectionQuota.Rank) {
+        let reason =
+            rank == .administrator
+            ? limits.clients.map { "the limit is \($0)" } ?? budget.bottleneck
+            : "user \(peer.user) has used up its share of the \(clientLimit) connections (process \(peer.process))"
+        complain(
+            of: "limit \(peer.user)",
+            "\(service.name): refusing new clients because \(quota.count) are connected: \(reason)")
+    }
+
+    /// Returns the ring directory, creating it for the first client.
+    private func ringDirectory() throws(SystemCallFailure) -> RingBufferDirectory {
+        if let directory { return directory }
+        let made = try RingBufferDirectory()
+        directory = made
+        return made
+    }
+
+    /// Stops accepting for a second. Without a free descriptor, a client can be neither accepted nor refused.
+    private func pause(_ socket: Int32, _ listener: Listener) {
+        complain(of: "descriptors", "\(listener.service.name): cannot accept clients: out of file descriptors")
+        loop.unwatch(socket)
+        loop.schedule(after: .seconds(1)) { [unowned self] in
+            guard listeners[socket] != nil else { return }
+            try? loop.watch(socket, for: .readable) { [unowned self] _ in accept(on: socket, listener) }
+        }
+    }
+
+    private func forget(_ descriptor: Int32) -> Newcomer? {
+        guard let newcomer = newcomers.removeValue(forKey: descriptor) else { return nil }
+        loop.cancel(newcomer.timer)
+        loop.unwatch(descriptor)
+        return newcomer
+    }
+
+    /// Closes the connection of a client that was not admitted.
+    func dismiss(_ descriptor: Int32) {
+        guard let newcomer = forget(descriptor) else { return }
+        quota.release(newcomer.place)
+        Glibc.close(descriptor)
+    }
+
+    private func hear(_ descriptor: Int32) {
+        guard let newcomer = newcomers[descriptor] else { return }
+        var buffer = [UInt8](repeating: 0, count: Handshake.requestSize - newcomer.bytes.count)
+        let count = recv(descriptor, &buffer, buffer.count, Int32(MSG_DONTWAIT))
+        if count < 0, errno == EAGAIN || errno == EINTR { return }
+        guard count > 0 else { return dismiss(descriptor) }
+        newcomers[descriptor]?.bytes += buffer.prefix(count)
+        guard newcomer.bytes.count + count == Handshake.requestSize else { return }
+        let bytes = newcomer.bytes + buffer.prefix(count)
+        guard let limit = Handshake.messageLimit(of: bytes) else { return dismiss(descriptor) }
+        let asked = Int(clamping: limit)
+        if let code = refusal(of: newcomer, asking: asked) {
+            answer(descriptor, Handshake.refused(code))
+            return dismiss(descriptor)
+        }
+        welcome(descriptor, newcomer, asking: asked)
+    }
+
+    /// Returns the error number for a client that requests this message size, or `nil` if the client is admitted.
+    private func refusal(of newcomer: Newcomer, asking size: Int) -> Int32? {
+        if newcomer.place.rank == .unauthorized { return EACCES }
+        if size > limits.message { return EMSGSIZE }
+        guard connections.count >= clientLimit else { return nil }
+        complainOfLimit(newcomer.listener.service, newcomer.peer, .administrator)
+        return EMFILE
+    }
+
+    private func welcome(_ descriptor: Int32, _ newcomer: Newcomer, asking asked: Int) {
+        let (listener, service) = (newcomer.listener, newcomer.listener.service)
+        let (process, user, group) = (newcomer.peer.process, newcomer.peer.user, newcomer.peer.group)
+        let limit = max(asked, min(listener.minimumMessageSize(), limits.message), Handshake.responseSize)
+        do {
+            let rings = try SharedRings(
+                service: service.name, in: ringDirectory(), user: user, group: group, chunkLimit: limit)
+            lastID += 1
+            let client = IPCClient(
+                id: lastID, service: service, processID: process, userID: user, groupID: group,
+                processName: processName(process))
+            let response = Handshake.accepted(messageLimit: limit, connection: lastID, names: rings.names)
+            guard answer(descriptor, response) else { return dismiss(descriptor) }
+            places[client.id] = forget(descriptor)?.place
+            let connection = Connection(client, descriptor: descriptor, rings: rings, chunkLimit: limit)
+            connections[client.id] = connection
+            updateWatch(connection)
+            handler(.connected(client))
+        } catch {
+            complain(of: "failed \(user)", "\(service.name): cannot serve process \(process): \(error)")
+            answer(descriptor, Handshake.refused(error.code))
+            dismiss(descriptor)
+        }
+    }
+
+    private func refuse(_ descriptor: Int32, _ code: Int32?) {
+        if let code { answer(descriptor, Handshake.refused(code)) }
+        Glibc.close(descriptor)
+    }
+
+    @discardableResult
+    private func answer(_ descriptor: Int32, _ bytes: [UInt8]) -> Bool {
+        Glibc.send(descriptor, bytes, bytes.count, Int32(MSG_DONTWAIT) | Int32(MSG_NOSIGNAL)) == bytes.count
+    }
+}

@@ -1,0 +1,57 @@
+internal import CLinux
+internal import Glibc
+
+/// An IP address of a network interface.
+package struct InterfaceAddress: Sendable, Equatable {
+    package var interface: String
+    package var address: String
+    /// The network's prefix length, or 0 if unknown.
+    package var prefixLength: Int
+
+    package init(interface: String, address: String, prefixLength: Int) {
+        self.interface = interface
+        self.address = address
+        self.prefixLength = prefixLength
+    }
+
+    /// Returns the addresses of this host.
+    ///
+    /// - Parameter reachableOnly: whether to return only addresses that other hosts can reach. That excludes loopback
+    ///   and link-local addresses, and interfaces that are down.
+    package static func ofLocalHost(reachableOnly: Bool = false) -> [InterfaceAddress] {
+        var list: UnsafeMutablePointer<ifaddrs>?
+        guard getifaddrs(&list) == 0 else { return [] }
+        defer { freeifaddrs(list) }
+        var result: [InterfaceAddress] = []
+        var next = list
+        while let entry = next?.pointee {
+            next = entry.ifa_next
+            guard let address = entry.ifa_addr, let text = text(of: address) else { continue }
+            let flags = UInt32(entry.ifa_flags)
+            let (isUp, isLoopback) = (flags & 1 != 0, flags & 8 != 0)
+            if reachableOnly, !isUp || isLoopback || entry.ifa_netmask == nil || text.hasPrefix("fe80:") { continue }
+            result.append(
+                InterfaceAddress(
+                    interface: String(cString: entry.ifa_name), address: text,
+                    prefixLength: entry.ifa_netmask.map { prefixLength(of: $0) } ?? 0))
+        }
+        return result
+    }
+
+    /// Returns `nil` if the address is not an IP address.
+    private static func text(of address: UnsafePointer<sockaddr>) -> String? {
+        switch Int32(address.pointee.sa_family) {
+        case AF_INET: HostAddress(address, length: MemoryLayout<sockaddr_in>.size).text
+        case AF_INET6: HostAddress(address, length: MemoryLayout<sockaddr_in6>.size).text
+        default: nil
+        }
+    }
+
+    private static func prefixLength(of mask: UnsafePointer<sockaddr>) -> Int {
+        let raw = UnsafeRawPointer(mask)
+        let bytes =
+            Int32(mask.pointee.sa_family) == AF_INET6
+            ? UnsafeRawBufferPointer(start: raw + 8, count: 16) : UnsafeRawBufferPointer(start: raw + 4, count: 4)
+        return bytes.reduce(0) { $0 + $1.nonzeroBitCount }
+    }
+}

@@ -1,0 +1,68 @@
+package import XMLTree
+
+/// Compares an operation's result with the expected one. This is the only place that decides whether an operation
+/// failed.
+///
+/// - Source: OCF Resource Agent API 1.1, "Exit status codes"; Pacemaker Administration, "OCF Return Codes".
+package struct OperationEvaluation: Sendable, Equatable {
+    package var status: ExecutionStatus
+    package var code: ResultCode
+    /// The result that the transition expected.
+    package var expected: ResultCode
+    package var isProbe: Bool
+
+    package init(status: ExecutionStatus, code: ResultCode, expected: ResultCode, isProbe: Bool) {
+        self.status = status
+        self.code = code
+        self.expected = expected
+        self.isProbe = isProbe
+    }
+
+    /// Whether the agent returned no valid result or an unexpected one, so that dependent actions must not run. A
+    /// degraded result counts as its normal equivalent.
+    package var isUnexpected: Bool {
+        switch status {
+        case .pending, .cancelled: false
+        case .done: code.withoutDegradation != expected
+        case .timedOut, .notSupported, .error, .hardError, .fatalError, .notInstalled, .notConnected, .invalid,
+            .noFenceDevice, .noSecrets:
+            true
+        }
+    }
+
+    /// Whether the resource has failed. A probe that finds a healthy but unexpected state is not a failure.
+    package var isFailure: Bool { isUnexpected && !(isProbe && status == .done && code.isHealthyState) }
+
+    /// Whether the resource is in the expected state but is likely to fail soon.
+    package var isDegraded: Bool { status == .done && code != code.withoutDegradation && !isFailure }
+}
+
+extension OperationEvaluation {
+    /// Reads an `lrm_rsc_op` history entry. Missing attributes are treated as success.
+    package init(recorded entry: XMLElement) {
+        let status = entry["op-status"].map { Int32($0).flatMap(ExecutionStatus.init) ?? .error }
+        self.init(
+            status: status ?? .done, code: ResultCode(rawValue: entry["rc-code"].flatMap { Int32($0) } ?? 0),
+            expected: entry["transition-key"].flatMap { ResultCode(wantedBy: $0) } ?? .ok,
+            isProbe: entry["operation"] == "monitor" && entry["interval"] ?? "0" == "0")
+    }
+}
+
+extension ResultCode {
+    /// Extracts the expected result from a transition key (`ACTION:TRANSITION:RESULT:CONTROLLER`). Returns `nil` if the
+    /// key is malformed.
+    package init?(wantedBy transitionKey: String) {
+        let bytes = transitionKey.utf8
+        func field(after start: String.Index) -> String.Index? {
+            bytes[start...].firstIndex(of: UInt8(ascii: ":")).map { bytes.index(after: $0) }
+        }
+        guard let second = field(after: bytes.startIndex), let third = field(after: second),
+            let fourth = field(after: third), let number = Int32(transitionKey[third..<bytes.index(before: fourth)]),
+            number >= 0
+        else { return nil }
+        self.init(rawValue: number)
+    }
+
+    /// Whether the code reports a healthy state: running, promoted or cleanly stopped.
+    package var isHealthyState: Bool { [.ok, .notRunning, .runningPromoted].contains(withoutDegradation) }
+}

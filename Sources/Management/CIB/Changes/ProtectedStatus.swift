@@ -1,0 +1,121 @@
+internal import ClusterTypes
+internal import XMLTree
+
+/// The parts of the CIB that only the cluster may change: node membership, node names and operation history.
+///
+/// A client may set transient attributes and tickets, delete the history of a configured resource (which is then probed
+/// again), and remove a node that has left. Any other change to these parts is reverted as part of the same change,
+/// identically on every member. The scheduler therefore never sees stale status, such as that in a restored backup.
+///
+/// - Source: The state that Pacemaker 2.1.5 reaches some time after `cibadmin --replace`. It accepts smaller status
+///   edits, and may then start a running resource a second time on another node.
+struct ProtectedStatus {
+    private let before: CIBDocument
+
+    init(_ document: CIBDocument) { before = document }
+
+    /// Reverts a client's edits to the protected parts.
+    func restore(in document: inout CIBDocument, _ trace: inout EditTrace) throws(CIBFailure) {
+        for name in ["have-quorum", "dc-uuid"] where document.root[name] != before.root[name] {
+            document.root[name] = before.root[name]
+        }
+        if trace.replacedStatus {
+            let path = document.makePath(to: .status)
+            document.root.edit(at: path[...]) { $0 = before.status }
+        } else if trace.changedStatus {
+            // A patch can change a node state's ID, in which case the trace lists only the new ID.
+            let present = Set(document.status.children("node_state").compactMap(\.id))
+            let gone = before.status.children("node_state").compactMap(\.id).filter { !present.contains($0) }
+            // Each touched state requires a search through all states.
+            try trace.budget.charge(
+                trace.nodeStates.count * (document.status.children.count + before.status.children.count))
+            restoreStates(in: &document, trace.nodeStates.union(gone))
+        }
+        if trace.changedConfiguration, document.section(.nodes) != before.section(.nodes) {
+            for operation in document.corrections(of: livingNodes) { try document.edit(operation, &trace) }
+        }
+    }
+
+    private var livingNodes: [NamedNode] {
+        before.status.children("node_state").compactMap { state in
+            guard state.isMember, let id = state.id.flatMap({ UInt32($0) }), let name = state["uname"] else {
+                return nil
+            }
+            return NamedNode(id: NodeID(id), name: name)
+        }
+    }
+
+    // MARK: - Node states
+
+    private func restoreStates(in document: inout CIBDocument, _ touched: Set<String>) {
+        let path = document.makePath(to: .status)
+        let resources = document.section(.resources)
+        document.root.edit(at: path[...]) { status in
+            for id in touched.sorted() {
+                let known = before.status.children.first { $0.name == "node_state" && $0.id == id }
+                let index = status.childIndex("node_state", id: id)
+                let state = Self.state(known, after: index.map { status.children[$0] }, resources)
+                switch (index, state) {
+                case (let index?, let state?): status.children[index] = state
+                case (let index?, nil): status.children.remove(at: index)
+                case (nil, let state?): status.children.append(state)
+                case (nil, nil): break
+                }
+            }
+        }
+    }
+
+    /// Returns the `node_state` to keep after a client changed it to `edited`.
+    private static func state(
+        _ known: XMLElement?, after edited: XMLElement?, _ resources: XMLElement?
+    ) -> XMLElement? {
+        guard let edited else { return known.flatMap { $0.isMember ? $0 : nil } }
+        guard var state = known else {
+            // For an unknown node, a client may set only transient attributes.
+            var state = edited
+            state.attributes.removeAll { !["id", "uname", "remote_node"].contains($0.name) }
+            state.children.removeAll { $0.name != "transient_attributes" }
+            return state
+        }
+        let attributes = edited.children("transient_attributes")
+        state.children = state.children.flatMap { child in
+            switch child.name {
+            case "lrm": [history(child, after: edited.child("lrm"), resources)]
+            case "transient_attributes": attributes
+            default: [child]
+            }
+        }
+        if state.child("transient_attributes") == nil { state.children += attributes }
+        return state
+    }
+
+    /// Returns the recorded history without the entries that the client deleted. A resource that is no longer
+    /// configured would not be probed again, so its history is kept until the cluster has stopped it.
+    private static func history(
+        _ known: XMLElement, after edited: XMLElement?, _ resources: XMLElement?
+    ) -> XMLElement {
+        if edited == known { return known }
+        var history = known
+        let remaining = Dictionary(grouping: edited?.child("lrm_resources")?.children ?? [], by: \.id)
+        var configured: Set<String?> = []
+        resources?.forEachDescendant { configured.insert($0.id) }
+        history.withChild("lrm_resources") { list in
+            list.children = list.children.compactMap { resource in
+                let name = String((resource.id ?? "").prefix { $0 != ":" })
+                guard let left = remaining[resource.id]?.first else {
+                    return configured.contains(name) ? nil : resource
+                }
+                let ids = Set(left.children.compactMap(\.id))
+                var resource = resource
+                resource.children.removeAll { !ids.contains($0.id ?? "") }
+                return resource
+            }
+        }
+        return history
+    }
+}
+
+extension XMLElement {
+    /// Whether this `node_state` belongs to a current cluster member.
+    fileprivate var isMember: Bool { self["in_ccm"] == "true" }
+}

@@ -1,0 +1,72 @@
+package import XMLTree
+
+/// A cache of element positions among many siblings, which avoids searching thousands of resource histories for one.
+///
+/// It stays valid while elements are edited in place or appended, and `CIBDocument` resets it on any other edit. A
+/// lookup returns the same result as a linear search, so replicas stay equal regardless of their caches.
+struct SiblingIndex: Sendable, Equatable {
+    /// With fewer siblings than this, a linear search is faster.
+    private static let leastCount = 16
+
+    /// The children of one element.
+    private struct Siblings {
+        /// The first position of each key.
+        var places: [ElementKey: Int] = [:]
+        /// The number of children indexed. Any beyond that were appended later.
+        var count = 0
+    }
+
+    /// The indexed children, by the path of their parent.
+    private var known: [XMLIndexPath: Siblings] = [:]
+
+    /// Always true, because the cache must not affect whether two CIBs are equal.
+    static func == (left: Self, right: Self) -> Bool { true }
+
+    /// Returns the position of the first child with a key, updating the cache.
+    mutating func first(_ key: ElementKey, among children: [XMLElement], of parent: XMLIndexPath) -> Int? {
+        if children.count < Self.leastCount { return children.firstIndex(where: key.matches) }
+        if known[parent]?.count != children.count { learn(children, of: parent) }
+        return known[parent]?.places[key]
+    }
+
+    /// Returns the same position without updating the cache. Children that are not indexed are searched.
+    func peek(_ key: ElementKey, among children: [XMLElement], of parent: XMLIndexPath) -> Int? {
+        guard children.count >= Self.leastCount, let siblings = known[parent] else {
+            return children.firstIndex(where: key.matches)
+        }
+        return siblings.places[key] ?? children.dropFirst(siblings.count).firstIndex(where: key.matches)
+    }
+
+    private mutating func learn(_ children: [XMLElement], of parent: XMLIndexPath) {
+        var siblings = known.removeValue(forKey: parent) ?? Siblings()
+        for place in siblings.count..<max(siblings.count, children.count) {
+            let key = ElementKey(children[place])
+            if siblings.places[key] == nil { siblings.places[key] = place }
+        }
+        siblings.count = children.count
+        known[parent] = siblings
+    }
+
+    /// Invalidates the cache for an element and its descendants after one of its children was removed.
+    mutating func forget(below parent: some Sequence<Int>) {
+        for way in Array(known.keys) where way.starts(with: parent) { known[way] = nil }
+    }
+}
+
+extension CIBDocument {
+    /// Returns the element at a path from the root. Each step selects the first child with that name and, if given,
+    /// that ID. Cached positions are used where available.
+    package func element(along steps: [(name: String, id: String?)]) -> XMLElement? {
+        var (element, path) = (root, XMLIndexPath())
+        for (name, id) in steps {
+            let place =
+                if let id { places.peek(ElementKey(name: name, id: id), among: element.children, of: path) } else {
+                    element.childIndex(name)
+                }
+            guard let place else { return nil }
+            element = element.children[place]
+            path.append(place)
+        }
+        return element
+    }
+}

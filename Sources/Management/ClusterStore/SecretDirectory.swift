@@ -1,0 +1,90 @@
+package import Agents
+internal import ClusterTypes
+internal import Glibc
+package import SystemAccess
+internal import XMLTree
+
+/// The secrets of a node: a folder a resource, in it a file a parameter, and beside that its MD5 digest in `PARAMETER.sign`.
+///
+/// These are the folder and the form of cibsecret(8) of Pacemaker, so that what is there stays in use. A file's time says when the
+/// secret was changed; of one that was deleted a `.sign` with the word `deleted` remains, so that no other node brings it back.
+package struct SecretDirectory: Sendable {
+    private static let deleted = "deleted"
+
+    private let path: String
+
+    package init(path: String) { self.path = path }
+
+    /// - Returns: `nil` when there is none, or it does not fit its digest.
+    package func value(of parameter: String, ofResource resource: String) -> String? {
+        let secret = Secret(resource: resource, parameter: parameter, value: nil, changed: WallTime(seconds: 0))
+        guard secret.isWellFormed, let value = text(file(secret)) else { return nil }
+        return md5Digest(of: Array(value.utf8)) == text(file(secret) + ".sign") ? value : nil
+    }
+
+    /// All that there are, deleted ones too.
+    package func all() -> [Secret] {
+        Directory.names(in: path).flatMap { resource in
+            // What a crash has left half written is no secret.
+            Directory.names(in: "\(path)/\(resource)").filter { !$0.hasSuffix(".new") }.compactMap { name in
+                let isDigest = name.hasSuffix(".sign")
+                let parameter = isDigest ? String(name.dropLast(5)) : name
+                let file = "\(path)/\(resource)/\(name)"
+                guard let time = changeTime(file), let text = text(file), !isDigest || text == Self.deleted else {
+                    return nil
+                }
+                let secret = Secret(
+                    resource: resource, parameter: parameter, value: isDigest ? nil : text, changed: time)
+                return secret.isWellFormed ? secret : nil
+            }
+        }
+    }
+
+    /// Whether the secret on disk was changed or deleted at the same time as this one, or later.
+    package func supersedes(_ secret: Secret) -> Bool { changeTime(of: secret).map { $0 >= secret.changed } ?? false }
+
+    private func changeTime(of secret: Secret) -> WallTime? {
+        changeTime(file(secret)) ?? changeTime(file(secret) + ".sign")
+    }
+
+    /// Keeps a secret.
+    ///
+    /// - Parameter isCopy: another node has had it before: the one that is here stays if it was changed later. A new one always counts,
+    ///   and is noted as the later one, whatever the clocks say.
+    package func store(_ secret: Secret, isCopy: Bool) throws(SystemCallFailure) {
+        let file = file(secret)
+        guard secret.isWellFormed else { throw SystemCallFailure("cannot create \(file)", code: EINVAL) }
+        var changed = secret.changed
+        if let present = changeTime(of: secret), present >= changed {
+            if isCopy { return }
+            changed = WallTime(seconds: present.seconds + 1, nanoseconds: present.nanoseconds)
+        }
+        for directory in [path, "\(path)/\(secret.resource)"] {
+            try Directory.create(directory, mode: 0o700, parentMode: 0o750)
+        }
+        if let value = secret.value {
+            try replaceStoredFile(file, with: "\(value)\n")
+            try replaceStoredFile(file + ".sign", with: "\(md5Digest(of: Array(value.utf8)))\n")
+        } else {
+            try replaceStoredFile(file + ".sign", with: "\(Self.deleted)\n")
+            unlink(file)
+        }
+        let time = timespec(tv_sec: Int(changed.seconds), tv_nsec: Int(changed.nanoseconds))
+        for name in [file, file + ".sign"] { utimensat(AT_FDCWD, name, [time, time], 0) }
+    }
+
+    private func file(_ secret: Secret) -> String { "\(path)/\(secret.resource)/\(secret.parameter)" }
+
+    /// The content without white space at its end, as the incumbent reads it.
+    private func text(_ file: String) -> String? {
+        guard let bytes = (try? readStoredFile(file)) ?? nil else { return nil }
+        let end = bytes.lastIndex { $0 > 0x20 }.map { $0 + 1 } ?? 0
+        return String(validating: bytes[..<end], as: UTF8.self)
+    }
+
+    private func changeTime(_ file: String) -> WallTime? {
+        var entry = stat()
+        guard stat(file, &entry) == 0, entry.st_mode & S_IFMT == S_IFREG else { return nil }
+        return WallTime(seconds: Int64(entry.st_mtim.tv_sec), nanoseconds: Int32(entry.st_mtim.tv_nsec))
+    }
+}

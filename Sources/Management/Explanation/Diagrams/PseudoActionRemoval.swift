@@ -1,0 +1,38 @@
+/// Removes pseudo-actions from a graph and connects their predecessors directly to their successors.
+///
+/// A pseudo-action with many predecessors and many successors is kept, because removing it would add edges.
+struct PseudoActionRemoval {
+    /// The vertices that remain.
+    private(set) var kept: [Int]
+    /// The remaining vertices that each vertex waits for.
+    private(set) var inputs: [[Int]]
+
+    /// - Parameters:
+    ///   - inputs: The vertices that each vertex waits for.
+    ///   - isPoint: Whether each vertex is a pseudo-action.
+    init(inputs: [[Int]], isPoint: [Bool]) {
+        let count = inputs.count
+        var before = inputs.map { Set($0.filter { $0 >= 0 && $0 < count }) }
+        var after = [Set<Int>](repeating: [], count: count)
+        for vertex in 0..<count {
+            before[vertex].remove(vertex)
+            for input in before[vertex] { after[input].insert(vertex) }
+        }
+        var isGone = [Bool](repeating: false, count: count)
+        for vertex in 0..<count where isPoint[vertex] {
+            let (from, to) = (before[vertex], after[vertex])
+            guard from.isEmpty || to.isEmpty || from.count * to.count <= max(6, from.count + to.count) else { continue }
+            isGone[vertex] = true
+            for input in from {
+                after[input].remove(vertex)
+                after[input].formUnion(to.subtracting([input]))
+            }
+            for output in to {
+                before[output].remove(vertex)
+                before[output].formUnion(from.subtracting([output]))
+            }
+        }
+        kept = (0..<count).filter { !isGone[$0] }
+        self.inputs = before.map { $0.sorted() }
+    }
+}

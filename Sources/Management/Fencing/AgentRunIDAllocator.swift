@@ -1,0 +1,11 @@
+internal import Agents
+
+/// Allocates the IDs of a fencer's agent runs.
+struct AgentRunIDAllocator: Sendable {
+    private var last: UInt64 = 0
+
+    mutating func next() -> AgentRunID {
+        last += 1
+        return AgentRunID(last)
+    }
+}

@@ -1,0 +1,89 @@
+package import ClusterTypes
+
+/// The backoff between attempts to fence a node. Retries are never immediate and never stop.
+///
+/// The wait is 1 s after the first failure, 2 s after the second, and so on up to 10 s. After `stonith-max-attempts`
+/// consecutive failures it is always 30 s. An event that might fix the problem (a device is reconfigured or started, or
+/// a node joins) resets the count, but the wait is still at least one second. The same backoff applies to a node that
+/// was fenced and needs fencing again within a minute without having rejoined, so that it is never power-cycled in a
+/// loop. Manual requests do not wait.
+package struct FencingBackoff: Sendable, Equatable {
+    /// The recent attempts on a node that has not rejoined since. Fencing and unfencing are counted separately.
+    package struct Attempts: Sendable, Equatable {
+        package var target: String
+        package var action: FencingAction
+        /// The number of consecutive failures.
+        package var failures = 0
+        package var lastResult: FencingOutcome.Result
+        /// When the last attempt ended.
+        package var time: Instant
+        /// The number of attempts since the last event that might have fixed the problem.
+        var recentCount: Int
+        /// Whether the controller requested one of the attempts and will therefore retry.
+        var isRepeated = true
+    }
+
+    /// How long a success is remembered.
+    private static let memory: Duration = .seconds(60)
+
+    /// Ordered by the time of the last attempt.
+    private var attempts: [Attempts] = []
+
+    package init() {}
+
+    /// The nodes whose fencing or unfencing failed and that have not rejoined.
+    package var failures: [Attempts] { attempts.filter { $0.failures > 0 } }
+
+    func attempts(on target: String, _ action: FencingAction) -> Attempts? {
+        attempts.first { $0.target == target && ($0.action == .on) == (action == .on) }
+    }
+
+    // MARK: - Events
+
+    mutating func take(_ outcome: FencingOutcome, at now: Instant) {
+        let earlier = attempts(on: outcome.target, outcome.action)
+        attempts.removeAll { $0 == earlier || ($0.failures == 0 && now - $0.time > Self.memory) }
+        if outcome.result == .spared || outcome.isForegone { return }
+        var new = Attempts(
+            target: outcome.target, action: outcome.action, lastResult: outcome.result, time: now, recentCount: 1)
+        if let earlier, earlier.failures > 0 || now - earlier.time <= Self.memory {
+            new.recentCount += earlier.recentCount
+        }
+        if outcome.result == .succeeded {
+            if earlier.map({ $0.failures > 0 }) ?? false { new.recentCount = 1 }
+        } else {
+            new.failures = (earlier?.failures ?? 0) + 1
+            new.isRepeated = !outcome.isSingleOrder || earlier.map { $0.failures > 0 && $0.isRepeated } ?? false
+        }
+        attempts.append(new)
+    }
+
+    /// Discards the attempts on a node that has rejoined.
+    mutating func forget(_ target: String) { attempts.removeAll { $0.target == target } }
+
+    /// Resets the backoff after a change that may let the next attempt succeed.
+    mutating func hope() { for index in attempts.indices { attempts[index].recentCount = 0 } }
+
+    // MARK: - Queries
+
+    /// Returns the time remaining until the next attempt on a node may begin, or zero.
+    ///
+    /// - Parameter limit: `stonith-max-attempts`.
+    package func wait(for target: String, _ action: FencingAction, limit: Int, at now: Instant) -> Duration {
+        attempts(on: target, action).map { wait(after: $0, limit: limit, at: now) } ?? .zero
+    }
+
+    func wait(after last: Attempts, limit: Int, at now: Instant) -> Duration {
+        max(.zero, last.time + Self.pause(after: last.recentCount, limit: limit) - now)
+    }
+
+    /// Returns the shortest remaining wait of any node, or `nil` if no node is waiting.
+    package func shortestWait(limit: Int, at now: Instant) -> Duration? {
+        attempts.map { wait(after: $0, limit: limit, at: now) }.filter { $0 > .zero }.min()
+    }
+
+    /// The pause between the end of an attempt and the next.
+    static func pause(after count: Int, limit: Int) -> Duration {
+        count >= limit && count > 0 ? .seconds(30) : .seconds(Int64(min(max(count, 1), 10)))
+    }
+}

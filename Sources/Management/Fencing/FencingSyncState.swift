@@ -1,0 +1,25 @@
+/// The combined fencing state of all members, exchanged when partitions merge.
+package struct FencingSyncState: Sendable, Equatable {
+    /// The pending operations, in the same order on all members.
+    package private(set) var operations: [FencingOperation] = []
+    package private(set) var absent: [AbsentNode] = []
+    /// The members that knew about each operation. A coordinator or executor that is missing here must have restarted.
+    private var witnesses: [FencingRequest.ID: Set<String>] = [:]
+
+    package init() {}
+
+    /// Adds the state reported by one member.
+    package mutating func add(_ operations: [FencingOperation], absent: [AbsentNode], saidBy name: String) {
+        for operation in operations {
+            let id = operation.request.id
+            if witnesses[id] == nil { self.operations.append(operation) }
+            witnesses[id, default: []].insert(name)
+        }
+        self.absent += absent
+    }
+
+    /// Whether a member did not know about an operation that other members reported.
+    func hasForgotten(_ operation: FencingOperation, _ name: String) -> Bool {
+        witnesses[operation.request.id].map { !$0.contains(name) } ?? false
+    }
+}

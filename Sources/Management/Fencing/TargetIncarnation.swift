@@ -1,0 +1,53 @@
+/// A cluster member, as seen by the fencer.
+package struct FencingMember: Sendable, Hashable {
+    package var name: String
+    /// The incarnation of the node's daemon, which changes at every start.
+    package var life: UInt64
+
+    package init(_ name: String, life: UInt64) {
+        self.name = name
+        self.life = life
+    }
+}
+
+/// What a member knows about a node that is not a member.
+package struct AbsentNode: Sendable, Hashable {
+    package var name: String
+    /// The last known incarnation of the node's daemon, or `nil` if the node was never seen.
+    package var life: UInt64?
+    /// Whether that incarnation has certainly ended, because the node was fenced or an administrator confirmed it.
+    package var hasEnded: Bool
+
+    package init(_ name: String, life: UInt64?, hasEnded: Bool) {
+        self.name = name
+        self.life = life
+        self.hasEnded = hasEnded
+    }
+}
+
+/// The incarnation of a node that a fencing request applies to. Later incarnations are not fenced.
+///
+/// If `incarnation` is `nil` and `isLost` is false, the request applies to any incarnation. This is used for nodes that
+/// are never members (remote nodes).
+package struct TargetIncarnation: Sendable, Equatable {
+    /// The last known incarnation of the node's daemon, or `nil` if the node was never seen.
+    package var incarnation: UInt64?
+    /// Whether the node was not a member when fencing was requested. If so, fencing is no longer needed once it
+    /// rejoins.
+    package var isLost: Bool
+
+    package init(incarnation: UInt64? = nil, isLost: Bool = false) {
+        self.incarnation = incarnation
+        self.isLost = isLost
+    }
+
+    /// Whether the node has restarted since the request.
+    ///
+    /// - Parameter present: The node's current incarnation, or `nil` if it is not a member.
+    func isOver(at present: UInt64?) -> Bool {
+        present != nil && present != incarnation && (isLost || incarnation != nil)
+    }
+
+    /// Whether fencing is no longer needed, because the node has rejoined or restarted.
+    func isSpared(at present: UInt64?) -> Bool { present != nil && (isLost || isOver(at: present)) }
+}

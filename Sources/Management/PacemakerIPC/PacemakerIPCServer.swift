@@ -1,0 +1,233 @@
+package import APIMessages
+internal import ClientRights
+internal import ClusterTypes
+package import EventLoop
+package import Executor
+package import Fencing
+internal import Glibc
+internal import LocalIPC
+package import PacemakerServices
+package import ResourceManager
+internal import SystemAccess
+package import XMLTree
+
+/// Serves Pacemaker clients on the IPC sockets where Pacemaker's libraries expect its daemons.
+///
+/// It is confined to the thread of its event loop. Client requests go to the resource manager through a closure, and
+/// responses and events come back through `receive`. A slow or hostile client affects only its own connection.
+package final class PacemakerIPCServer {
+    /// A message from the resource manager.
+    package enum Message: Sendable {
+        case responded(RequestID, ClientResponse)
+        case published(ClusterEvent)
+        /// A message from a client on a remote node.
+        case remoteClientSent(XMLElement, of: String)
+        /// The connection to a remote node has ended.
+        case remoteLeft(String)
+        /// The result of `Outlets.work`.
+        case worked(ClientJob.Outcome)
+        /// The daemon is exiting, so all connections must be closed.
+        case ended
+    }
+
+    /// The callbacks into other components. None of them blocks.
+    package struct Outlets {
+        package var submit: @Sendable (RequestID, ClientRequest, ClientIdentity) -> Void
+        /// Sends a message to a client on a remote node.
+        package var tellRemote: @Sendable (XMLElement, String) -> Void
+        /// Starts work for a client. The outcome is always delivered later, never during the call.
+        package var work: (ClientJob) -> Void
+
+        package init(
+            submit: @escaping @Sendable (RequestID, ClientRequest, ClientIdentity) -> Void,
+            tellRemote: @escaping @Sendable (XMLElement, String) -> Void, work: @escaping (ClientJob) -> Void
+        ) {
+            self.submit = submit
+            self.tellRemote = tellRemote
+            self.work = work
+        }
+    }
+
+    package struct Settings: Sendable {
+        /// The node name and the settings for running resource agents.
+        package var executor: ExecutorSettings
+        package var fencer: FencerSettings
+        /// The group whose members may connect, in addition to root and the daemon's own user.
+        package var group: String
+        /// Whether local clients may connect.
+        package var hasSockets: Bool
+
+        package init(executor: ExecutorSettings, fencer: FencerSettings, group: String, hasSockets: Bool) {
+            self.executor = executor
+            self.fencer = fencer
+            self.group = group
+            self.hasSockets = hasSockets
+        }
+    }
+
+    private let outlets: Outlets
+    private let report: (String) -> Void
+    private var daemons: PacemakerDaemons
+    private var rights: Rights
+    private var writing = MessageWriting()
+    private var readings: [UInt64: MessageReading] = [:]
+    /// The gates of the clients whose users are subject to ACLs.
+    private var gates: [UInt64: LargeMessageGate] = [:]
+    private var lastEvent: Int32 = 0
+    /// The unanswered requests of users who are subject to ACLs.
+    private var restricted: [RequestID: (request: ClientRequest, identity: ClientIdentity)] = [:]
+    private var host: ServiceHost?
+
+    /// The limits for clients. The largest message is a whole CIB.
+    private static let limits = ServiceHost.Limits(message: 64 << 20, clients: 500)
+
+    /// - Parameter report: Receives log messages.
+    package init(_ settings: Settings, loop: EventLoop, outlets: Outlets, report: @escaping (String) -> Void) {
+        self.outlets = outlets
+        self.report = report
+        daemons = PacemakerDaemons(executor: settings.executor, fencer: settings.fencer)
+        rights = Rights(group: settings.group)
+        if settings.hasSockets { open(loop) }
+    }
+
+    private func open(_ loop: EventLoop) {
+        let host = ServiceHost(
+            loop: loop, limits: Self.limits, clusterUser: rights.clusterUser,
+            access: { [unowned self] user, group in rights.check(PeerCredentials(user: user, group: group)).isAllowed },
+            handler: { [unowned self] event in take(event) })
+        do throws(SystemCallFailure) {
+            for service in PacemakerService.allCases {
+                try host.open(IPCService(number: service.rawValue, name: service.name), at: .abstract(service.name)) {
+                    [unowned self] in service.returnsWholeCIB ? writing.documentMessageSize : 0
+                }
+            }
+            self.host = host
+        } catch {
+            // Serve all sockets or none. A client that reached both Lockstep and another daemon would mix up two
+            // clusters.
+            host.close()
+            report(
+                error.code == EADDRINUSE
+                    ? "Pacemaker clients cannot connect to this node: another daemon, such as Pacemaker, is already using the IPC sockets (\(error.operation))"
+                    : "Pacemaker clients cannot connect to this node: \(error)")
+        }
+    }
+
+    /// Handles a message from the resource manager.
+    package func receive(_ message: Message) {
+        switch message {
+        case .published(let event):
+            if event.kind.concernsConfiguration { rights.configurationChanged() }
+            process(.published(event))
+        case .responded(let id, let response):
+            if let (request, identity) = restricted.removeValue(forKey: id), rights.learn(from: response, to: identity)
+            {
+                return ask(id, request, identity)
+            }
+            process(.responded(id, response))
+        case .remoteClientSent(let message, let remote): process(.remoteClientSent(message, of: remote))
+        case .remoteLeft(let remote): process(.remoteLeft(remote))
+        case .worked(let outcome): process(.worked(outcome))
+        case .ended:
+            host?.close()
+            host = nil
+        }
+        host?.flush()
+    }
+
+    private func take(_ event: ServiceHost.Event) {
+        switch event {
+        case .connected(let client): admit(client)
+        case .requested(let messages, let client): for message in messages { hear(message, of: client.id) }
+        case .disconnected(let client):
+            readings[client.id] = nil
+            gates[client.id] = nil
+            process(.disconnected(client.id))
+        case .reported(let text): report(text)
+        case .paused: host?.flush()
+        }
+    }
+
+    private func admit(_ client: IPCClient) {
+        let visitor = rights.check(
+            PeerCredentials(processID: client.processID, user: client.userID, group: client.groupID))
+        guard visitor.isAllowed, let service = PacemakerService(rawValue: client.service.number) else {
+            host?.disconnect(client.id, reason: "user \(visitor.name) is not permitted to access the cluster")
+            return
+        }
+        let identity = ClientIdentity(user: visitor.name, client: client.processName, subject: visitor.subject)
+        readings[client.id] = MessageReading()
+        if visitor.subject != nil { gates[client.id] = LargeMessageGate() }
+        process(
+            .connected(Program(id: client.id, service: service, processID: client.processID, identity: identity)))
+    }
+
+    private func hear(_ message: ArraySlice<UInt8>, of id: UInt64) {
+        // An earlier message in the same batch may have closed the connection.
+        guard let size = readings[id]?.textSize(with: message) else { return }
+        switch gates[id]?.take(message, textSize: size) ?? .open {
+        case .open: return read(message, of: id)
+        case .ask(let bytes): process(.announced(bytes: bytes, by: id))
+        case .held: break
+        }
+        guard gates.values.reduce(0, { $0 + $1.heldBytes }) > Self.limits.message else { return }
+        host?.disconnect(id, reason: "the messages waiting for an access check exceed \(Self.limits.message) bytes")
+    }
+
+    private func read(_ message: ArraySlice<UInt8>, of id: UInt64) {
+        do {
+            guard let (header, content) = try readings[id]?.read(message) else { return }
+            process(.said(content, by: id, number: header.question))
+        } catch {
+            guard let number = error.question else {
+                host?.disconnect(id, reason: error.description)
+                return
+            }
+            // Reject the message as Pacemaker does. Status 76 is a protocol error.
+            let refusal = XMLElement("nack", ["function": "lockstep", "line": "0", "status": "76"])
+            say(.element(refusal), to: id, answering: number)
+        }
+    }
+
+    private func process(_ event: PacemakerDaemons.Event) {
+        var effects: [PacemakerDaemons.Effect] = []
+        daemons.receive(event, at: .now(), wallTime: .now(), into: &effects)
+        for effect in effects {
+            switch effect {
+            case .respond(let saying, let id, let number): say(saying, to: id, answering: number)
+            case .tell(let saying, let id): say(saying, to: id, answering: nil)
+            case .ask(let id, let request, let identity): ask(id, request, identity)
+            case .disconnect(let id, let reason): host?.disconnect(id, reason: reason)
+            case .tellRemote(let message, let remote): outlets.tellRemote(message, remote)
+            case .work(let work): outlets.work(work)
+            case .readOn(let id): for message in gates[id]?.permit() ?? [] { hear(message[...], of: id) }
+            }
+        }
+    }
+
+    private func ask(_ id: RequestID, _ request: ClientRequest, _ identity: ClientIdentity) {
+        let known = rights.present(identity)
+        // The groups of a user on a remote node cannot be looked up here.
+        if identity.subject != nil, !identity.hasGroups { restricted[id] = (request, known) }
+        outlets.submit(id, request, known)
+    }
+
+    private func say(_ saying: ClientMessageBody, to id: UInt64, answering number: Int32?) {
+        guard let host, let limit = host.messageLimit(of: id) else { return }
+        if number == nil { lastEvent = lastEvent < .max ? lastEvent + 1 : 1 }
+        let flags = number == nil ? MessageHeader.Flags.isEvent : MessageHeader.Flags.wantsResponse
+        let messages = writing.messages(
+            saying, number: number ?? lastEvent, flags: flags, limit: limit,
+            inParts: readings[id]?.knowsParts ?? false)
+        if messages.isEmpty {
+            host.disconnect(id, reason: "a message exceeds the client's limit of \(limit) bytes")
+        }
+        for message in messages {
+            if number == nil {
+                host.send(message.head, message.rest, to: id)
+            } else {
+                host.respond(message.head, message.rest, to: id)
+            }
+        }
+    }
+}

@@ -1,5 +1,0 @@
-/// An error that prevents a connection from opening or ends it.
-struct LineFailure: Error, Sendable, CustomStringConvertible {
-    let description: String
-    init(_ description: String) { self.description = description }
-}

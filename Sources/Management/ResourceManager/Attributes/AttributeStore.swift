@@ -1,0 +1,164 @@
+internal import APIMessages
+import CIB
+import ClusterTypes
+
+/// Stores private and dampened transient node attributes. Private attributes are never written to the CIB. Dampened
+/// ones are written once they have been unchanged for their delay.
+///
+/// The store is the same on every member. Changes arrive in the agreed order, and after every membership change each
+/// member announces its own values in its `Hello`. A joining node therefore learns all values, and those of a lost node
+/// disappear.
+///
+/// - Source: behaviour of Pacemaker 2.1.5's attribute daemon.
+struct AttributeStore: Sendable {
+    /// How an attribute is stored. It is the same on all nodes.
+    struct DampeningPolicy: Sendable, Equatable {
+        var delay: Duration = .zero
+        var isPrivate = false
+        /// The ID of the attribute's set in the CIB, or `nil` for the default set.
+        var set: String?
+    }
+
+    enum Value: Sendable, Equatable {
+        case text(String)
+        /// The value was deleted, but may still be in the CIB.
+        case removed
+    }
+
+    /// An attribute in a member's `Hello`: how it is stored, and that member's value.
+    struct Entry: Sendable, Equatable {
+        var name: String
+        var keeping: DampeningPolicy
+        var value: Value?
+    }
+
+    /// When a change must be written to the CIB.
+    enum Writing: Equatable {
+        case never
+        case now
+        /// After this delay, unless the attribute changes again first.
+        case after(Duration)
+    }
+
+    private struct Attribute: Sendable {
+        var keeping: DampeningPolicy
+        var values: [NodeID: Value] = [:]
+    }
+
+    private var attributes: [String: Attribute] = [:]
+    /// The attributes that the members of a new group have announced so far.
+    private var announced: [String: Attribute] = [:]
+    /// The changed attributes that have not been written to the CIB yet. Each has a timer running on this node.
+    private var waiting: Set<String> = []
+
+    // MARK: Changes
+
+    func contains(_ name: String) -> Bool { attributes[name] != nil }
+
+    /// Checks that there is room for a change before it is sent. A change that does not make a value longer always
+    /// fits.
+    ///
+    /// - Throws: `.invalid` if the attributes would exceed their size limit.
+    func checkRoom(for change: NodeAttributeChange, node: NodeID) throws(ClientFailure) {
+        let added = RequestLimits.size(ofAttribute: change.name, change.value)
+        let replaced = attributes[change.name].map {
+            RequestLimits.size(ofAttribute: change.name, $0.values[node]?.text)
+        }
+        if let replaced, added <= replaced { return }
+        var bytes = added - (replaced ?? 0)
+        for (name, attribute) in attributes {
+            bytes += RequestLimits.size(ofAttribute: name, attribute.keeping.set)
+            for value in attribute.values.values { bytes += value.text?.utf8.count ?? 0 }
+        }
+        try RequestLimits.check("private and dampened node attributes", bytes: bytes, limit: RequestLimits.attributes)
+    }
+
+    /// Applies a change that all members receive.
+    ///
+    /// - Parameter recorded: The node's value in the CIB, and whether any node has the attribute there.
+    mutating func apply(
+        _ change: NodeAttributeChange, node: NodeID, recorded: (value: String?, isKnown: Bool)
+    ) -> Writing {
+        if change.part == .refresh { return waiting.remove(change.name) == nil ? .never : .now }
+        let known = attributes[change.name]
+        if known == nil, !recorded.isKnown, change.part == .delay { return .never }
+        var attribute =
+            known
+            ?? Attribute(
+                keeping: recorded.isKnown
+                    ? DampeningPolicy(set: change.set)
+                    : DampeningPolicy(delay: change.delay ?? .zero, isPrivate: change.isPrivate, set: change.set))
+        var hasOtherDelay = false
+        if change.part != .value, let delay = change.delay, delay != attribute.keeping.delay {
+            attribute.keeping.delay = delay
+            hasOtherDelay = true
+        }
+        var isChanged = false
+        if change.part != .delay {
+            let present = attribute.values[node]?.text ?? (attribute.values[node] == nil ? recorded.value : nil)
+            let value = change.value.map { ValueIncrement.value($0, of: "value", from: present) }
+            isChanged = present != value
+            if isChanged { attribute.values[node] = value.map { .text($0) } ?? .removed }
+        }
+        attributes[change.name] = attribute
+        if attribute.keeping.isPrivate { return .never }
+        // Otherwise a client that keeps changing the delay could keep the value out of the CIB forever.
+        let isOverdue = hasOtherDelay && waiting.contains(change.name)
+        if !isChanged && !isOverdue { return .never }
+        if isOverdue || attribute.keeping.delay == .zero {
+            waiting.remove(change.name)
+            return .now
+        }
+        waiting.insert(change.name)
+        return .after(attribute.keeping.delay)
+    }
+
+    /// Notes that an attribute has been unchanged for its dampening delay.
+    mutating func elapsed(_ name: String) { waiting.remove(name) }
+
+    // MARK: Queries
+
+    /// Returns a node's stored values, sorted by name.
+    func values(of node: NodeID) -> [(name: String, value: Value)] {
+        attributes.keys.sorted().compactMap { name in attributes[name]?.values[node].map { (name, $0) } }
+    }
+
+    /// Returns the values of a node that the CIB should have now.
+    func recordedValues(of node: NodeID) -> [(name: String, value: Value, set: String?)] {
+        values(of: node).compactMap { name, value in
+            guard !waiting.contains(name), let keeping = attributes[name]?.keeping, !keeping.isPrivate else {
+                return nil
+            }
+            return (name, value, keeping.set)
+        }
+    }
+
+    // MARK: Members
+
+    /// Returns the entries for this node's `Hello`.
+    func entries(of node: NodeID) -> [Entry] {
+        attributes.keys.sorted().compactMap { name in
+            attributes[name].map { Entry(name: name, keeping: $0.keeping, value: $0.values[node]) }
+        }
+    }
+
+    mutating func groupChanged() { announced = [:] }
+
+    mutating func announced(_ entries: [Entry], by node: NodeID) {
+        for entry in entries {
+            // If merging partitions store an attribute differently, the first announcement wins.
+            announced[entry.name, default: Attribute(keeping: entry.keeping)].values[node] = entry.value
+        }
+    }
+
+    /// Replaces the store with the announced attributes, once all members have sent their `Hello`.
+    mutating func established() {
+        attributes = announced
+        waiting.formIntersection(attributes.keys)
+    }
+}
+
+extension AttributeStore.Value {
+    /// `nil` for a deleted value.
+    var text: String? { if case .text(let text) = self { text } else { nil } }
+}

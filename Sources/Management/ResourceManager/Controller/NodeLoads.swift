@@ -1,0 +1,40 @@
+/// A node's load relative to the cluster option `load-threshold`. The higher the load, the fewer actions run at once.
+///
+/// - Source: Pacemaker Explained, "Cluster Options"; behaviour of Pacemaker 2.1.5.
+enum LoadLevel: UInt8, Sendable {
+    case negligible, noticeable, moderate, high
+
+    /// - Parameters:
+    ///   - average: The one-minute load average.
+    ///   - threshold: `load-threshold`, as a fraction of the CPU capacity.
+    init(average: Double, processors: Int, threshold: Double) {
+        // A single CPU is already saturated when one process is always runnable.
+        let capacity = processors > 1 ? Double(processors) : 0.6
+        switch average / (threshold * capacity) {
+        case ...1.2: self = .negligible
+        case ...1.6: self = .noticeable
+        case ...2: self = .moderate
+        default: self = .high
+        }
+    }
+}
+
+/// The CPU counts and load levels that the nodes have reported, by node name.
+struct NodeLoads: Sendable {
+    var processors: [String: Int] = [:]
+    var levels: [String: LoadLevel] = [:]
+    private var said = LoadLevel.negligible
+
+    /// Resets the load levels after a membership change, because new members have not received the earlier reports.
+    mutating func groupChanged() {
+        levels = [:]
+        said = .negligible
+    }
+
+    /// Records this node's load level, and returns it if it has changed and must be sent to the other nodes.
+    mutating func measured(_ level: LoadLevel) -> LoadLevel? {
+        if level == said { return nil }
+        said = level
+        return level
+    }
+}

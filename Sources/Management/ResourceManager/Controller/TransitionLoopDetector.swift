@@ -1,0 +1,77 @@
+import Agents
+import ClusterTypes
+import Executor
+import TransitionGraph
+
+/// Detects a transition loop and computes an exponential backoff for the next scheduler run.
+///
+/// In a loop, the scheduler plans the same actions repeatedly without a configuration change, membership change or new
+/// failure. Either the actions do not have the effect that the scheduler expects, or a resource fails as soon as it
+/// starts.
+///
+/// - Deviation: Pacemaker continues at full speed.
+struct TransitionLoopDetector: Sendable {
+    /// The number of repetitions that are tolerated as coincidence.
+    private static let allowance = 4
+    /// The longest cycle of alternating transitions that is detected.
+    private static let longestCycle = 4
+    private static let longestPause = Duration.seconds(60)
+    /// A failing resource may recover at any time, so the backoff stays short.
+    private static let longestPauseAfterFailures = Duration.seconds(8)
+    private static let rememberedFailures = 16
+
+    /// An unexpected result of an operation on a node.
+    struct Failure: Sendable, Equatable {
+        var operation: OperationKey
+        var node: NodeID
+        var code: ResultCode
+    }
+
+    /// The fingerprints of the most recent transitions.
+    private var recent: [UInt64] = []
+    /// The number of consecutive transitions that repeated a recent one.
+    private(set) var count = 0
+    /// The most recent distinct failures.
+    private var failures: [Failure] = []
+    private var lastPlan = Instant.origin
+
+    /// Records a new transition, and returns how long the next scheduler run must wait.
+    mutating func note(_ graph: TransitionGraph, at now: Instant) -> Duration {
+        // A resource that fails once an hour is not in a loop.
+        if now - lastPlan > Self.longestPause * 2 { forget() }
+        lastPlan = now
+        guard let fingerprint = Self.fingerprint(of: graph) else {
+            // An empty transition between two failures does not end the loop.
+            if failures.isEmpty { forget() }
+            return .zero
+        }
+        count = recent.contains(fingerprint) ? count + 1 : 0
+        recent = recent.suffix(Self.longestCycle - 1) + [fingerprint]
+        guard count >= Self.allowance else { return .zero }
+        let longest = failures.isEmpty ? Self.longestPause : Self.longestPauseAfterFailures
+        return min(.seconds(1 << min(count - Self.allowance, 6)), longest)
+    }
+
+    /// Records a failure and returns whether it is new. A new failure can justify the same transition again.
+    mutating func note(_ failure: Failure) -> Bool {
+        if failures.contains(failure) { return false }
+        failures = failures.suffix(Self.rememberedFailures - 1) + [failure]
+        (recent, count) = ([], 0)
+        return true
+    }
+
+    /// Resets the detection after an event that can justify the same transition again.
+    mutating func forget() { self = TransitionLoopDetector() }
+
+    /// Returns a hash of the graph's operations and their nodes; `nil` if the graph has only pseudo-actions.
+    private static func fingerprint(of graph: TransitionGraph) -> UInt64? {
+        let actions = graph.actions.filter { $0.kind != .pseudo }
+        guard !actions.isEmpty else { return nil }
+        var digest = FNV1a()
+        for text in actions.flatMap({ [$0.operationKey, $0.node] }) {
+            digest.add((text ?? "").utf8)
+            digest.add(UInt8(0xFF))  // A separator that cannot occur in UTF-8.
+        }
+        return digest.value
+    }
+}

@@ -1,0 +1,126 @@
+internal import APIMessages
+import Agents
+import CIB
+import ClusterTypes
+import Executor
+import Scheduler
+import TransitionGraph
+import XMLTree
+
+/// Determines which operation history and fail counts a cleanup or refresh deletes.
+struct ResourceCleanup {
+    struct Place: Equatable {
+        var resource: String
+        var node: NodeStateID
+    }
+
+    var document: CIBDocument
+    /// Whether to clear only resources that failed on the node (cleanup) or all resources (refresh).
+    var onlyFailed: Bool
+    /// Whether the next transition probes the cleared resources (`enable-startup-probes`).
+    var isProbedAgain = true
+
+    /// Returns the resources to clear, ordered by node and then by resource as in the CIB. A resource that
+    /// `shutdown-lock` keeps for a node stays locked unless that node is named.
+    ///
+    /// - Throws: `.notFound` if the resource is in neither the configuration nor the history, or the node has no state.
+    func places(resource: String?, node: String?) throws(ClientFailure) -> [Place] {
+        let states = document.status.children("node_state").filter { node == nil || $0["uname"] == node }
+        if let node, states.isEmpty { throw ClientFailure(.notFound, "the CIB has no state for node \"\(node)\"") }
+        let wanted = try resource.map { (resource) throws(ClientFailure) in try members(of: resource) }
+        var places: [Place] = []
+        for state in states {
+            guard let id = state.id else { continue }
+            for name in resources(of: state) where wanted?.contains(name) ?? true {
+                if onlyFailed && !hasFailed(name, on: state) { continue }
+                if node == nil, isReserved(name, on: state) { continue }
+                places.append(Place(resource: name, node: NodeStateID(id)))
+            }
+        }
+        return places
+    }
+
+    /// Returns the CIB operations that clear a resource on a node, including its fail counts.
+    func changes(for place: Place) -> [CIBOperation] {
+        let failCounts = Self.clearFailCounts(of: place.resource, node: place.node, in: document)
+        // A fail count without a recorded failure was set by hand, so no new probe is needed.
+        if onlyFailed, let state = document.nodeState(of: place.node), !hasFailureRecord(place.resource, on: state) {
+            return failCounts
+        }
+        // Without probes, deleting the record of a running resource would make the cluster start it a second time.
+        if !isProbedAgain, let state = document.nodeState(of: place.node), isAssumedRunning(place.resource, on: state) {
+            return HistoryChanges.forgetFailures(of: place.resource, node: place.node, in: state) + failCounts
+        }
+        return HistoryChanges.forget(resource: place.resource, node: place.node) + failCounts
+    }
+
+    /// Clears a resource's fail counts on a node, and its last recorded failure. Without the latter, the scheduler
+    /// would request the same clearing again and again.
+    static func clearFailCounts(
+        of resource: String, node: some NodeStateOwner, in document: CIBDocument
+    ) -> [CIBOperation] {
+        guard let state = document.nodeState(of: node) else { return [] }
+        return FailCounts.attributeNames(of: resource, on: state).map { NodeStates.removeAttribute($0, of: node) }
+            + HistoryChanges.deleteLastFailure(of: resource, node: node, in: state)
+    }
+
+    /// Clears the fail counts of a resource under every name that the node's history has for it.
+    static func clearFailCounts(
+        ofInstancesOf resource: TransitionGraph.ResourceReference, node: NodeStateID, in document: CIBDocument
+    ) -> [CIBOperation] {
+        let recorded = document.histories(of: node)?.children.compactMap(\.id) ?? []
+        let names = Set([resource.id] + recorded.filter { resource.isRecorded(as: $0[...]) }).sorted()
+        return names.flatMap { clearFailCounts(of: $0, node: node, in: document) }
+    }
+
+    private func resources(of state: XMLElement) -> [String] {
+        state.child("lrm")?.child("lrm_resources")?.children.compactMap(\.id) ?? []
+    }
+
+    /// Returns the primitives that a name refers to: the resource itself, or all members of a group, clone or bundle.
+    private func members(of resource: String) throws(ClientFailure) -> [String] {
+        let name = baseName(resource)
+        var names: [String] = []
+        if let element = document.section(.resources)?.firstDescendant(id: name) {
+            element.forEachDescendant { if $0.name == "primitive", let id = $0.id { names.append(id) } }
+        }
+        if names.isEmpty {
+            let isRecorded = document.status.children("node_state").contains {
+                resources(of: $0).contains { $0 == resource || $0 == name }
+            }
+            guard isRecorded else { throw ClientFailure(.notFound, "there is no resource \"\(resource)\"") }
+            names = [resource, name]
+        }
+        // Each instance of a globally unique clone has its own history.
+        let recorded = document.status.children("node_state").flatMap { resources(of: $0) }
+        return names + recorded.filter { entry in names.contains { entry.hasPrefix($0 + ":") } }
+    }
+
+    private func isReserved(_ resource: String, on state: XMLElement) -> Bool {
+        guard state["crmd"] != "online" else { return false }
+        let entry = state.child("lrm")?.child("lrm_resources")?.children.first { $0.id == resource }
+        return entry?["shutdown-lock"] ?? "0" != "0"
+    }
+
+    private func hasFailed(_ resource: String, on state: XMLElement) -> Bool {
+        !FailCounts.attributeNames(of: resource, on: state).isEmpty || hasFailureRecord(resource, on: state)
+    }
+
+    private func hasFailureRecord(_ resource: String, on state: XMLElement) -> Bool {
+        HistoryChanges.entries(of: resource, in: state).contains { OperationEvaluation(recorded: $0).isFailure }
+    }
+
+    /// Whether a successful operation shows the resource's state, and the resource has not been found stopped since
+    /// (`on-fail=block`).
+    private func isAssumedRunning(_ resource: String, on state: XMLElement) -> Bool {
+        let entries = HistoryChanges.entries(of: resource, in: state)
+        func lastCall(_ isMeant: (XMLElement) -> Bool) -> Int32? {
+            entries.filter(isMeant).compactMap { $0["call-id"].flatMap { Int32($0) } }.max()
+        }
+        guard let told = lastCall({ $0["interval"] == "0" && !OperationEvaluation(recorded: $0).isFailure }) else {
+            return false
+        }
+        let missing = lastCall { $0["rc-code"] == "7" && OperationEvaluation(recorded: $0).isFailure }
+        return missing.map { $0 < told } ?? true
+    }
+}

@@ -1,0 +1,23 @@
+import ClusterTypes
+
+/// The membership changes that have accumulated since they were last published, or last recorded by the DC.
+struct MembershipChanges: Sendable {
+    var joined: [NodeID] = []
+    var lost: [NodeID] = []
+    /// The nodes that were lost with actions in flight and have not rejoined.
+    var interrupted: [NodeID] = []
+    /// Whether the CIB was replaced by another node's, so that its history of the members' resources may be outdated.
+    var documentWasReplaced = false
+    /// The DC of the last settled membership.
+    var formerController: NodeID?
+    /// The names of the members of the last settled membership.
+    var formerMembers: [String] = []
+
+    mutating func add(_ establishment: Roster.Establishment) {
+        for node in establishment.joined where !joined.contains(node) { joined.append(node) }
+        for node in establishment.lost where !lost.contains(node) { lost.append(node) }
+        for node in establishment.joined { interrupted.removeAll { $0 == node } }
+        joined.sort()
+        lost.sort()
+    }
+}

@@ -1,0 +1,104 @@
+import ClusterTypes
+
+extension ConstraintReader {
+    /// Applies the scores that are known before placement: shutdown locks, locations, stickiness and failures.
+    mutating func applyNodeCriteria() {
+        if state.options.shutdownLock {
+            for resource in placement.topLevel { applyShutdownLock(resource) }
+        }
+        for (resource, home) in state.leftRunning where state.resources[resource].activeNodes.isEmpty {
+            for node in state.nodeOrder where node != home {
+                addScore(resource, on: node, .minusInfinity, because: .leftRunning)
+            }
+        }
+        applyLocations()
+        for resource in placement.topLevel { applyStickiness(resource) }
+        for node in state.nodeOrder {
+            let hasFailCounts = state.nodes[node].failures.hasCounts
+            for resource in placement.topLevel {
+                if hasFailCounts { applyFailureThreshold(resource, node) }
+                applyExclusiveDiscovery(resource, node)
+            }
+        }
+    }
+
+    // MARK: - Criteria
+
+    private mutating func applyStickiness(_ index: ResourceIndex) {
+        guard children(of: index).isEmpty else {
+            for child in children(of: index) { applyStickiness(child) }
+            return
+        }
+        let resource = state.resources[index]
+        let standing = placement[index]
+        guard standing.isManaged, resource.stickiness >= Score(1), resource.activeNodes.count == 1 else { return }
+        let node = resource.activeNodes[0]
+        if !state.options.isSymmetric, !placement[index, node].isPresent { return }
+        addScore(index, on: node, resource.stickiness, because: .stickiness)
+    }
+
+    private mutating func applyFailureThreshold(_ index: ResourceIndex, _ node: NodeIndex) {
+        guard children(of: index).isEmpty else {
+            for child in children(of: index) { applyFailureThreshold(child, node) }
+            return
+        }
+        if state.chores.clearsFailCount(of: index, on: node) { return }
+        if let banned = thresholdReached(index, on: node) {
+            addScore(banned, on: node, .minusInfinity, because: .failureThreshold)
+        }
+    }
+
+    private mutating func applyExclusiveDiscovery(_ index: ResourceIndex, _ node: NodeIndex) {
+        guard
+            placement[index].flags.contains(.exclusiveProbes)
+                || placement[state.resources[index].top].flags.contains(.exclusiveProbes)
+        else { return }
+        for child in children(of: index) { applyExclusiveDiscovery(child, node) }
+        if placement[index, node].isPresent, placement[index, node].probeMode != .exclusive {
+            placement[index, node].score = .minusInfinity
+            notes.ledger?.record(index, node, .minusInfinity, .exclusiveDiscovery)
+        }
+    }
+
+    private mutating func applyShutdownLock(_ index: ResourceIndex) {
+        switch state.resources[index].variant {
+        case .primitive: lockPrimitive(index)
+        case .group: for member in children(of: index) { applyShutdownLock(member) }
+        case .clone, .bundle: return
+        }
+    }
+
+    /// Locks a resource to the node that it was running on when that node shut down cleanly.
+    private mutating func lockPrimitive(_ index: ResourceIndex) {
+        let resource = state.resources[index]
+        let standing = placement[index]
+        if !resource.flags.isDisjoint(with: [.fenceDevice, .remoteConnection]) { return }
+        if let node = standing.lockNode {
+            // Keep the lock until the resource has started on that node. Pacemaker does not run the scheduler in the
+            // meantime.
+            let startsThere =
+                resource.activeNodes == [node] && standing.flags.contains(.startPending)
+                && !state.input.options.matchesPacemaker
+            if !resource.activeNodes.isEmpty, !startsThere {
+                constraints.chores.append(.clearHistory(index, on: node))
+                placement[index].lockNode = nil
+                placement[index].lockTime = 0
+            }
+        } else if resource.activeNodes.count == 1 {
+            let node = resource.activeNodes[0]
+            let flags = placement[node].flags
+            if flags.contains(.shutdown), !flags.contains(.unclean) {
+                placement[index].lockNode = node
+                let since = TextValue.time(state.nodes[node].attributes["shutdown"]) ?? 0
+                placement[index].lockTime = since == 0 ? state.epoch : since
+            }
+        }
+        guard let locked = placement[index].lockNode else { return }
+        if state.options.shutdownLockLimit > 0 {
+            notes.recheck(at: placement[index].lockTime + seconds(state.options.shutdownLockLimit) + 1)
+        }
+        for node in state.nodeOrder where node != locked {
+            addScore(index, on: node, .minusInfinity, because: .shutdownLock)
+        }
+    }
+}

@@ -1,0 +1,41 @@
+import ClusterTypes
+
+// A colocation treats nodes as the same location if they have the same value for its `node-attribute`, which defaults
+// to the node name.
+
+extension SchedulerContext {
+    /// Returns a node's value for a colocation's node attribute.
+    func placeValue(_ node: NodeIndex, _ attribute: String, _ resource: ResourceIndex?) -> String? {
+        if attribute == "#uname", !state.nodes[node].isRemoteKind { return state.nodes[node].name }
+        return attribute.isEmpty
+            ? nil : self.attribute(attribute, of: node, target: placeTarget(node, resource), assigned: true)
+    }
+
+    func samePlace(_ left: String?, _ right: String?) -> Bool {
+        left == right || left?.lowercased() == right?.lowercased()
+    }
+
+    /// Returns the attribute target, which determines whether a colocation uses the attributes of a guest node or of
+    /// its host.
+    func placeTarget(_ node: NodeIndex, _ resource: ResourceIndex?) -> String? {
+        guard let resource else { return nil }
+        if state.isBundleNode(node), state.isBundled(resource) {
+            let bundle = state.outermost(of: resource)
+            // A bundled resource is considered to be on its container's host.
+            if state.bundleTraits(bundle).child == state.resources[resource].top { return "host" }
+        }
+        return state.resources[resource].meta["container-attribute-target"]
+    }
+
+    /// Returns the value of a node attribute. For a guest node with target `host`, uses the node that runs its
+    /// container.
+    func attribute(_ name: String, of node: NodeIndex, target: String? = nil, assigned: Bool = false) -> String? {
+        guard target?.lowercased() == "host", let launcher = state.guestLauncher(of: node) else {
+            return state.nodes[node].attributes[name]
+        }
+        let container = state.resources[launcher]
+        let standing = placement[launcher]
+        guard let host = assigned ? standing.assignedNode : container.activeNodes.first else { return nil }
+        return state.nodes[host].attributes[name]
+    }
+}

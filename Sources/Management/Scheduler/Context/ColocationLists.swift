@@ -1,0 +1,188 @@
+import ClusterTypes
+
+// Determines which colocations apply to a resource, and in what order.
+
+extension DecidingPhase {
+    mutating func add(_ colocation: Colocation) {
+        let position = placement.colocations.append(colocation)
+        var ofThis = placement.colocations.ofThis[colocation.dependent]
+        insertByPrimary(position, into: &ofThis)
+        placement.colocations.ofThis[colocation.dependent] = ofThis
+        var withThis = placement.colocations.withThis[colocation.primary]
+        insertByDependent(position, into: &withThis)
+        placement.colocations.withThis[colocation.primary] = withThis
+    }
+}
+
+extension SchedulerContext {
+    func colocationsOfThis(_ index: ResourceIndex) -> [Int] {
+        var list: [Int] = []
+        collectOfThis(index, for: index, into: &list)
+        return list
+    }
+
+    func colocationsWithThis(_ index: ResourceIndex) -> [Int] {
+        var list: [Int] = []
+        collectWithThis(index, for: index, into: &list)
+        return list
+    }
+
+    private func addAll(_ addition: [Int], into list: inout [Int], byPrimary: Bool) {
+        if list.isEmpty {
+            list = addition
+        } else {
+            for _ in addition {
+                // Insert the first element every time, as Pacemaker does.
+                if byPrimary {
+                    insertByPrimary(addition[0], into: &list)
+                } else {
+                    insertByDependent(addition[0], into: &list)
+                }
+            }
+        }
+    }
+
+    /// A fast path, because most primitives have no parent and no colocations.
+    private func hasNoColocations(_ index: ResourceIndex, _ original: ResourceIndex, _ own: [Int]) -> Bool {
+        own.isEmpty && state.resources[index].isPrimitive
+            && (index != original || state.resources[index].parent == nil)
+    }
+
+    private func collectOfThis(_ index: ResourceIndex, for original: ResourceIndex, into list: inout [Int]) {
+        if hasNoColocations(index, original, placement.colocations.ofThis[index]) { return }
+        let resource = state.resources[index]
+        switch resource.variant {
+        case .bundle:
+            if bundleTakesPart(index, for: original) {
+                addAll(placement.colocations.ofThis[index], into: &list, byPrimary: true)
+            }
+        case .primitive:
+            if index == original {
+                addAll(placement.colocations.ofThis[index], into: &list, byPrimary: true)
+                if let parent = resource.parent { collectOfThis(parent, for: original, into: &list) }
+            } else {
+                for position in placement.colocations.ofThis[index]
+                where placement.colocations[position].flags.contains(.explicit) {
+                    insertByPrimary(position, into: &list)
+                }
+            }
+        case .clone:
+            addAll(placement.colocations.ofThis[index], into: &list, byPrimary: true)
+            if let parent = resource.parent { collectOfThis(parent, for: original, into: &list) }
+        case .group(let traits): collectOfGroup(index, traits, for: original, into: &list)
+        }
+    }
+
+    private func collectOfGroup(
+        _ group: ResourceIndex, _ traits: GroupTraits, for original: ResourceIndex, into list: inout [Int]
+    ) {
+        let resource = state.resources[group]
+        guard let first = children(of: group).first else { return }
+        if original == group || original == first {
+            addAll(placement.colocations.ofThis[group], into: &list, byPrimary: true)
+            if let parent = resource.parent { collectOfThis(parent, for: original, into: &list) }
+            guard traits.isColocated else { return }
+            for member in children(of: group) where member != original {
+                collectOfThis(member, for: original, into: &list)
+            }
+            return
+        }
+        // If an earlier member is unmanaged, it cannot bring this member along, so the group's mandatory colocations
+        // apply to this member directly.
+        for member in children(of: group) {
+            if member == original { return }
+            guard !placement[member].isManaged else { continue }
+            for position in placement.colocations.ofThis[group] where placement.colocations[position].score.isInfinite {
+                insertByPrimary(position, into: &list)
+            }
+            return
+        }
+    }
+
+    private func collectWithThis(_ index: ResourceIndex, for original: ResourceIndex, into list: inout [Int]) {
+        if hasNoColocations(index, original, placement.colocations.withThis[index]) { return }
+        let resource = state.resources[index]
+        switch resource.variant {
+        case .bundle:
+            if bundleTakesPart(index, for: original) {
+                addAll(placement.colocations.withThis[index], into: &list, byPrimary: false)
+            }
+        case .primitive:
+            if index == original {
+                addAll(placement.colocations.withThis[index], into: &list, byPrimary: false)
+                if let parent = resource.parent { collectWithThis(parent, for: original, into: &list) }
+            } else {
+                for position in placement.colocations.withThis[index]
+                where placement.colocations[position].flags.contains(.explicit) {
+                    insertByDependent(position, into: &list)
+                }
+            }
+        case .clone:
+            addAll(placement.colocations.withThis[index], into: &list, byPrimary: false)
+            if let parent = resource.parent { collectWithThis(parent, for: original, into: &list) }
+        case .group(let traits):
+            guard original == index || original == children(of: index).last else { return }
+            addAll(placement.colocations.withThis[index], into: &list, byPrimary: false)
+            if let parent = resource.parent { collectWithThis(parent, for: original, into: &list) }
+            guard traits.isColocated else { return }
+            for member in children(of: index) where member != original {
+                collectWithThis(member, for: original, into: &list)
+            }
+        }
+    }
+
+    /// Returns whether the dependent's location preferences influence the primary.
+    func hasInfluence(_ colocation: Colocation, _ resource: ResourceIndex? = nil) -> Bool {
+        let subject = state.resources[resource ?? colocation.primary]
+        let standing = placement[resource ?? colocation.primary]
+        if state.resources[colocation.dependent].flags.contains(.remoteNestingAllowed),
+            !standing.flags.contains(.failed),
+            subject.activeNodes.count == 1
+        {
+            return false
+        }
+        return colocation.flags.contains(.influence) || subject.activeNodes.isEmpty
+    }
+
+    /// Returns whether a bundle's colocations apply to one of its parts. They apply to containers, and to the promotion
+    /// of the bundled resource.
+    func bundleTakesPart(_ bundle: ResourceIndex, for original: ResourceIndex) -> Bool {
+        if original == bundle || state.resources[original].flags.contains(.replicaContainer) { return true }
+        guard let child = state.bundleTraits(bundle).child, state.resources[child].flags.contains(.promotable),
+            state.resources[original].top == child
+        else { return false }
+        if original == child { return placement[child].flags.contains(.promotionConstrained) }
+        return !placement[original].flags.contains(.unassigned)
+    }
+
+    // MARK: - Sort order
+
+    func insertByPrimary(_ position: Int, into list: inout [Int]) {
+        insert(position, into: &list) { placement.colocations[$0].primary }
+    }
+
+    func insertByDependent(_ position: Int, into list: inout [Int]) {
+        insert(position, into: &list) { placement.colocations[$0].dependent }
+    }
+
+    private func insert(_ position: Int, into list: inout [Int], _ side: (Int) -> ResourceIndex) {
+        let place = list.firstIndex { comparePriority(side(position), side($0)) <= 0 } ?? list.count
+        list.insert(position, at: place)
+    }
+
+    /// Compares resources for colocation processing: by priority, then by variant (bundle, clone, group, primitive),
+    /// then by ID.
+    private func comparePriority(_ left: ResourceIndex, _ right: ResourceIndex) -> Int {
+        if left == right { return 0 }
+        let (first, second) = (placement[left].priority, placement[right].priority)
+        if first != second { return first > second ? -1 : 1 }
+        let (a, b) = (state.resources[left], state.resources[right])
+        if a.variantRank != b.variantRank { return a.variantRank > b.variantRank ? -1 : 1 }
+        if a.isClone {
+            let (first, second) = (a.flags.contains(.promotable), b.flags.contains(.promotable))
+            if first != second { return first ? -1 : 1 }
+        }
+        if a.id == b.id { return 0 }
+        return a.id.utf8.lexicographicallyPrecedes(b.id.utf8) ? -1 : 1
+    }
+}

@@ -1,0 +1,129 @@
+import Agents
+import ClusterTypes
+import XMLTree
+
+// Fail counts are stored in the node attributes `fail-count-RESOURCE#OPERATION_INTERVAL` and `last-failure-…`.
+
+/// A resource's fail count on one node.
+struct FailCount: Sendable {
+    var count = Score.zero
+    /// The time of the last failure in seconds since the epoch, or 0 if unknown.
+    var lastFailure: Int64 = 0
+}
+
+extension DecidingPhase {
+    /// Returns a resource's fail count on a node.
+    ///
+    /// - Parameters:
+    ///   - effective: Whether to treat an expired count as 0.
+    ///   - includingLaunched: Whether to include the failures of resources that this one launches.
+    ///   - element: The history entry to check for `on-fail=block`.
+    mutating func failCount(
+        of index: ResourceIndex, on node: NodeIndex, effective: Bool = true, includingLaunched: Bool = false,
+        for element: XMLElement? = nil
+    ) -> FailCount {
+        let resource = state.resources[index]
+        let standing = placement[index]
+        let isUnique = resource.flags.contains(.unique)
+        let recorded = resource.historyID ?? resource.id
+        let name = isUnique ? recorded : baseName(recorded)
+        var result = FailCount()
+        for entry in state.nodes[node].failures[name] where matches(entry.rest[...], name, isUnique) {
+            if entry.isTime {
+                if let time = TextValue.time(entry.value) { result.lastFailure = max(result.lastFailure, time) }
+            } else if let score = TextValue.score(entry.value) {
+                result.count += score
+            }
+        }
+        if result.count > .zero, standing.failureExpiration > 0, isBlockedFailure(index, on: node, element) {
+            placement[index].failureExpiration = 0
+        }
+        let expiration = placement[index].failureExpiration
+        if effective, result.count > .zero, result.lastFailure > 0, expiration > 0,
+            state.epoch > result.lastFailure + seconds(expiration)
+        {
+            result.count = .zero
+        }
+        if includingLaunched, !resource.launched.isEmpty, !state.isBundled(index) {
+            for launched in resource.launched {
+                let inner = failCount(
+                    of: launched, on: node, effective: effective, includingLaunched: true, for: element)
+                result.count = Score(Int64(result.count.value) + Int64(inner.count.value))
+                result.lastFailure = max(result.lastFailure, inner.lastFailure)
+            }
+        }
+        if result.count <= .zero { result.lastFailure = 0 }
+        return result
+    }
+}
+
+extension SchedulerContext {
+    /// Returns whether `rest` has the form `NAME#OPERATION_INTERVAL`. For anonymous instances, any instance number may
+    /// follow the name.
+    fileprivate func matches(_ rest: Substring, _ name: String, _ isUnique: Bool) -> Bool {
+        guard rest.hasPrefix(name) else { return false }
+        var tail = rest.dropFirst(name.count)
+        if !isUnique, tail.first == ":" {
+            let digits = tail.dropFirst().prefix { $0.isASCII && $0.isNumber }
+            if digits.isEmpty { return false }
+            tail = tail.dropFirst(1 + digits.count)
+        }
+        guard tail.first == "#", let underscore = tail.lastIndex(of: "_") else { return false }
+        let interval = tail[tail.index(after: underscore)...]
+        let operation = tail[tail.index(after: tail.startIndex)..<underscore]
+        return !operation.isEmpty && !interval.isEmpty && interval.allSatisfy { $0.isASCII && $0.isNumber }
+    }
+
+    /// Returns whether the failed operation has `on-fail=block`. Such failures do not expire.
+    fileprivate func isBlockedFailure(_ index: ResourceIndex, on node: NodeIndex, _ element: XMLElement?) -> Bool {
+        let name = baseName(state.resources[index].id)
+        return state.resources[index].operations.contains { operation in
+            guard operation.element["on-fail"] == "block" else { return false }
+            if let element { return isFailure(of: operation, name, element) }
+            return recordedOperations(name, on: node).contains {
+                $0["operation"] == operation.name
+                    && TextValue.leadingInteger($0["interval"]) == Int64(operation.interval)
+                    && isFailure(of: operation, name, $0)
+            }
+        }
+    }
+
+    private func isFailure(of operation: OperationDefinition, _ name: String, _ element: XMLElement) -> Bool {
+        guard UInt32(clamping: TextValue.leadingInteger(element["interval"]) ?? 0) == operation.interval,
+            element["operation"]?.lowercased() == operation.name.lowercased()
+        else { return false }
+        if element.id == "\(name)_last_failure_0" { return true }
+        guard element.id == "\(name)_\(operation.name)_\(operation.interval)" else { return false }
+        return HistoryEntry.recordedResult(element).withoutDegradation != HistoryEntry.expectedResult(of: element)
+    }
+
+    /// Returns a resource's history entries on a node, given its history ID.
+    func recordedOperations(_ name: String, on node: NodeIndex) -> [XMLElement] {
+        recordedHistory(name, on: state.nodes[node].name)?.children("lrm_rsc_op") ?? []
+    }
+
+    /// Returns the `lrm_resource` element with the given ID on the named node.
+    func recordedHistory(_ name: String, on nodeName: String) -> XMLElement? {
+        for element in state.input.cib.child("status")?.children ?? []
+        where element.name == "node_state" && element["uname"] == nodeName {
+            for entry in element.child("lrm")?.child("lrm_resources")?.children ?? []
+            where entry.name == "lrm_resource" && entry.id == name {
+                return entry
+            }
+        }
+        return nil
+    }
+}
+
+extension DecidingPhase {
+    /// Returns the resource to ban from the node if the fail count has reached `migration-threshold`.
+    mutating func thresholdReached(_ index: ResourceIndex, on node: NodeIndex) -> ResourceIndex? {
+        let resource = state.resources[index]
+        guard resource.banAfterFailures != .zero, !resource.flags.contains(.ignoreFailure),
+            state.nodes[node].failures.hasCounts
+        else { return nil }
+        let count = failCount(of: index, on: node, includingLaunched: true).count
+        guard count > .zero, resource.banAfterFailures <= count else { return nil }
+        return resource.flags.contains(.unique) ? index : state.resources[index].top
+    }
+}

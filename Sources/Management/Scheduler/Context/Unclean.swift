@@ -1,0 +1,70 @@
+import ClusterTypes
+
+// Unclean nodes, on which the state of resources is unknown.
+
+extension DecidingPhase {
+    /// Marks a node unclean or, if fencing it means recovering its container or connection, marks that resource as
+    /// failed.
+    ///
+    /// - Returns: Whether fencing must now be scheduled for the node itself.
+    mutating func markUnclean(_ node: NodeIndex) -> Bool {
+        if let launcher = state.guestLauncher(of: node) {
+            if !placement[launcher].flags.contains(.failed), placement[launcher].isManaged {
+                placement[node].flags.insert(.remoteReset)
+                placement[launcher].flags.formUnion([.failed, .stopIfFailed])
+            }
+            return false
+        }
+        let connection = state.nodes[node].isRemoteKind ? state.nodes[node].connection : nil
+        if let connection, state.resources[connection].flags.contains(.removedLaunched) {
+            placement[connection].flags.formUnion([.failed, .stopIfFailed])
+            return false
+        }
+        if state.isPlainRemote(node) {
+            if connection.map({ placement[$0].isManaged }) ?? true { placement[node].flags.insert(.remoteReset) }
+            placement[node].flags.insert(.unclean)
+            return true
+        }
+        return placement[node].flags.insert(.unclean).inserted
+    }
+
+    /// Returns whether actions cannot be executed on a node.
+    func isOutOfReach(_ node: NodeIndex) -> Bool {
+        let flags = placement[node].flags
+        return !flags.contains(.online) && (!state.isGuest(node) || flags.contains(.remoteReset))
+    }
+
+    /// Returns whether a managed resource would have to stop on an unreachable node that is not yet marked for fencing.
+    func cannotStop(_ index: ResourceIndex, on node: NodeIndex) -> Bool {
+        isOutOfReach(node) && placement[index].isManaged && !placement[node].flags.contains(.unclean)
+    }
+}
+
+extension SchedulerContext {
+    /// Returns whether the cluster can fence the node.
+    ///
+    /// - Parameter guests: The guest nodes already visited. This ends the recursion if guests are recorded as running
+    ///   inside each other.
+    func canFence(_ node: NodeIndex, for guests: [NodeIndex] = []) -> Bool {
+        if let launcher = state.guestLauncher(of: node) {
+            if guests.contains(node) { return false }
+            return state.resources[launcher].activeNodes.allSatisfy {
+                placement[$0].flags.contains(.online) || canFence($0, for: guests + [node])
+            }
+        }
+        guard state.options.isFencingEnabled, state.options.hasFencing else { return false }
+        if state.options.isQuorate || state.options.quorumPolicy == .ignore { return true }
+        return placement[node].flags.contains(.online) && !mayBeInOtherPartition(node)
+    }
+
+    /// Returns whether a remote node's connection could be running on a node outside this partition, which does not
+    /// have quorum.
+    private func mayBeInOtherPartition(_ node: NodeIndex) -> Bool {
+        guard !state.options.fenceRemoteWithoutQuorum, let connection = state.nodes[node].connection else {
+            return false
+        }
+        return state.nodeOrder.contains {
+            placement[connection, $0].isPresent && !placement[$0].flags.contains(.online)
+        }
+    }
+}

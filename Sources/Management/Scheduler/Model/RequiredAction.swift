@@ -1,0 +1,57 @@
+/// An action that the current state requires regardless of placement. The reading phase finds it, and the planning
+/// phase creates it.
+enum RequiredAction: Sendable {
+    case stop(ResourceIndex, on: NodeIndex)
+    /// A previously requested stop is not needed.
+    case stopIsOptional(ResourceIndex, on: NodeIndex)
+    case demote(ResourceIndex, on: NodeIndex)
+    /// A recurring operation is already active and need not be scheduled again.
+    case keepRecurring(ResourceIndex, Task, interval: UInt32, on: NodeIndex)
+    case fence(NodeIndex, because: String, isPrioritised: Bool)
+    /// `afterFencing` is a remote node that must be fenced before the fail count is cleared.
+    case clearFailCount(ResourceIndex, on: NodeIndex, because: RequiredActionReason, afterFencing: NodeIndex?)
+    case clearHistory(ResourceIndex, on: NodeIndex)
+
+    // Named actions that orderings refer to.
+
+    /// A pseudo-action that is runnable once `minimum` of its predecessors are.
+    case reachPoint(Task, minimum: Int)
+    case unfence(NodeIndex)
+    /// The pseudo-action that marks the point when all resources leaving a node have stopped (`load_stopped`).
+    case relieve(NodeIndex)
+
+    static func fencingName(of node: String, _ operation: String) -> String { "stonith-\(node)-\(operation)" }
+    static func reliefName(of node: String) -> String { "load_stopped_\(node)" }
+}
+
+/// The chores in the order they were found.
+struct RequiredActions: Sendable {
+    private struct Place: Hashable {
+        var resource: ResourceIndex
+        var node: NodeIndex
+    }
+
+    private(set) var all: [RequiredAction] = []
+    private var stops: Set<Place> = []
+    private var clearedFailCounts: Set<Place> = []
+    private var points: Set<Task> = []
+
+    mutating func append(_ chore: RequiredAction) {
+        switch chore {
+        case .stop(let resource, let node): stops.insert(Place(resource: resource, node: node))
+        case .clearFailCount(let resource, let node, _, _):
+            clearedFailCounts.insert(Place(resource: resource, node: node))
+        case .stopIsOptional(let resource, let node):
+            if stops.isEmpty || !stops.contains(Place(resource: resource, node: node)) { return }
+        case .demote, .keepRecurring, .fence, .clearHistory, .reachPoint, .unfence, .relieve: break
+        }
+        all.append(chore)
+    }
+
+    /// Adds a chore that creates a named action, unless one with that name already exists.
+    mutating func append(_ chore: RequiredAction, point: Task) { if points.insert(point).inserted { append(chore) } }
+
+    func clearsFailCount(of resource: ResourceIndex, on node: NodeIndex) -> Bool {
+        clearedFailCounts.contains(Place(resource: resource, node: node))
+    }
+}

@@ -1,0 +1,19 @@
+import ClusterTypes
+
+/// The third phase. It assigns every resource a role and a node, or no node.
+func place(_ state: ClusterState, _ constraints: ConstraintSet, _ notes: inout Notes) -> Placement {
+    var placer = Placer(state: state, constraints: constraints, placement: constraints.outset, notes: notes)
+    placer.place()
+    notes = placer.notes
+    return placer.placement
+}
+
+struct Placer: DecidingPhase {
+    let state: ClusterState
+    let constraints: ConstraintSet
+    var placement: Placement
+    var notes: Notes
+    var spreadSums = DependentScoreSums()
+    /// The nesting depth of bundle assignments in progress.
+    var bundleDepth = 0
+}

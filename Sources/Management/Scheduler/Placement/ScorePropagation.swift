@@ -1,0 +1,165 @@
+import ClusterTypes
+
+// A dependent's node preferences, scaled by the colocation score, count toward its primary's scores.
+
+extension Placer {
+    /// Adds the preferences of a colocation's dependent to the primary's scores.
+    ///
+    /// - Parameter position: The index of the colocation.
+    mutating func addDependentScores(_ position: Int, _ primary: ResourceIndex) {
+        let colocation = placement.colocations[position]
+        guard hasInfluence(colocation) else { return }
+        var spread: ScorePropagationOptions = .active
+        var work = placement[row: primary]
+        if state.resources[primary].isClone {
+            spread.insert(.nonNegative)
+        } else if addSpreadSum(position, factor: colocation.factor, to: &work) {
+            placement[row: primary] = work
+            return
+        }
+        var row: ScoreRow? = work
+        notes.ledger?.recipient = primary
+        addColocatedScores(
+            colocation.dependent, target: primary, &row, colocation, factor: colocation.factor, spread)
+        notes.ledger?.recipient = nil
+        if let row { placement[row: primary] = row }
+    }
+
+    /// Adds the scores of a resource and its colocated resources to a row. A `nil` row starts as the resource's own
+    /// scores.
+    mutating func addColocatedScores(
+        _ source: ResourceIndex, target: ResourceIndex?, _ row: inout ScoreRow?, _ colocation: Colocation?,
+        factor: Float,
+        _ spread: ScorePropagationOptions
+    ) {
+        if placement[source].flags.contains(.updatingScores) { return }
+        if state.resources[source].isGroup {
+            let members = children(of: source)
+            guard let member = row == nil ? members.last : members.first else { return }
+            placement[source].flags.insert(.updatingScores)
+            addColocatedScores(member, target: target, &row, colocation, factor: factor, spread)
+            placement[source].flags.remove(.updatingScores)
+            return
+        }
+        placement[source].flags.insert(.updatingScores)
+        defer { placement[source].flags.remove(.updatingScores) }
+        let mark = notes.ledger?.mark
+        var target = target
+        var work: ScoreRow
+        if let existing = row, let colocation {
+            work = existing
+            addMatchingScores(&work, source, target, colocation, factor, onlyPositive: spread.contains(.nonNegative))
+        } else {
+            work = placement[row: source]
+            target = source
+        }
+        if anyAvailable(work) {
+            let positions = spread.contains(.thisWith) ? colocationsOfThis(source) : colocationsWithThis(source)
+            let inner = spread.union(.active)
+            for position in positions {
+                let next = placement.colocations[position]
+                let other: ResourceIndex
+                if spread.contains(.thisWith) {
+                    other = next.primary
+                } else {
+                    guard hasInfluence(next) else { continue }
+                    other = next.dependent
+                }
+                let factor = factor * Float(next.score.value) / 1_000_000
+                if inner == .active, addSpreadSum(position, factor: factor, to: &work) { continue }
+                var optional: ScoreRow? = work
+                addColocatedScores(other, target: target, &optional, next, factor: factor, inner)
+                if let result = optional { work = result }
+            }
+        } else if spread.contains(.active) {
+            if let mark, let recipient = notes.ledger?.recipient {
+                notes.ledger?.withdraw(since: mark, of: [recipient])
+            }
+            return
+        }
+        if spread.contains(.nonNegative) {
+            for position in work.indices where work[position].isHeld {
+                work[position].isHeld = false
+                work[position].score = Score(1)
+            }
+        }
+        row = work
+    }
+
+    private mutating func addMatchingScores(
+        _ row: inout ScoreRow, _ source: ResourceIndex, _ target: ResourceIndex?, _ colocation: Colocation,
+        _ factor: Float,
+        onlyPositive: Bool
+    ) {
+        let sourceRow = scoresForSpreading(colocation, source)
+        let byName = colocation.nodeAttribute == "#uname"
+        for node in state.nodeOrder where row[node.int].isPresent {
+            // A cluster node's name is unique, so no other node can match.
+            let isOwn = byName && !state.nodes[node].isRemoteKind
+            let value = isOwn ? nil : placeValue(node, colocation.nodeAttribute, target)
+            var best = Score.minusInfinity
+            if isOwn || (byName && value == state.nodes[node].name) {
+                if sourceRow[node.int].isPresent, placement.isAvailable(node) { best = sourceRow[node.int].score }
+            } else {
+                for other in state.nodeOrder
+                where sourceRow[other.int].isPresent && sourceRow[other.int].score > best
+                    && placement.isAvailable(other)
+                    && samePlace(value, placeValue(other, colocation.nodeAttribute, source))
+                {
+                    best = sourceRow[other.int].score
+                }
+            }
+            if factor < 0, best < .zero {
+                let stickiness = state.resources[colocation.primary].stickiness
+                if stickiness >= -best || !hasInfluence(colocation) || !isAllowedOnOne(colocation.dependent) {
+                    continue
+                }
+            }
+            if row[node.int].isHeld { continue }
+            let product = factor * Float(best.value)
+            var delta = Int64(product < 0 ? product - 0.5 : product + 0.5)
+            if delta == 0, best != .zero { delta = factor > 0 ? 1 : factor < 0 ? -1 : 0 }
+            let sum = Score(delta) + row[node.int].score
+            notes.ledger?.recordSpread(source, node, Score(delta), colocation, factor)
+            if onlyPositive, sum < .zero, row[node.int].score > .zero {
+                row[node.int].isHeld = true
+                row[node.int].score = .minusInfinity
+            } else if onlyPositive, sum < .zero, row[node.int].score == .zero {
+                continue
+            } else {
+                row[node.int].score = sum
+            }
+        }
+    }
+
+    /// Returns the source's scores. A group member other than the first also includes the group's location constraints.
+    private func scoresForSpreading(_ colocation: Colocation, _ source: ResourceIndex) -> ScoreRow {
+        var row = placement[row: source]
+        guard let group = groupSpokenFor(by: source, colocation) else { return row }
+        for position in constraints.locations.indices.reversed() {
+            let location = constraints.locations[position]
+            guard location.resource == group, !isFilteredByRole(location, source) else { continue }
+            for (node, score) in location.nodes {
+                if row[node.int].isPresent {
+                    row[node.int].score += score
+                } else {
+                    row[node.int] = NodeScore(score: score, isPresent: true)
+                }
+            }
+        }
+        return row
+    }
+
+    /// Returns the group whose location constraints are included in the source's scores, if any.
+    func groupSpokenFor(by source: ResourceIndex, _ colocation: Colocation) -> ResourceIndex? {
+        guard source == colocation.dependent, colocation.flags.contains(.explicit),
+            let parent = state.resources[source].parent, state.resources[parent].isGroup,
+            children(of: parent).first != source
+        else { return nil }
+        return parent
+    }
+
+    private func isAllowedOnOne(_ index: ResourceIndex) -> Bool {
+        state.nodeOrder.filter { placement[index, $0].isPresent && placement[index, $0].score >= .zero }.count == 1
+    }
+}

@@ -1,0 +1,44 @@
+import ClusterTypes
+
+extension Planner {
+    mutating func plan(_ chore: RequiredAction) {
+        switch chore {
+        case .stop(let resource, let node): _ = stopAction(resource, on: node, optional: false)
+        case .stopIsOptional(let resource, let node):
+            for stop in plan.find(resource, ActionKey(.stop), on: node) { plan.actions[stop].flags.insert(.optional) }
+        case .demote(let resource, let node):
+            _ = action(resource, ActionKey(.demote), .demote, on: node, optional: false)
+        case .keepRecurring(let resource, let task, let interval, let node):
+            _ = action(resource, ActionKey(task, interval: interval), task, on: node, optional: true)
+        case .fence(let node, let reason, let isPrioritised):
+            _ = fencingAction(on: node, optional: true, because: reason, prioritised: isPrioritised)
+        case .clearFailCount(let resource, let node, let reason, let remote):
+            let clear = clearFailCount(of: resource, on: node, because: reason)
+            if let remote {
+                let fencing = fencingAction(on: remote, optional: true, because: nil)
+                plan.order(fencing, clear, .firstImpliesThen)
+            }
+        case .clearHistory(let resource, let node):
+            let clear = action(resource, ActionKey(.clearHistory), .clearHistory, on: node, optional: false)
+            setReason(clear, RequiredActionReason.lockEnded.rawValue)
+        case .reachPoint(let name, let minimum):
+            plan.actions[pseudoAction(named: notes.name(of: name))].requiredRunnable = Int32(clamping: minimum)
+        case .unfence(let node): _ = fencingAction(on: node, "on", optional: true, because: nil)
+        case .relieve(let node):
+            let point = pseudoAction(named: RequiredAction.reliefName(of: state.nodes[node].name))
+            plan.actions[point].node = node
+            plan.actions[point].flags.remove(.optional)
+        }
+    }
+
+    /// Schedules the clearing of a fail count.
+    @discardableResult
+    mutating func clearFailCount(of index: ResourceIndex, on node: NodeIndex, because reason: RequiredActionReason)
+        -> ActionIndex
+    {
+        let clear = action(index, ActionKey(.clearFailCount), .clearFailCount, on: node, optional: false)
+        setReason(clear, reason.rawValue)
+        plan.actions[clear].setMeta("op_no_wait", "true")
+        return clear
+    }
+}

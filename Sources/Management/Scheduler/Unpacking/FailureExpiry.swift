@@ -1,0 +1,95 @@
+import Agents
+import ClusterTypes
+import XMLTree
+
+extension ClusterReader {
+    /// Returns whether a failure is older than `failure-timeout`, and schedules the clearing of expired fail counts.
+    mutating func hasExpired(_ entry: inout HistoryEntry, _ reading: HistoryUnpackState) -> Bool {
+        if entry.execution == .notInstalled { return false }
+        let index = reading.resource
+        let isLastFailure = entry.id.hasSuffix("_last_failure_0")
+        let expiration = seconds(placement[index].failureExpiration)
+        var expired = false
+        var unexpired = Score.zero
+        if expiration > 0, let lastRun = HistoryEntry.time(entry.element, "last-rc-change") {
+            if state.epoch >= lastRun + expiration, !ignoresTimeout(entry, index) { expired = true }
+            let count = failCount(of: index, on: reading.node, for: entry.element)
+            unexpired = count.count
+            let until = count.lastFailure + expiration + 1
+            if unexpired != .zero, state.epoch < until { notes.recheck(at: until) }
+        }
+        var clears = false
+        var reason = RequiredActionReason.expired
+        if expired {
+            if failCount(of: index, on: reading.node, effective: false, for: entry.element).count != .zero {
+                if unexpired == .zero { clears = true } else { expired = false }
+            } else if isLastFailure, state.resources[index].remoteReconnect > 0 {
+                clears = true
+            }
+        }
+        if !expired, isLastFailure, parametersChanged(since: entry, reading) {
+            clears = true
+            reason = .parametersChanged
+        }
+        if clears {
+            let hasRemote = state.options.isFencingEnabled && state.resources[index].remoteReconnect > 0
+            state.chores.append(
+                .clearFailCount(
+                    index, on: reading.node, because: reason,
+                    afterFencing: hasRemote ? state.node(named: state.resources[index].id) : nil))
+        }
+        if expired, entry.isProbe {
+            switch entry.result {
+            case .ok, .notRunning, .runningPromoted, .degraded,
+                .degradedPromoted:
+                return false
+            default: break
+            }
+        }
+        return expired
+    }
+
+    /// Returns whether `failure-timeout` is ignored. A remote connection's monitor failure does not expire until the
+    /// node is fenced.
+    private func ignoresTimeout(_ entry: HistoryEntry, _ index: ResourceIndex) -> Bool {
+        guard state.resources[index].remoteReconnect > 0, state.options.isFencingEnabled, entry.interval != 0,
+            entry.operation == "monitor", let remote = state.node(named: state.resources[index].id)
+        else { return false }
+        return !placement[remote].flags.contains(.remoteFenced)
+    }
+
+    private mutating func parametersChanged(since entry: HistoryEntry, _ reading: HistoryUnpackState) -> Bool {
+        guard entry.operation == "start" || entry.operation == "monitor" else { return false }
+        if needsRemoteName(reading.resource) {
+            state.delayedChecks.append(
+                DelayedCheck(
+                    element: entry.element, resource: reading.resource, node: reading.node, isLastFailure: true))
+            return false
+        }
+        switch compareDigests(reading.resource, entry.element, on: reading.node).comparison {
+        case .unknown, .matches: return false
+        case .mismatch, .restart: return true
+        }
+    }
+
+    /// Handles an expired result, and returns whether it needs no further processing.
+    mutating func settleExpired(_ entry: HistoryEntry, _ reading: HistoryUnpackState, _ recorded: ResultCode) -> Bool {
+        let index = reading.resource
+        if !state.isBundled(index), entry.isMaskedProbeFailure,
+            recorded != entry.expected
+        {
+            if placement[index].currentRole <= .stopped { placement[index].currentRole = .unknown }
+            return true
+        }
+        if entry.result == entry.expected { return false }
+        if entry.interval == 0 { return true }
+        let flags = placement[reading.node].flags
+        if flags.contains(.online), !flags.contains(.unclean) {
+            // The recurring operation is still active. Treat its definition as changed, so that it is rescheduled.
+            state.expiredRecurring.insert(
+                ExpiredOperation(resource: index, node: reading.node, entry: entry.element.id ?? ""))
+            return true
+        }
+        return false
+    }
+}

@@ -1,0 +1,304 @@
+import Agents
+import ClusterTypes
+import XMLTree
+
+/// The state accumulated while unpacking one resource's history on one node.
+struct HistoryUnpackState {
+    let resource: ResourceIndex
+    let node: NodeIndex
+    var response = FailureResponse.ignore
+    var lastFailure: XMLElement?
+}
+
+extension ClusterReader {
+    private static let stateChanging: Set<String> = [
+        "monitor", "start", "stop", "promote", "demote", "migrate_to", "migrate_from", "asyncmon",
+    ]
+
+    /// Applies one history entry to the resource's state. Call it with the oldest entry first.
+    mutating func readOperation(_ element: XMLElement, _ reading: inout HistoryUnpackState) {
+        guard let operation = element["operation"], Self.stateChanging.contains(operation),
+            var entry = HistoryEntry(element)
+        else { return }
+        let isBundled = state.isBundled(reading.resource)
+        let recorded = entry.result
+        let expired = hasExpired(&entry, reading)
+        remap(&entry, &reading, expired: expired)
+        if expired, settleExpired(entry, reading, recorded) { return }
+        if !isBundled, entry.isMaskedProbeFailure {
+            maskProbeFailure(entry, &reading)
+            return
+        }
+        let ancestor =
+            state.resources[reading.resource].flags.contains(.unique)
+            ? reading.resource : state.resources[reading.resource].top
+        switch entry.execution {
+        case .pending:
+            notePending(entry, reading)
+            return
+        case .done:
+            applyResult(entry, entry.result, &reading)
+            return
+        case .notInstalled:
+            let response = failureResponse(of: entry, reading)
+            if response == .ignore { reading.response = .ban }
+            addScore(ancestor, on: reading.node, .minusInfinity, because: .failure(.hardError))
+            applyFailure(entry, response, &reading)
+            return
+        case .notConnected:
+            if state.nodes[reading.node].isRemoteKind, let connection = state.nodes[reading.node].connection,
+                placement[connection].isManaged
+            {
+                placement[connection].flags.formUnion([.failed, .stopIfFailed])
+            }
+        case .cancelled, .timedOut, .notSupported, .error, .hardError, .fatalError, .invalid, .noFenceDevice,
+            .noSecrets:
+            break
+        }
+        let response = failureResponse(of: entry, reading)
+        if response == .ignore || (response == .restartContainer && entry.operation == "stop") {
+            applyResult(entry, entry.expected, &reading)
+            state.resources[reading.resource].flags.insert(.ignoreFailure)
+            recordFailure(entry, reading)
+            if response == .restartContainer, reading.response <= .restart { reading.response = response }
+            return
+        }
+        applyFailure(entry, response, &reading)
+        if entry.execution == .hardError {
+            addScore(ancestor, on: reading.node, .minusInfinity, because: .failure(.hardError))
+        } else if entry.execution == .fatalError {
+            addScore(ancestor, on: nil, .minusInfinity, because: .failure(.fatalError))
+        }
+    }
+
+    private mutating func failureResponse(of entry: HistoryEntry, _ reading: HistoryUnpackState) -> FailureResponse {
+        let task = notes.task(named: entry.operation)
+        return configuredResponse(reading.resource, task, entry.interval, on: reading.node)
+    }
+
+    // MARK: - Results
+
+    /// Remaps a recorded result: an expected result is not a failure, and some results become hard or fatal errors.
+    private mutating func remap(_ entry: inout HistoryEntry, _ reading: inout HistoryUnpackState, expired: Bool) {
+        let index = reading.resource
+        let effective = entry.result.withoutDegradation
+        if effective != entry.result {
+            entry.result = effective
+            let flags = placement[reading.node].flags
+            if !expired, !flags.contains(.shutdown) || flags.contains(.online) { recordFailure(entry, reading) }
+        }
+        if !state.isBundled(index), entry.isMaskedProbeFailure,
+            entry.execution != .done || entry.result != .notRunning
+        {
+            entry.execution = .done
+            entry.result = .notRunning
+        }
+        switch entry.execution {
+        case .done, .error: break
+        case .noFenceDevice, .noSecrets:
+            entry.execution = .hardError
+            return
+        case .pending, .cancelled, .timedOut, .notSupported, .hardError, .fatalError, .notInstalled, .notConnected,
+            .invalid:
+            return
+        }
+        let isProbe = entry.isProbe
+        entry.execution = entry.result == entry.expected ? .done : .error
+        switch entry.result {
+        case .ok:
+            if isProbe, entry.expected == .notRunning { entry.execution = .done }
+        case .notRunning:
+            if isProbe || entry.expected == entry.result || !placement[index].isManaged {
+                entry.execution = .done
+                placement[index].currentRole = .stopped
+                reading.response = .ignore
+                placement[index].nextRole = .unknown
+            }
+        case .runningPromoted:
+            if isProbe, entry.result != entry.expected { entry.execution = .done }
+            if !expired || entry.result == entry.expected { placement[index].currentRole = .promoted }
+        case .failedPromoted:
+            if !expired { placement[index].currentRole = .promoted }
+            entry.execution = .error
+        case .notConfigured: entry.execution = .fatalError
+        case .unimplemented:
+            if entry.interval == 0 {
+                if !expired { blockIfUnrecoverable(entry, reading) }
+                entry.execution = .hardError
+            } else {
+                entry.execution = .notSupported
+            }
+        case .notInstalled, .invalidParameter, .insufficientPrivileges:
+            if !expired { blockIfUnrecoverable(entry, reading) }
+            entry.execution = .hardError
+        default:
+            if entry.execution == .done { entry.execution = .error }
+        }
+    }
+
+    /// Blocks a resource whose stop failed on a node that cannot be fenced.
+    private mutating func blockIfUnrecoverable(_ entry: HistoryEntry, _ reading: HistoryUnpackState) {
+        guard entry.operation == "stop", !canFence(reading.node) else { return }
+        placement[reading.resource].flags.remove(.managed)
+        placement[reading.resource].flags.insert(.blocked)
+    }
+
+    /// Updates the resource's state for an operation that succeeded, or is treated as having succeeded, with the given
+    /// result.
+    mutating func applyResult(_ entry: HistoryEntry, _ status: ResultCode?, _ reading: inout HistoryUnpackState) {
+        let index = reading.resource
+        var clears = false
+        func set(_ role: Role) { placement[index].currentRole = role }
+        if status == .notInstalled
+            || (!state.isBundled(index) && entry.isMaskedProbeFailure)
+        {
+            set(.stopped)
+        } else if status == .notRunning {
+            clears = true
+        } else {
+            switch entry.operation {
+            case "monitor":
+                if let failure = reading.lastFailure, entry.key == failure["operation_key"] ?? failure.id {
+                    clears = true
+                }
+                if placement[index].currentRole < .started { setActive(index) }
+            case "start", "migrate_from":
+                set(.started)
+                clears = true
+            case "stop":
+                set(.stopped)
+                clears = true
+            case "promote":
+                set(.promoted)
+                clears = true
+            case "demote":
+                if reading.response == .demote { clears = true }
+                set(.unpromoted)
+            case "migrate_to": readMigrateToSuccess(entry, reading)
+            default: if placement[index].currentRole < .started { setActive(index) }
+            }
+        }
+        guard clears else { return }
+        switch reading.response {
+        case .stop, .ban, .standby, .fence: break
+        case .block, .ignore, .demote, .restart, .restartContainer:
+            reading.response = .ignore
+            placement[index].nextRole = .unknown
+        case .resetRemote:
+            if state.resources[index].remoteReconnect == 0 {
+                reading.response = .ignore
+                placement[index].nextRole = .unknown
+            }
+        }
+    }
+
+    mutating func setActive(_ index: ResourceIndex) {
+        let isPromotable = state.resources[state.resources[index].top].flags.contains(.promotable)
+        placement[index].currentRole = isPromotable ? .unpromoted : .started
+    }
+
+    // MARK: - Failures
+
+    private mutating func applyFailure(
+        _ entry: HistoryEntry, _ response: FailureResponse, _ reading: inout HistoryUnpackState
+    ) {
+        let index = reading.resource
+        reading.lastFailure = entry.element
+        let failRole = roleAfterFailure(index, entry.operation, response)
+        if state.options.isSymmetric || entry.result != .notInstalled { recordFailure(entry, reading) }
+        if reading.response < response { reading.response = response }
+        switch entry.operation {
+        case "stop": addScore(index, on: reading.node, .minusInfinity, because: .failure(.stop))
+        case "migrate_to": readMigrateToFailure(entry, reading)
+        case "migrate_from": readMigrateFromFailure(entry, reading)
+        case "promote": placement[index].currentRole = .promoted
+        case "demote":
+            if response == .block {
+                placement[index].currentRole = .promoted
+                placement[index].nextRole = .stopped
+            } else {
+                placement[index].currentRole = entry.result == .notRunning ? .stopped : .unpromoted
+            }
+        default: break
+        }
+        if entry.isProbe, entry.result == .notInstalled {
+            placement[index].currentRole = .stopped
+        } else if placement[index].currentRole < .started {
+            setActive(index)
+        }
+        if failRole != .started, placement[index].nextRole < failRole {
+            placement[index].nextRole = failRole
+        }
+        if failRole == .stopped { banEverywhere(index) }
+    }
+
+    private func roleAfterFailure(_ index: ResourceIndex, _ operation: String, _ response: FailureResponse) -> Role {
+        if response == .stop || (response == .resetRemote && state.resources[index].remoteReconnect != 0) {
+            return .stopped
+        }
+        return operation == "promote" ? .unpromoted : .started
+    }
+
+    /// Bans the resource from every node, discarding its existing scores.
+    mutating func banEverywhere(_ index: ResourceIndex) {
+        var target = index
+        let ancestor = state.resources[index].top
+        if state.resources[index].parent != nil, state.resources[ancestor].isAnonymousClone { target = ancestor }
+        for node in state.nodeOrder {
+            placement[target, node] = NodeScore(
+                score: .minusInfinity, probeMode: state.nodes[node].probeMode, isPresent: true)
+            notes.ledger?.record(target, node, .minusInfinity, .failure(.stopped))
+        }
+    }
+
+    mutating func recordFailure(_ entry: HistoryEntry, _ reading: HistoryUnpackState) {
+        guard placement[reading.node].flags.contains(.online) else { return }
+        let name = state.nodes[reading.node].name
+        let isKnown = state.failedOperations.contains {
+            $0.key == entry.key && NodeName(name).matches($0.nodeName)
+        }
+        if isKnown { return }
+        state.failedOperations.append(
+            FailedOperation(key: entry.key, nodeName: name, resource: reading.resource, element: entry.element))
+    }
+
+    private mutating func maskProbeFailure(_ entry: HistoryEntry, _ reading: inout HistoryUnpackState) {
+        applyResult(entry, entry.expected, &reading)
+        recordFailure(entry, reading)
+        let banned =
+            state.resources[reading.resource].flags.contains(.unique)
+            ? reading.resource : state.resources[reading.resource].top
+        addScore(banned, on: reading.node, .minusInfinity, because: .failure(.maskedProbe))
+    }
+
+    // MARK: - Pending
+
+    private mutating func notePending(_ entry: HistoryEntry, _ reading: HistoryUnpackState) {
+        let index = reading.resource
+        if let failure = reading.lastFailure, isNewer(failure, than: entry) { return }
+        switch entry.operation {
+        case "start":
+            placement[index].flags.insert(.startPending)
+            setActive(index)
+        case "promote": placement[index].currentRole = .promoted
+        case "migrate_to" where placement[reading.node].flags.contains(.unclean):
+            if let target = state.node(named: entry.element["migrate_target"]) {
+                requireStop(of: index, on: target)
+            }
+        default: break
+        }
+        if state.resources[index].pendingAction == nil, !entry.isProbe {
+            state.resources[index].pendingAction = entry.operation
+            state.resources[index].pendingNode = reading.node
+        }
+    }
+
+    private func isNewer(_ failure: XMLElement, than entry: HistoryEntry) -> Bool {
+        guard failure["operation"] == entry.operation, failure["interval"] != nil,
+            UInt32(clamping: TextValue.leadingInteger(failure["interval"]) ?? 0) == entry.interval,
+            let failedAt = HistoryEntry.time(failure, "last-rc-change"),
+            let pendingAt = HistoryEntry.time(entry.element, "last-rc-change")
+        else { return false }
+        return failedAt >= pendingAt
+    }
+}

@@ -1,0 +1,147 @@
+import ClusterTypes
+import XMLTree
+
+extension ClusterReader {
+    /// Unpacks the `lrm` element of a node state, which holds the history of each resource on that node.
+    mutating func readHistory(of node: NodeIndex, _ nodeState: XMLElement) {
+        guard let list = nodeState.child("lrm")?.child("lrm_resources") else { return }
+        var foundRemovedLaunched = false
+        for entry in list.children where entry.name == "lrm_resource" {
+            if let resource = readResourceHistory(entry, on: node),
+                state.resources[resource].flags.contains(.removedLaunched)
+            {
+                foundRemovedLaunched = true
+            }
+        }
+        if foundRemovedLaunched { relinkRemovedLaunched(list) }
+    }
+
+    private mutating func relinkRemovedLaunched(_ list: XMLElement) {
+        for entry in list.children where entry.name == "lrm_resource" {
+            guard let launcherID = entry["container"], let id = entry.id, let launcher = findResource(launcherID),
+                let resource = findResource(id), state.resources[resource].launcher == nil,
+                state.resources[resource].flags.contains(.removedLaunched)
+            else { continue }
+            state.resources[resource].launcher = launcher
+            state.resources[launcher].launched.append(resource)
+        }
+    }
+
+    private mutating func readResourceHistory(_ entry: XMLElement, on node: NodeIndex) -> ResourceIndex? {
+        guard let id = entry.id else { return nil }
+        // Start from reverse XML order. The sort is stable, so entries that compare equal stay in that order.
+        let history = newestFirst(entry).mergeSorted(by: compareHistory)
+        if history.isEmpty, !state.options.shutdownLock { return nil }
+        let index: ResourceIndex
+        if let known = resourceOfHistory(id, on: node) {
+            index = known
+        } else if history.isEmpty {
+            return nil
+        } else if let removed = addRemovedResource(id, entry, on: node) {
+            index = removed
+        } else {
+            return nil
+        }
+        if state.options.shutdownLock { readShutdownLock(entry, index, on: node) }
+        let savedRole = placement[index].currentRole
+        placement[index].currentRole = .unknown
+        var reading = HistoryUnpackState(resource: index, node: node)
+        for element in history { readOperation(element, &reading) }
+        keepRecurring(history, index, on: node)
+        settle(index, on: node, reading.response)
+        if let role = state.targetRole(of: index),
+            placement[index].nextRole == .unknown || role < placement[index].nextRole
+        {
+            placement[index].nextRole = role
+        }
+        if savedRole > placement[index].currentRole { placement[index].currentRole = savedRole }
+        return index
+    }
+
+    private mutating func readShutdownLock(_ entry: XMLElement, _ index: ResourceIndex, on node: NodeIndex) {
+        guard let since = HistoryEntry.time(entry, "shutdown-lock"), since != 0 else { return }
+        let limit = state.options.shutdownLockLimit
+        if limit > 0, state.epoch > since + seconds(limit) {
+            // The lock has expired, so the resource may move, but the history of a pending start must not be cleared.
+            let isStarting = entry.children.contains { $0["operation"] == "start" && $0["op-status"] == "-1" }
+            if state.input.options.matchesPacemaker || !isStarting {
+                state.chores.append(.clearHistory(index, on: node))
+            }
+        } else {
+            placement[index].lockNode = node
+            placement[index].lockTime = since
+        }
+    }
+
+    /// Records the active recurring operations, so that they are not scheduled again.
+    private mutating func keepRecurring(_ history: [XMLElement], _ index: ResourceIndex, on node: NodeIndex) {
+        guard placement[node].flags.contains(.online) else { return }
+        func interval(_ element: XMLElement) -> UInt32 {
+            UInt32(clamping: TextValue.leadingInteger(element["interval"]) ?? 0)
+        }
+        // Most histories contain only a probe result.
+        guard history.contains(where: { interval($0) > 0 }) else { return }
+        let range = activeRange(history)
+        for (position, element) in history.enumerated() {
+            if range.start < range.stop, position <= range.stop { continue }
+            if position < range.start { continue }
+            let interval = interval(element)
+            guard interval > 0, element["op-status"] != "-1", let name = element["operation"] else { continue }
+            let task = notes.task(named: name)
+            state.chores.append(.keepRecurring(index, task, interval: interval, on: node))
+        }
+    }
+
+    // MARK: - Matching histories to resources
+
+    private mutating func resourceOfHistory(_ id: String, on node: NodeIndex) -> ResourceIndex? {
+        var found = findResource(id)
+        let removed =
+            state.input.options.matchesPacemaker
+            ? nil : found.flatMap { state.resources[$0].flags.contains(.removed) ? $0 : nil }
+        var ancestor: ResourceIndex?
+        if let known = found, removed == nil {
+            if !state.resources[known].isPrimitive { return nil }
+            ancestor = state.resources[known].top
+        } else if let zero = state.resourceByID[baseName(id) + ":0"],
+            !state.resources[zero].flags.contains(.unique)
+        {
+            found = zero
+            ancestor = state.resources[zero].top
+        }
+        if let clone = ancestor, state.resources[clone].isAnonymousClone {
+            if state.isBundled(clone), let bundle = state.resources[clone].parent {
+                // On a host node, this history belongs to a resource that ran there before it was moved into the
+                // bundle.
+                found = state.bundleReplica(of: bundle, on: node) ?? removed
+            } else {
+                found = anonymousInstance(of: clone, named: baseName(id), on: node)
+            }
+        }
+        if let found, state.resources[found].id != id, state.resources[found].historyID != id {
+            state.resources[found].historyID = id
+        }
+        return found
+    }
+
+    private mutating func addRemovedResource(_ id: String, _ entry: XMLElement, on node: NodeIndex) -> ResourceIndex? {
+        var element = XMLElement(
+            name: "primitive", attributes: entry.attributes, children: [], text: "", line: entry.line)
+        element["id"] = id
+        guard let index = addResource(element, parent: nil, mayShareID: true) else { return nil }
+        if state.resources[index].flags.contains(.remoteConnection) {
+            let remote = state.node(named: id) ?? addNode(id: id, name: id, kind: .remote, score: .zero)
+            linkRemoteNode(index)
+            placement[remote].flags.insert(.shutdown)
+        }
+        if entry["container"] != nil { state.resources[index].flags.insert(.removedLaunched) }
+        state.resources[index].flags.insert(.removed)
+        placement.topLevel.append(index)
+        if state.options.stopRemovedResources {
+            addScore(index, on: nil, .minusInfinity, because: .removed)
+        } else {
+            placement[index].flags.remove(.managed)
+        }
+        return index
+    }
+}

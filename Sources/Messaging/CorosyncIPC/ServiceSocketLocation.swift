@@ -1,0 +1,22 @@
+package import LocalIPC
+package import LocalServices
+
+/// The location of the services' sockets.
+package enum ServiceSocketLocation: Sendable, Equatable {
+    /// Abstract sockets, which Corosync's libraries use. Only one daemon per network namespace can have them.
+    case machine
+    /// Socket files in a node's directory, which lets several nodes run on one host.
+    case directory(String)
+
+    /// Returns the path of a service's socket, or `nil` if the socket is abstract.
+    package func file(of service: LocalServiceKind) -> String? {
+        if case .file(let path) = socket(of: service) { path } else { nil }
+    }
+
+    package func socket(of service: LocalServiceKind) -> UnixSocketAddress {
+        switch self {
+        case .machine: .abstract(service.name)
+        case .directory(let path): .file("\(path)/corosync-\(service.name).sock")
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package import ClusterTypes
+
+/// Merges the events of libcpg and libquorum into the single order that the messaging interface guarantees.
+///
+/// Each library has its own connection, so either may be several rings ahead. For every new ring, the output is: the
+/// messages of the old ring, the quorum of the new ring, the group changes, and then the messages of the new ring.
+///
+/// - Source: corosync's cpg.c: when a ring is synchronised, every group's changes come first, then the ring itself.
+struct CorosyncEventOrdering: Sendable {
+    private let group: GroupName
+    /// The vote counts to display. Corosync itself decides quorum.
+    private let votes: VoteTable
+    private var ring: RingID?
+    /// The CPG events that have not been passed on yet.
+    private var waiting: [CorosyncNotice] = []
+    private var start = 0
+    /// The quorum decisions for rings that CPG has not entered yet, in ring order.
+    private var ahead: [QuorumView] = []
+    /// Without a quorum provider there are no decisions to wait for: every partition is quorate.
+    private let hasQuorum: Bool
+
+    init(group: GroupName, votes: VoteTable, hasQuorum: Bool) {
+        self.group = group
+        self.votes = votes
+        self.hasQuorum = hasQuorum
+    }
+
+    /// Accepts one library event and returns the events that can now be delivered, in order.
+    mutating func receive(_ notice: CorosyncNotice) -> [MessagingEvent] {
+        switch notice {
+        case .quorumDecided(let isQuorate, let decided, let members):
+            let view = votes.view(isQuorate: isQuorate, ring: decided, members: members)
+            if decided == ring { return [.quorumChanged(view)] }
+            if let ring, decided.sequence < ring.sequence { return [] }
+            ahead.append(view)
+        case .ringEntered, .groupChanged, .delivered: waiting.append(notice)
+        }
+        return pass()
+    }
+
+    private mutating func pass() -> [MessagingEvent] {
+        var events: [MessagingEvent] = []
+        while start < waiting.count, let passed = passNext() { events += passed }
+        if start == waiting.count || start > 1024 {
+            waiting.removeFirst(start)
+            start = 0
+        }
+        return events
+    }
+
+    /// Returns the events for the next notice, or `nil` if it must wait.
+    private mutating func passNext() -> [MessagingEvent]? {
+        if let ring, !waiting[start].isOfNewRing {
+            defer { start += 1 }
+            return event(waiting[start], in: ring).map { [$0] } ?? []
+        }
+        var end = start
+        while end < waiting.count {
+            if case .ringEntered(let next, let members) = waiting[end] {
+                guard let quorum = quorum(of: next, members: members) else { return nil }
+                ring = next
+                let changes = waiting[start..<end].compactMap { event($0, in: next) }
+                start = end + 1
+                return quorum + changes
+            }
+            end += 1
+        }
+        return nil
+    }
+
+    /// Returns the quorum events for a ring being entered: none if they were already delivered, or `nil` if quorum is
+    /// not known yet.
+    private mutating func quorum(of next: RingID, members: [NodeID]) -> [MessagingEvent]? {
+        if next == ring { return [] }
+        guard hasQuorum else {
+            return [.quorumChanged(votes.view(isQuorate: true, ring: next, members: members))]
+        }
+        ahead.removeAll { $0.ring.sequence < next.sequence }
+        guard let first = ahead.first else { return nil }
+        guard first.ring == next else {
+            // A later ring formed before quorum was decided for this one. Report no quorum, so that nothing is started
+            // in it.
+            return [.quorumChanged(votes.view(isQuorate: false, ring: next, members: members))]
+        }
+        let known = ahead.prefix { $0.ring == next }
+        ahead.removeFirst(known.count)
+        return known.map { .quorumChanged($0) }
+    }
+
+    private func event(_ notice: CorosyncNotice, in ring: RingID) -> MessagingEvent? {
+        switch notice {
+        case .groupChanged(let members, let joined, let left):
+            .groupChanged(
+                GroupConfiguration(group: group, ring: ring, members: members.sorted(), joined: joined, left: left))
+        case .delivered(let sender, let payload):
+            .messageDelivered(GroupMessage(group: group, sender: sender, payload: payload))
+        case .ringEntered, .quorumDecided: nil
+        }
+    }
+}
+
+extension CorosyncNotice {
+    /// Whether this is a new ring, or a group change caused by one.
+    fileprivate var isOfNewRing: Bool {
+        switch self {
+        case .ringEntered: true
+        case .groupChanged(_, let joined, let left):
+            joined.contains { $0.reason == .nodeUp } || left.contains { $0.reason == .nodeDown }
+        case .delivered, .quorumDecided: false
+        }
+    }
+}
+
+/// The configured votes, which are displayed alongside Corosync's quorum decision.
+package struct VoteTable: Sendable, Equatable {
+    private let votes: [NodeID: Int]
+    private let expected: Int
+    private let isTwoNode: Bool
+
+    package init(votes: [NodeID: Int], expected: Int, isTwoNode: Bool) {
+        self.votes = votes
+        self.expected = expected
+        self.isTwoNode = isTwoNode
+    }
+
+    func view(isQuorate: Bool, ring: RingID, members: [NodeID]) -> QuorumView {
+        let present = members.reduce(0) { $0 + (votes[$1] ?? 1) }
+        let expected = max(expected, present)
+        return QuorumView(
+            isQuorate: isQuorate, ring: ring, members: members.sorted(), votes: present, expectedVotes: expected,
+            quorum: isTwoNode ? 1 : expected / 2 + 1)
+    }
+}

@@ -1,0 +1,63 @@
+package import ClusterTypes
+
+// Reconfiguration at runtime.
+extension KronosnetProtocol {
+    /// Applies new settings. Unchanged links keep their state.
+    ///
+    /// From now on, link indices refer to the new settings.
+    package mutating func reconfigure(_ changed: Settings, now: Instant, into effects: inout [Effect]) {
+        let old = peers
+        let hasOtherPaths =
+            changed.envelope != settings.envelope || changed.fixedMTU != settings.fixedMTU
+        for peer in old where !changed.peers.contains(where: { $0.node == peer.node }) {
+            if peer.isReachable {
+                effects.append(.reachabilityChanged(NodeID(UInt32(peer.node)), isReachable: false))
+                effects.append(.linkChanged)
+            }
+        }
+        settings = changed
+        places = Self.places(changed.peers)
+        peers = changed.peers.map { peer in
+            guard var state = old.first(where: { $0.node == peer.node }) else { return PeerState(peer, now: now) }
+            state.links = peer.links.map { merged($0, state, now: now) }
+            return state
+        }
+        for place in peers.indices {
+            for link in peers[place].links.indices {
+                let index = LinkIndex(peer: place, link: link)
+                if hasOtherPaths, peers[place].links[link].health.isConnected {
+                    restartPath(index, now: now)
+                }
+                search(index, now: now, into: &effects)
+            }
+            updateRoutes(place, now: now, into: &effects)
+        }
+    }
+
+    private mutating func merged(_ parameters: LinkParameters, _ peer: PeerState, now: Instant) -> LinkState {
+        let same = peer.links.first { link in
+            link.parameters.number == parameters.number && link.parameters.local == parameters.local
+                && link.parameters.remote == parameters.remote
+        }
+        guard var link = same else {
+            patience.forget(NodeID(UInt32(peer.node)))
+            return LinkState(parameters, now: now)
+        }
+        var known = link.parameters
+        known.isPatient = parameters.isPatient
+        if known != parameters {
+            patience.forget(NodeID(UInt32(peer.node)))
+            link.formerSince = parameters.isFormer ? link.formerSince ?? now : nil
+            link.parameters = parameters
+        }
+        return link
+    }
+
+    /// Updates the encryption overhead after the crypto settings have changed.
+    package mutating func changeCryptoOverhead(_ envelope: CryptoOverhead, now: Instant, into effects: inout [Effect]) {
+        guard envelope != settings.envelope else { return }
+        var changed = settings
+        changed.envelope = envelope
+        reconfigure(changed, now: now, into: &effects)
+    }
+}

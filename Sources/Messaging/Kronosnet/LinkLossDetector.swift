@@ -1,0 +1,75 @@
+package import ClusterTypes
+
+/// Detects lossy links, so that a few lost pings do not take such a link down.
+///
+/// knet drops all traffic for a node whose last link is down, and needs three pongs to bring the link back up. On a
+/// lossy network, this is what breaks rings. With a single link, a longer timeout only delays an early sign of node
+/// failure. With multiple links, the timeout must stay short so that the next link takes over in time.
+package struct LinkLossDetector {
+    /// A link's ping counters and state.
+    package struct Count: Equatable {
+        package var sent: UInt64
+        package var answered: UInt64
+        /// The number of times that the link went down.
+        var downs: UInt64
+        package var isConnected: Bool
+
+        package init(sent: UInt64, answered: UInt64, downs: UInt64, isConnected: Bool) {
+            self.sent = sent
+            self.answered = answered
+            self.downs = downs
+            self.isConnected = isConnected
+        }
+    }
+
+    private struct Entry {
+        let node: NodeID
+        var downs: UInt64
+        /// The number of unanswered pings, whether lost or in flight, at each recent check since the link came up.
+        var recent: [Int64] = []
+        /// The number of pings known to be lost.
+        var lost: Int64?
+        var patientUntil: Instant?
+    }
+
+    /// Checks are out of step with pings, so at least one of this many checks sees the minimum number of pings in
+    /// flight.
+    private static let lookCount = 5
+    static let memory: Duration = .seconds(1800)
+    private var entries: [Entry] = []
+
+    package init() {}
+
+    /// Returns the log message for a change in the ping timeout.
+    package static func report(_ isPatient: Bool, _ link: Int, _ node: NodeID, _ timeout: Duration) -> String {
+        "link \(link) to node \(node) is \(isPatient ? "losing" : "no longer losing") packets; "
+            + "its ping timeout is now \(timeout.milliseconds) ms"
+    }
+
+    /// Checks a link for packet loss. Call this several times within the link's ping timeout.
+    ///
+    /// - Returns: whether to use the longer timeout from now on; `nil` if nothing changes.
+    package mutating func look(at node: NodeID, _ count: Count, now: Instant) -> Bool? {
+        let index = entries.firstIndex { $0.node == node } ?? entries.count
+        if index == entries.count { entries.append(Entry(node: node, downs: count.downs)) }
+        var entry = entries[index]
+        defer { entries[index] = entry }
+        guard count.isConnected, count.downs == entry.downs else {
+            // Do not count the last pings to a failed node as packet loss.
+            (entry.downs, entry.recent, entry.lost) = (count.downs, [], nil)
+            return nil
+        }
+        entry.recent.append(Int64(clamping: count.sent) - Int64(clamping: count.answered))
+        if entry.recent.count > Self.lookCount { entry.recent.removeFirst() }
+        guard entry.recent.count == Self.lookCount, let unanswered = entry.recent.min() else { return nil }
+        let wasPatient = entry.patientUntil != nil
+        if let lost = entry.lost, lost < unanswered { entry.patientUntil = now + Self.memory }
+        entry.lost = unanswered
+        if let end = entry.patientUntil, end <= now { entry.patientUntil = nil }
+        let isPatient = entry.patientUntil != nil
+        return isPatient == wasPatient ? nil : isPatient
+    }
+
+    /// Resets a link's history after it is reconfigured, so that it uses the normal timeout.
+    package mutating func forget(_ node: NodeID) { entries.removeAll { $0.node == node } }
+}

@@ -1,0 +1,49 @@
+internal import CKronosnet
+internal import CLinux
+internal import Glibc
+
+/// Reduces memory use by sharing the identical pages of a large allocation.
+///
+/// A libknet handle is a single 34 MB block, mostly a table of two million socket entries that are identical except for
+/// the few in use. Those pages are replaced with copy-on-write mappings of one in-memory file with the same content,
+/// which is invisible to libknet.
+enum PageDeduplication {
+    private static let pageSize = 4096
+    /// The number of pages in the shared file (1 MB). Fewer pages need more mappings, and more pages need more memory.
+    private static let shared = 256
+
+    /// Shares the longest run of identical pages in a malloc(3) block, if it is long enough to matter.
+    ///
+    /// Call this before locking memory, and while no thread is writing to the block's tables. A failure only costs
+    /// memory.
+    static func share(in block: UnsafeMutableRawPointer) {
+        let offset = (pageSize - Int(bitPattern: block) % pageSize) % pageSize
+        let start = block + offset
+        let count = (malloc_usable_size(block) - offset) / pageSize
+        let run = longestRun(start, count)
+        // Skip the first and last pages, which are next to other data that may be changing.
+        let inside = run.dropFirst().dropLast()
+        guard inside.count >= 2 * shared else { return }
+        let file = lockstep_memory_file("equal-pages")
+        guard file >= 0 else { return }
+        defer { close(file) }
+        for _ in 0..<shared where write(file, start + inside.lowerBound * pageSize, pageSize) != pageSize { return }
+        for first in stride(from: inside.lowerBound, to: inside.upperBound, by: shared) {
+            let length = min(shared, inside.upperBound - first) * pageSize
+            _ = mmap(start + first * pageSize, length, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_FIXED, file, 0)
+        }
+    }
+
+    private static func longestRun(_ start: UnsafeMutableRawPointer, _ count: Int) -> Range<Int> {
+        var longest = 0..<0
+        var first = 0
+        for page in 1...max(1, count) {
+            let isEqual =
+                page < count && memcmp(start + page * pageSize, start + first * pageSize, pageSize) == 0
+            if isEqual { continue }
+            if page - first > longest.count { longest = first..<min(page, count) }
+            first = page
+        }
+        return longest
+    }
+}

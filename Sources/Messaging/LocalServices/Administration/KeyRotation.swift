@@ -1,0 +1,49 @@
+internal import ClusterTypes
+
+/// Tracks each node's progress through a key change. No node may send with a key that another does not have yet, or
+/// discard a key that another still uses. All nodes see the same messages in agreed order, so they take each step at
+/// the same point.
+///
+/// - Source: the phases in cfg.c of corosync 3.1.7, where each node takes a step when its own message is delivered.
+///   Corosync blocks later messages while it reads the file; Lockstep does not.
+struct KeyRotation: Sendable, Equatable {
+    enum Step: Equatable {
+        /// Send with the new key, because every member has it.
+        case use
+        /// Discard the old key, because no member sends with it any more.
+        case forget
+    }
+
+    private var knowing: Set<NodeID> = []
+    private var using: Set<NodeID> = []
+
+    /// Handles a cluster-wide reload, after which each node that has a new key announces it again.
+    mutating func began() { knowing = [] }
+
+    /// Records that a node has the new key (phase 1) or is sending with it (phase 2).
+    mutating func reached(phase: UInt32, by node: NodeID) {
+        switch phase {
+        case 1: knowing.insert(node)
+        case 2: using.insert(node)
+        default: break
+        }
+    }
+
+    /// Returns the next step that can be taken. Call this repeatedly until it returns `nil`.
+    mutating func next(members: [NodeID], localNode: NodeID) -> Step? {
+        if knowing.contains(localNode), members.allSatisfy(knowing.contains) {
+            knowing = []
+            return .use
+        }
+        if using.contains(localNode), members.allSatisfy(using.contains) {
+            using = []
+            return .forget
+        }
+        return nil
+    }
+
+    /// Returns the members that this node is waiting for before it uses its new key.
+    func missing(of members: [NodeID], localNode: NodeID) -> [NodeID] {
+        knowing.contains(localNode) ? members.filter { !knowing.contains($0) } : []
+    }
+}

@@ -1,0 +1,29 @@
+package import ClusterTypes
+
+/// A batch of client events that differ only in their payloads. One header is rewritten in place for each event.
+package struct EventBatch: Sendable, Equatable {
+    /// The header for the payload that was last passed to `describe`.
+    package private(set) var header: [UInt8]
+    package let payloads: ByteStrings
+    /// The offset of the payload size within the header.
+    private let countField: Int
+
+    /// - Parameters:
+    ///   - header: a header template that starts with a ``ResponseHeader``.
+    ///   - countField: the offset of the 32-bit payload size within the header.
+    init(header: [UInt8], countField: Int, payloads: ByteStrings) {
+        self.header = header
+        self.countField = countField
+        self.payloads = payloads
+    }
+
+    /// Updates the header's size fields for a payload.
+    package mutating func describe(_ payload: Range<Int>) {
+        let size = UInt32(clamping: header.count + payload.count)
+        let count = UInt32(clamping: payload.count)
+        header.withUnsafeMutableBytes {
+            $0.storeBytes(of: size.littleEndian, toByteOffset: ResponseHeader.sizeField, as: UInt32.self)
+            $0.storeBytes(of: count.littleEndian, toByteOffset: countField, as: UInt32.self)
+        }
+    }
+}

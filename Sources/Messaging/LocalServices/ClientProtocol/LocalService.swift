@@ -1,0 +1,124 @@
+package import ClusterConfiguration
+package import ClusterTypes
+package import Messaging
+
+/// A service that local clients reach through libqb IPC, such as cpg or cmap. It is a pure core with per-connection
+/// state.
+///
+/// ``MessagingDaemon`` owns one instance of each service and calls it in the order of the messaging thread's inbox. A
+/// service never sees another service's clients. For each client, there is one `connected` call, then its requests in
+/// order, and then one `disconnected` call, after which nothing may be sent to it. A service appends its effects in the
+/// order in which they must happen.
+///
+/// - libqb clients wait for one response at a time. Every request gets exactly one `respond`, immediately or later,
+///   except those that the library sends without waiting (`cpg_mcast_joined`). The response to a malformed request is
+///   ``ResponseHeader/failure(_:)``.
+/// - `sendEvent` goes to the client's dispatch function. The I/O layer disconnects a client that lets too many events
+///   queue up. Neither effect ever blocks.
+/// - Requests are untrusted. Decode them with ``LocalRequest/body(after:)`` and `WireReader`, which check every length.
+/// - `node` is read-only. To make it act, append `.messaging(…)`, which is processed after the call returns.
+package protocol LocalService: Sendable {
+    mutating func connected(_ client: LocalClient, node: borrowing MessagingNode, into effects: inout [ServiceEffect])
+
+    mutating func requested(
+        _ request: LocalRequest, by client: LocalClient, node: borrowing MessagingNode,
+        into effects: inout [ServiceEffect])
+
+    mutating func disconnected(_ client: LocalClient, into effects: inout [ServiceEffect])
+
+    /// Handles a change in the cluster or the daemon. Every service receives every notice, in the same order.
+    mutating func received(
+        _ notice: ServiceNotice, node: borrowing MessagingNode, at now: Instant, into effects: inout [ServiceEffect])
+}
+
+/// A notification for the local services.
+package enum ServiceNotice: Sendable {
+    /// A ring has been synchronised, with these members and these changes since the previous ring.
+    case synchronised(NodeMembership)
+    /// The members of a new ring are exchanging votes and consulting the quorum device. `quorumChanged` follows.
+    case votingBegan(RingID, members: [NodeID])
+    /// The quorum decision, sent after every synchronisation and whenever votes change.
+    case quorumChanged(QuorumView)
+    /// The send queue became full or has room again.
+    case flowControlChanged(isBlocked: Bool)
+    /// A group change for the local member `processID`.
+    case groupEvent(MessagingEvent, processID: UInt32)
+    case groupMessages(GroupDelivery, processIDs: [UInt32])
+    case groupFragment(GroupMessageFragment, processID: UInt32)
+    /// An administrative message from a node, in agreed order.
+    case administration(AdministrationMessage, from: NodeID)
+    /// A node announced its `config_version`.
+    case configurationVersion(UInt64, of: NodeID)
+    /// The result of `DaemonRequest.observeTransport`.
+    case statisticsGathered(TransportObservation, ClientStatistics)
+    case timerFired(ServiceTimer)
+    /// The result of a `shareBuffer` or `readBuffer` effect.
+    case bufferRead(SharedBufferOutcome, ClientID)
+}
+
+/// An action that a service requests. Effects are performed in order.
+package enum ServiceEffect: Sendable, Equatable {
+    /// Sends the response that the client is waiting for.
+    case respond([UInt8], to: ClientID)
+    /// Sends an event to the client's dispatch function.
+    case sendEvent([UInt8], to: ClientID)
+    /// Sends a batch of events to several clients, copying the payloads directly from the packet into each client's
+    /// shared memory.
+    case sendEvents(EventBatch, to: [ClientID])
+    /// Closes a connection and logs the reason. `disconnected` follows.
+    case disconnect(ClientID, reason: String)
+    case messaging(MessagingNode.Event)
+    /// Pauses or resumes reading a service's requests. Paused requests wait in the clients' ring buffers.
+    case holdRequests(LocalServiceKind, Bool)
+    /// Maps a file that the client created and owns, and writes the ticket at offset 8. The result arrives as
+    /// `bufferRead`.
+    case shareBuffer(UInt64, path: [UInt8], size: UInt64, with: ClientID)
+    case unshareBuffer(UInt64, of: ClientID)
+    /// Reads a shared buffer from offset 16. The result arrives as `bufferRead`.
+    case readBuffer(UInt64, of: ClientID)
+    /// Starts or restarts a timer. Its expiry arrives as a notice.
+    case arm(ServiceTimer, after: Duration)
+    case cancel(ServiceTimer)
+    case report(MessagingReport)
+    /// A request that only the daemon can perform.
+    case daemon(DaemonRequest)
+}
+
+/// The timers of all services.
+package enum ServiceTimer: Hashable, Sendable {
+    /// The cached statistics have expired.
+    case statisticsAge
+    /// Statistics trackers are due for an update.
+    case statisticsTracking
+    /// The time for clients to respond to a shutdown request is over.
+    case shutdownVote
+    /// A system resource is due to be polled.
+    case systemMonitor(SystemResource)
+    /// The watched resource with this key prefix is due to be checked.
+    case watchedResource(String)
+    /// The watchdog is due to be pinged.
+    case watchdogPing
+}
+
+/// A request from a service to the surrounding daemon.
+package enum DaemonRequest: Sendable, Equatable {
+    /// Collects the link status, and then reports `MessagingDaemon.Event.transportObserved`.
+    case observeTransport
+    case resetStatistics(StatisticsPart)
+    /// Reloads the configuration, and then reports `MessagingDaemon.Event.reloaded`. `requester` is 0 if no local
+    /// client is waiting.
+    case reload(requester: UInt64)
+    /// Applies setting changes if they are valid, and then reports `MessagingDaemon.Event.tuned`.
+    case tune(RuntimeOverrides)
+    /// Advances a key change to the given phase.
+    case changeKeys(phase: UInt32)
+    case reopenLogs
+    /// Reads a system resource's current value, and then reports `MessagingDaemon.Event.systemRead`.
+    case readSystem(SystemResource)
+    /// Controls the watchdog. Any result arrives as `MessagingDaemon.Event.watchdog`.
+    case watchdog(WatchdogRequest)
+    /// Leaves the cluster cleanly, after moving resources to other nodes.
+    case leave
+    /// Exits immediately.
+    case end(reason: String)
+}

@@ -1,0 +1,52 @@
+/// Flow control: limits the messages sent in one token visit, so that the whole ring stays within its window.
+///
+/// - Source: Amir et al. 1995, section 4.3; `fcc_calculate` and related functions in Corosync 3.
+struct TokenFlowControl: Sendable, Equatable {
+    private var windowSize: Int
+    private var messagesPerToken: Int
+    /// The number of messages sent in the last visit. The next visit subtracts it from the token's count.
+    private var sentCount = 0
+    private var previousBacklog = 0
+    private var backlog = 0
+
+    init(windowSize: Int, messagesPerToken: Int) {
+        (self.windowSize, self.messagesPerToken) = (1, 1)
+        resize(windowSize: windowSize, messagesPerToken: messagesPerToken)
+    }
+
+    /// Changes the limits. The window is capped to what the receive window can hold.
+    mutating func resize(windowSize: Int, messagesPerToken: Int) {
+        self.windowSize = max(1, min(windowSize, WireLimits.windowSize / 4))
+        self.messagesPerToken = max(1, messagesPerToken)
+    }
+
+    /// Resets the counts for a new ring.
+    mutating func reset() { self = TokenFlowControl(windowSize: windowSize, messagesPerToken: messagesPerToken) }
+
+    /// Returns the number of messages that may be sent now, including retransmissions.
+    ///
+    /// - Parameter backlog: The number of messages queued on this node.
+    /// - Parameter windowBase: The last message released from the receive window, which must not overflow.
+    mutating func allowance(for token: Token, backlog: Int, windowBase: SequenceNumber) -> Int {
+        self.backlog = backlog
+        let window = max(0, windowSize - Int(token.flowControlCount))
+        var allowed = min(messagesPerToken, window)
+        let total = Int(token.backlog) + backlog - previousBacklog
+        if total > 0 {
+            let share = windowSize * previousBacklog / total
+            if share > 0 { allowed = min(allowed, share) }
+        }
+        let reach = windowBase.advanced(by: WireLimits.windowSize - allowed - windowSize)
+        return reach < token.sequence ? 0 : allowed
+    }
+
+    /// Updates the token's flow control fields with the messages sent in this visit.
+    mutating func account(sent: Int, in token: inout Token) {
+        token.flowControlCount = Self.moved(token.flowControlCount, by: sent - sentCount)
+        token.backlog = Self.moved(token.backlog, by: backlog - previousBacklog)
+        sentCount = sent
+        previousBacklog = backlog
+    }
+
+    private static func moved(_ value: UInt32, by change: Int) -> UInt32 { UInt32(clamping: Int(value) + change) }
+}

@@ -1,0 +1,86 @@
+internal import EventLoop
+internal import Glibc
+internal import SystemAccess
+internal import Totem
+
+/// The messaging state that persists across restarts.
+///
+/// - Source: Amir et al. 1995, section 4: the ring sequence number is kept on stable storage, so that no ring ID is
+///   used twice. votequorum(5), expected_votes_tracking.
+struct RingStateStore {
+    struct Stored: Sendable {
+        var ringSequence: UInt64 = 0
+        /// The highest expected votes ever seen, or 0 if none is stored.
+        var expectedVotes: UInt32 = 0
+        /// Whether the previous daemon left the watchdog armed and the node has not rebooted since.
+        var isWatchdogArmed = false
+    }
+
+    enum Request: Sendable {
+        case ringSequence(UInt64)
+        case expectedVotes(UInt32)
+    }
+
+    private let sequence: StoredNumber
+    private let expectedVotes: StoredNumber
+    private let retryInterval: Duration
+
+    /// - Parameters:
+    ///   - folder: `NodeDirectory.ring`.
+    ///   - retryInterval: the delay before retrying a failed write.
+    init(directory: String, retryInterval: Duration = .seconds(1)) {
+        self.retryInterval = retryInterval
+        sequence = StoredNumber(
+            path: "\(directory)/sequence", meaning: "the last ring sequence number",
+            remedy: "the node will number its rings like a new node")
+        expectedVotes = StoredNumber(
+            path: "\(directory)/expected-votes", meaning: "the highest expected votes",
+            remedy: "delete the file to use the expected votes from corosync.conf")
+    }
+
+    /// - Parameters:
+    ///   - watchdogMarker: the file that exists while the watchdog is armed, or `nil` without `watchdog_fencing`.
+    ///   - warn: called if the stored ring sequence number is unusable. The node then starts like a new node.
+    func load(watchdogMarker: String? = nil, warn: (String) -> Void = { _ in }) throws(DaemonFailure) -> Stored {
+        let known = (try? sequence.load()) ?? 0
+        let isUsable = RingSettings.plausibleSequences.contains(known)
+        if !isUsable, access(sequence.path, F_OK) == 0 {
+            warn(
+                "\(sequence.path) is damaged (\(known == 0 ? "it contains no number" : "\(known) is implausibly high")): "
+                    + "this node will get the ring sequence number from the other nodes")
+        }
+        return Stored(
+            ringSequence: isUsable ? known : .random(in: RingSettings.newNodeSequences),
+            expectedVotes: UInt32(clamping: try expectedVotes.load()),
+            isWatchdogArmed: watchdogMarker.map { access($0, F_OK) == 0 } ?? false)
+    }
+
+    /// Makes `station` store each request that it receives. Calls `stored` once a ring sequence number is durable.
+    func serve(_ station: LoopWorker<Request>, log: Log, stored: @escaping @Sendable (UInt64) -> Void) {
+        let (loop, mailbox) = (station.loop, station.mailbox)
+        // A retry can run after a later request, and must not lower the stored number.
+        var durable: UInt64 = 0
+        station.settle { request in
+            do throws(SystemCallFailure) {
+                switch request {
+                case .ringSequence(let number):
+                    if durable < number {
+                        try sequence.store(number)
+                        durable = number
+                    }
+                    stored(number)
+                case .expectedVotes(let number): try expectedVotes.store(UInt64(number))
+                }
+            } catch {
+                switch request {
+                case .ringSequence:
+                    log.error(
+                        "cannot store the ring sequence number; a starting node cannot join until it can: \(error)")
+                case .expectedVotes: log.error("cannot store the expected votes: \(error)")
+                }
+                // The administrator may free disk space in the meantime.
+                loop.schedule(after: retryInterval) { mailbox.post(request) }
+            }
+        }
+    }
+}

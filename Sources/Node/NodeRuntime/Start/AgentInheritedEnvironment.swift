@@ -1,0 +1,31 @@
+internal import Agents
+internal import ClusterConfiguration
+internal import Glibc
+internal import SystemAccess
+
+extension PacemakerEnvironment {
+    /// The variables that agents inherit from /etc/default/pacemaker and /etc/sysconfig/pacemaker, as under Pacemaker.
+    /// Administrators set proxies for cloud fence agents there. Agents do not get the rest of the daemon's environment,
+    /// such as the service manager's socket.
+    var inherited: [AgentInvocation.Variable] {
+        let files = ["/etc/default/pacemaker", "/etc/sysconfig/pacemaker"].compactMap {
+            try? File.read($0, limit: 1 << 20)
+        }
+        // The values come from the environment, because the service manager has already applied its quoting rules.
+        let variables = files.flatMap { Self.foreignNames(in: String(decoding: $0, as: UTF8.self)) }.compactMap {
+            name in
+            getenv(name).map { AgentInvocation.Variable(name, String(cString: $0)) }
+        }
+        return variables + (logging.debug == .off ? [] : [AgentInvocation.Variable("HA_debug", "1")])
+    }
+
+    /// Returns the names of the variables that such a file sets, except the `PCMK_` ones.
+    static func foreignNames(in text: String) -> [String] {
+        text.split(separator: "\n").compactMap { line in
+            let rest = line.drop(while: \.isWhitespace)
+            let name = rest.prefix { $0.isLetter || $0.isNumber || $0 == "_" }
+            let isSet = !name.isEmpty && rest.dropFirst(name.count).drop(while: \.isWhitespace).first == "="
+            return isSet && !name.hasPrefix("PCMK_") ? String(name) : nil
+        }
+    }
+}

@@ -1,0 +1,131 @@
+internal import Agents
+package import ClusterTypes
+package import CommandLineSupport
+package import ToolReports
+package import XMLTree
+
+/// The options of a daemon as if it were an agent, by the daemon's name since Pacemaker 2 or before; `nil` for other names.
+func daemonMetadata(_ name: String) -> AgentMetadata? {
+    let daemon = daemonOptions.first { $0.tool.rawValue == name || $0.formerName == name }
+    return daemon.flatMap { try? AgentMetadata(parsing: $0.document.compact()) }
+}
+
+package struct DaemonOptions: Sendable {
+    package var tool: CompatibleTool
+    var formerName: String
+    package var subject: String
+    package var options: @Sendable () -> [ConfigurationOption]
+
+    package var document: XMLElement {
+        // Of fence devices the present names are those that 2.1.5 has, too.
+        optionDocument(
+            name: tool.rawValue, title: "Options of " + subject, options(), usesPresentNames: tool == .pacemakerFenced)
+    }
+}
+
+package let daemonOptions = [
+    DaemonOptions(tool: .pacemakerBased, formerName: "cib", subject: "the CIB manager") { OptionTable.storeOptions },
+    DaemonOptions(tool: .pacemakerControld, formerName: "crmd", subject: "the controller") {
+        OptionTable.controllerOptions
+    },
+    DaemonOptions(tool: .pacemakerSchedulerd, formerName: "pengine", subject: "the scheduler") {
+        OptionTable.schedulerOptions
+    },
+    DaemonOptions(tool: .pacemakerFenced, formerName: "stonithd", subject: "all fence devices") {
+        OptionTable.fenceDevice.options
+    },
+]
+
+/// Sets of options as shells ask for them since Pacemaker 2.1.8: `--list-options=cluster`.
+package enum OptionList: String, CaseIterable {
+    case cluster
+    case primitive
+    case fencing
+
+    /// The sets that a program knows.
+    package static let ofAttributes: [OptionList] = [.cluster]
+    package static let ofResources: [OptionList] = [.primitive, .fencing]
+
+    private var document: XMLElement {
+        switch self {
+        case .cluster:
+            optionDocument(name: "cluster-options", title: "Cluster options", OptionTable.cluster.options)
+        case .primitive:
+            optionDocument(
+                name: "primitive-meta", title: "Resource meta-attributes", OptionTable.resourceMeta.options,
+                usesPresentNames: true)
+        case .fencing:
+            optionDocument(
+                name: "fence-attributes", title: "Options common to all fence devices", OptionTable.fenceDevice.options,
+                usesPresentNames: true)
+        }
+    }
+
+    /// Answers `--list-options`; `false` when nobody asks.
+    package static func answer(
+        _ known: [OptionList], _ arguments: Arguments, _ output: inout ToolOutput
+    ) throws(CommandFailure) -> Bool {
+        guard let name = arguments.value("list-options") else { return false }
+        guard let list = known.first(where: { $0.rawValue == name }) else {
+            throw .usage("--list-options=\(name): expected \(known.map(\.rawValue).joined(separator: " or "))")
+        }
+        var document = list.document
+        document.withChild("parameters") { parameters in
+            for index in parameters.children.indices {
+                let isSetByCluster = parameters.children[index]["name"].map(namesSetByCluster.contains) ?? false
+                parameters.children[index]["advanced"] = "0"
+                parameters.children[index]["generated"] = isSetByCluster ? "1" : "0"
+            }
+        }
+        output.add(document)
+        for parameter in document.child("parameters")?.children ?? [] {
+            output.verbatim("  * \(parameter["name"] ?? ""): \(parameter.child("longdesc")?.text ?? "")\n")
+        }
+        return true
+    }
+}
+
+private let namesSetByCluster: Set<String> = ["cluster-infrastructure", "dc-version", "have-watchdog"]
+
+private func optionDocument(
+    name: String, title: String, _ options: [ConfigurationOption], usesPresentNames: Bool = false
+) -> XMLElement {
+    XMLElement(
+        "resource-agent", ["name": name, "version": compatiblePacemakerVersion],
+        children: [
+            XMLElement("version", text: "1.1"), XMLElement("longdesc", ["lang": "en"], text: title),
+            XMLElement("shortdesc", ["lang": "en"], text: title),
+            XMLElement(
+                "parameters",
+                children: options.map { option in
+                    parameter(option, name: usesPresentNames ? option.name : option.formerNames.last ?? option.name)
+                }),
+        ])
+}
+
+private func parameter(_ option: ConfigurationOption, name: String) -> XMLElement {
+    var content = XMLElement("content", ["type": option.kind.documentType, "default": option.defaultValue])
+    var explanation = option.purpose
+    if case .choice(let words) = option.kind {
+        content.children = words.map { XMLElement("option", ["value": $0]) }
+        explanation += "  Allowed values: " + words.joined(separator: ", ")
+    }
+    return XMLElement(
+        "parameter", ["name": name],
+        children: [
+            XMLElement("longdesc", ["lang": "en"], text: explanation),
+            XMLElement("shortdesc", ["lang": "en"], text: option.purpose), content,
+        ])
+}
+
+extension ConfigurationOption.Kind {
+    fileprivate var documentType: String {
+        switch self {
+        case .flag: "boolean"
+        case .interval, .timeout: "time"
+        case .number, .score: "integer"
+        case .choice: "select"
+        case .text: "string"
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package import CIB
+package import XMLTree
+
+/// A CIB marked with what a user may do in it, as `cibadmin --show-access` prints it.
+///
+/// - Source: cibadmin(8); what it prints is as Pacemaker 2.1.5 prints it.
+package struct AnnotatedCIB {
+    package enum Form: String {
+        /// Elements get a prefix where access changes.
+        case namespace
+        /// A line stands before them.
+        case text
+        /// Every element has a colour.
+        case colour = "color"
+    }
+
+    private let form: Form
+    /// The first in a document names the spaces of its prefixes.
+    private var spaces: XMLElement?
+    package private(set) var text = ""
+
+    package init(_ element: XMLElement, _ access: AccessTree, form: Form) {
+        self.form = form
+        if form == .namespace {
+            var spaces = XMLElement("")
+            for level in [AccessLevel.write, .read, .none] where access.marks(level, around: nil) {
+                spaces["xmlns:" + level.prefix] = "http://clusterlabs.org/ns/pacemaker/access/" + level.word
+            }
+            self.spaces = spaces
+        }
+        draw(element, access, around: nil, indentation: "")
+    }
+
+    private mutating func draw(
+        _ element: XMLElement, _ access: AccessTree, around: AccessLevel?, indentation: String
+    ) {
+        let isChange = access.level != around
+        let (colour, plain) = form == .colour ? ("\u{1b}[\(access.level.colour)m", "\u{1b}[0m") : ("", "")
+        if isChange, form == .text {
+            if around != nil { text += indentation + "\n" }
+            text += "\(indentation)vvv---[ \(access.level.title) ]---vvv\n"
+        }
+        var tag = element
+        tag.children = []
+        if isChange, form == .namespace { tag.name = access.level.prefix + ":" + element.name }
+        if let spaces { tag.attributes += spaces.attributes }
+        spaces = nil
+        text += indentation + colour
+        guard !element.children.isEmpty else {
+            text += tag.compact() + plain + "\n"
+            return
+        }
+        tag.text = ""
+        text += tag.compact().dropLast(2) + ">\n"
+        for (child, inner) in zip(element.children, access.children) {
+            draw(child, inner, around: access.level, indentation: indentation + "  ")
+        }
+        text += "\(indentation)\(colour)</\(tag.name)>\(plain)\n"
+    }
+}
+
+extension AccessTree {
+    /// Whether access changes to that level somewhere here or below.
+    fileprivate func marks(_ level: AccessLevel, around: AccessLevel?) -> Bool {
+        self.level == level && around != level || children.contains { $0.marks(level, around: self.level) }
+    }
+}
+
+extension AccessLevel {
+    fileprivate var word: String {
+        switch self {
+        case .none: "denied"
+        case .read: "readable"
+        case .write: "writable"
+        }
+    }
+
+    fileprivate var prefix: String { "pcmk-access-" + word }
+
+    fileprivate var title: String { self == .none ? "~DENIED~" : word.uppercased() }
+
+    fileprivate var colour: Int {
+        switch self {
+        case .none: 31
+        case .read: 34
+        case .write: 32
+        }
+    }
+}

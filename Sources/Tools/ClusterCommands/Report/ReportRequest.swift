@@ -1,0 +1,115 @@
+internal import APIMessages
+internal import ClusterSession
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import Glibc
+internal import RegularExpressions
+internal import ToolReports
+internal import XMLTree
+
+/// What a report is to hold, and where it goes.
+struct ReportRequest {
+    var period: Period
+    /// Of the folder within the archive.
+    var name: String
+    /// Without the ending; `-` for a stream on standard output.
+    var destination: String
+    var localNode: String
+    var otherNodes: [String]
+    /// Matches further names of parameters whose values are hidden; `nil` for none.
+    var hidden: String?
+    /// What makes a line of a log remarkable: a regular expression; `nil` for nothing more than usual.
+    var sought: String?
+    var furtherLogs: [String]
+    var takesOwnLog: Bool
+    /// The options that every node that collects must know.
+    private var commonOptions: [String] = []
+    private var isDirectory: Bool
+    private var shell: String
+    private var user: String
+
+    init(_ session: Session, _ arguments: Arguments) throws(CommandFailure) {
+        if arguments.words.count > 1 {
+            throw .usage("report: unexpected argument \"\(arguments.words[1])\"; specify only one DEST")
+        }
+        var wanted = arguments
+        if let from = arguments.value("from") { wanted.set("since", from) } else { wanted.set("since", "12h") }
+        if let to = arguments.value("to") { wanted.set("until", to) }
+        period = try Period(wanted)
+        let date = CivilClock(now: session.facilities.now(), offset: TimeText.local.offset(Int64(time(nil))))
+        destination = arguments.value("dest") ?? arguments.word(0) ?? date.text(format: "pcmk-%a-%d-%b-%Y")
+        for ending in [".tar.bz2", ".tar.gz", ".tar"] where destination.hasSuffix(ending) {
+            destination.removeLast(ending.count)
+        }
+        name = destination == "-" ? "part" : String(destination.split(separator: "/").last ?? "report")
+        isDirectory = arguments.has("as-directory")
+        shell = arguments.value("rsh") ?? "ssh -T -o ConnectTimeout=5"
+        user = arguments.value("user") ?? "root"
+        hidden = arguments.has("hide") ? "^(\(try Self.expression(arguments.all("hide"))))$" : nil
+        sought = arguments.has("find") ? try Self.expression(arguments.all("find")) : nil
+        furtherLogs = arguments.all("logfile")
+        takesOwnLog = !arguments.has("no-logs")
+        for option in ["hide", "find", "logfile"] {
+            commonOptions += arguments.all(option).flatMap { ["--\(option)", $0] }
+        }
+        if !takesOwnLog { commonOptions.append("--no-logs") }
+        // A cluster that is down is what many reports are about.
+        let members = try? session.connection().query(xpath: "/cib/configuration/nodes/node").compactMap { $0["uname"] }
+        let local = (try? session.connection().activity())?.node ?? session.facilities.hostName
+        localNode = local
+        let named = (arguments.all("nodes") + arguments.all("node")).flatMap {
+            $0.split(separator: " ").map(String.init)
+        }
+        otherNodes = (named.isEmpty ? members ?? [] : named).filter { $0 != local }
+        if arguments.has("single-node") || arguments.has("sos-mode") { otherNodes = [] }
+        // They become words of a shell's command.
+        for word in otherNodes + [name, localNode, user] where !word.allSatisfy(Self.isHarmless) || word.hasPrefix("-")
+        {
+            throw .usage(
+                "report: invalid name \"\(word)\": use only letters, digits and -_.:@, and do not start with -")
+        }
+        guard destination == "-" || !destination.contains("'") else {
+            throw .usage("report: DEST must not contain a single quote (')")
+        }
+    }
+
+    /// One that matches what any of these does. A wrong one is refused: what it was to hide would be shown.
+    private static func expression(_ patterns: [String]) throws(CommandFailure) -> String {
+        for pattern in patterns where PatternExpression(pattern) == nil {
+            throw .usage("report: \"\(pattern)\" is not a valid regular expression, such as \"secret|.*key\"")
+        }
+        return patterns.map { "(\($0))" }.joined(separator: "|")
+    }
+
+    private static func isHarmless(_ character: Character) -> Bool {
+        character.isASCII && (character.isLetter || character.isNumber || "-_.:@".contains(character))
+    }
+
+    /// Has another node collect its part, and unpacks it.
+    func fetch(_ node: String, into directory: String) -> Bool {
+        var words = ["lockstep", "report", "--single-node", "--from", "@\(Int64(period.begin))"]
+        if period.end.isFinite { words += ["--to", "@\(Int64(period.end))"] }
+        words += commonOptions + ["--dest", "-"]
+        // The status of a pipe is that of tar, which an empty stream does not please.
+        return runShellLine(
+            "\(shell) \"$1\" \"$2\" 2>/dev/null | tar -C \"$3\" -xf - 2>/dev/null", "\(user)@\(node)",
+            words.map(shellWord).joined(separator: " "), directory)
+    }
+
+    /// Puts the folder where it is wanted; the path of what came of it.
+    func deliver(_ directory: String) throws(CommandFailure) -> String {
+        if isDirectory {
+            guard runShellLine("cp -r '\(directory)' '\(destination)'") else {
+                throw CommandFailure(.cannotCreate, "cannot write \(destination)")
+            }
+            return destination
+        }
+        let hasBZip2 = runShellLine("command -v bzip2 >/dev/null")
+        let file = destination + (hasBZip2 ? ".tar.bz2" : ".tar.gz")
+        let parent = "\(directory)/.."
+        guard runShellLine("umask 077; tar -C '\(parent)' \(hasBZip2 ? "-cjf" : "-czf") '\(file)' '\(name)'") else {
+            throw CommandFailure(.cannotCreate, "cannot write \(file)")
+        }
+        return file
+    }
+}

@@ -1,0 +1,59 @@
+internal import CIB
+internal import ClusterConfiguration
+internal import ClusterSession
+internal import ClusterStore
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import Scheduler
+internal import XMLTree
+
+/// Something that the cluster leaves alone until it is told otherwise.
+private struct Maintenance: Hashable {
+    /// `The cluster`, or the name of a node or a resource.
+    var subject: String
+    /// What ends it, without the name of the shell.
+    var remedy: String
+
+    static func all(in status: ClusterStatus) -> [Maintenance] {
+        if status.summary.options.isInMaintenance {
+            return [Maintenance(subject: "The cluster", remedy: "maintenance off")]
+        }
+        return status.nodes.filter(\.isInMaintenance).map {
+            Maintenance(subject: $0.name, remedy: "node ready \($0.name)")
+        }
+            + status.resources.flatMap(outermost).uniqued
+    }
+
+    /// Members inherit it, and it ends where it was said.
+    private static func outermost(_ resource: ResourceCondition) -> [Maintenance] {
+        guard Bool(flagText: resource.meta["maintenance"] ?? "") == true else {
+            return resource.parts.flatMap(outermost)
+        }
+        return [Maintenance(subject: resource.configuredID, remedy: "maintenance off \(resource.configuredID)")]
+    }
+}
+
+extension Session {
+    /// A sentence for each maintenance that has lasted for a day or more, as far as the copies of the configuration on this node's disk
+    /// tell; root alone may read them.
+    func longMaintenanceWarnings(_ present: ClusterSnapshot) -> [String] {
+        let all = Maintenance.all(in: present.status)
+        guard !all.isEmpty else { return [] }
+        let store = CIBFileStore(directory: NodeDirectory(root: root).cib)
+        var lasting = Set(all)
+        var ages: [Maintenance: Int64] = [:]
+        for number in store.copies.reversed() where !lasting.isEmpty {
+            guard let copy = store.copy(number), let time = store.timeOfCopy(number) else { break }
+            var input = present.input
+            input.cib.withChild("configuration") { $0 = RunningConfiguration(copy).document.configuration }
+            lasting.formIntersection(Maintenance.all(in: readClusterStatus(input)))
+            for maintenance in lasting { ages[maintenance] = input.now.seconds - Int64(time) }
+        }
+        return all.compactMap { maintenance in
+            guard let age = ages[maintenance], age >= 86_400 else { return nil }
+            return
+                "\(maintenance.subject) has been in maintenance mode for \(roughly(age)), so failures are not detected. To end it, run: "
+                + "\(programName) \(maintenance.remedy)"
+        }
+    }
+}

@@ -1,0 +1,177 @@
+package import APIMessages
+internal import Agents
+internal import ClusterClient
+internal import ClusterConfiguration
+internal import ClusterSession
+internal import ClusterStore
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import Fencing
+package import Scheduler
+internal import SystemAccess
+internal import ToolReports
+
+extension Session {
+    /// All that a status says above the rest: what is wrong now, else what will be on a bad day; and what people may have forgotten.
+    func attention(_ present: ClusterSnapshot, _ activity: NodeStatus) throws(CommandFailure) -> [String] {
+        var lines = obstacles(present.status, activity)
+        if lines.isEmpty {
+            if let advice = try advice(on: present.fencing(), present.status) { lines.append(advice) }
+            if activity.isSettled { lines += survivalWarnings(present) }
+        }
+        lines += activity.diskFailures.map { disk in
+            "\(disk.node) cannot write the CIB to disk (\(disk.reason)). Recovery continues, but configuration changes may be "
+                + "lost if the nodes restart. On \(disk.node), check the disk: df \(NodeDirectory(root: root).cib)"
+        }
+        lines += linkWarnings(activity)
+        if let clocks = clockWarning(activity) { lines.append(clocks) }
+        if let rollbackReminder { lines.append(rollbackReminder) }
+        return lines + longMaintenanceWarnings(present)
+    }
+
+    /// The last failure of each resource, in its agent's words; of the three that failed last.
+    func failureLines(_ status: ClusterStatus) -> [String] {
+        var seen: Set<String> = []
+        let last = status.failures.sorted { $0.changed ?? 0 > $1.changed ?? 0 }.filter {
+            seen.insert($0.name.resource).inserted
+        }
+        return last.prefix(3).map { failure in
+            let reason = failure.exitReason.flatMap { $0.isEmpty ? nil : " (\($0))" } ?? ""
+            let id = failure.name.resource.prefix { $0 != ":" }
+            return
+                "The \(failure.name.task) of \(failure.name.resource) failed on \(failure.node)\(reason). After fixing the cause, run: "
+                + "\(programName) resource cleanup \(id)"
+        }
+    }
+
+    /// What keeps the whole cluster from its work, and what to type: a sentence or two each.
+    package func obstacles(_ status: ClusterStatus, _ activity: NodeStatus?) -> [String] {
+        guard let activity else { return [] }
+        // Advice about fencing and quorum would be wrong, or dangerous, while another cluster manager is running.
+        guard activity.pacemakerNodes.isEmpty else { return obstacles(among: status.nodes, activity) }
+        let options = status.summary.options
+        let isJoining = activity.isJoining(status.nodes)
+        guard options.isFencingEnabled, !options.hasFencing, !isJoining else {
+            let separations = obstacles(among: status.nodes, activity)
+            if isJoining { return separations }
+            return (separations.isEmpty ? lostQuorum(status, activity) : separations) + failedFencingWarnings(status.nodes)
+        }
+        return [
+            "Resources cannot be started or stopped because no fence device is configured. To set up fencing, "
+                + "run: \(programName) fencing setup. If the cluster has no shared data, you can instead run: "
+                + "\(programName) configure property stonith-enabled=false"
+        ] + obstacles(among: status.nodes, activity)
+    }
+
+    /// Why nodes are not together: what no schedule can know.
+    package func obstacles(among nodes: [NodeCondition], _ activity: NodeStatus) -> [String] {
+        if !activity.pacemakerNodes.isEmpty { return [pacemakerWarning(activity.pacemakerNodes)] }
+        var obstacles = activity.excludedNodes.sorted { $0.key < $1.key }.map(\.value) + otherKeys(activity)
+        if activity.isJoining(nodes) { return ["\(activity.node) is joining the cluster"] + obstacles }
+        let missing = nodes.filter { node in
+            node.kind == .member && !activity.members.contains(node.name)
+                && !activity.unreadableNodes.contains(node.name)
+        }.map(\.name)
+        if activity.isWaitingForAll, !missing.isEmpty {
+            let commands = missing.map { "\(programName) node clearstate \($0)" }.joined(separator: "; ")
+            // The wait begins with the daemon, as its socket does.
+            let time = File.modificationTime(of: NodeDirectory(root: root).socket).map {
+                "; waiting for \(roughly(facilities.now().seconds - Int64($0))) so far"
+            }
+            obstacles.append(
+                "\(list(activity.members, last: "and")) will not start resources until \(list(missing, last: "and")) "
+                    + "\(missing.count == 1 ? "has" : "have") joined (wait_for_all\(time ?? "")). If you have confirmed that "
+                    + "\(list(missing, last: "and")) \(missing.count == 1 ? "is" : "are") powered off, run: \(commands)"
+            )
+        }
+        if activity.lacksDeviceVotes {
+            obstacles.append(
+                "The quorum device is not voting for \(list(activity.members, last: "and")), so "
+                    + "\(activity.isQuorate ? "quorum may be lost if a node fails" : "there is no quorum"). To find the "
+                    + "cause, run: systemctl status corosync-qdevice; corosync-qdevice-tool -s")
+        }
+        return obstacles
+    }
+
+    private func pacemakerWarning(_ nodes: [String]) -> String {
+        let names = list(nodes, last: "and")
+        return
+            "\(names) \(nodes.count == 1 ? "is" : "are") running Pacemaker, so Lockstep does not fence nodes or start "
+            + "resources. To finish the migration, set maintenance-mode=true in both Pacemaker and Lockstep, then run on "
+            + "\(names): systemctl disable --now pacemaker corosync; lockstep cluster start"
+    }
+
+    /// That the members do not agree on the time; `nil` when they do.
+    package func clockWarning(_ activity: NodeStatus) -> String? {
+        let clocks = activity.wrongClocks
+        guard !clocks.isEmpty else { return nil }
+        return
+            "Clocks differ: \(list(clocks, last: "and")). Log timestamps will not match, "
+            + "and time-based rules may misfire. On each node with a wrong clock, run: apt install chrony; chronyc makestep"
+    }
+
+    /// That too few are together, where nothing else says why.
+    private func lostQuorum(_ status: ClusterStatus, _ activity: NodeStatus) -> [String] {
+        let missing = status.nodes.filter { $0.kind == .member && !activity.members.contains($0.name) }.map(\.name)
+        guard !activity.isQuorate, status.summary.options.quorumPolicy != "ignore", !missing.isEmpty else { return [] }
+        return [
+            "The cluster has no quorum without \(list(missing, last: "and")), so no resources are started. Start "
+                + "\(missing.count == 1 ? "that node" : "those nodes"), or check the network with: \(programName) corosync status"
+        ]
+    }
+
+    /// Who is lost, and not certainly off because no device could do it: what ran there stands still.
+    private func failedFencingWarnings(_ nodes: [NodeCondition]) -> [String] {
+        let lost = nodes.filter { $0.kind == .member && $0.isUnclean && !$0.isOnline }
+        guard !lost.isEmpty, let events = try? connection().fencing(),
+            let fencing = try? clusterSnapshot(of: connection().document()).fencing()
+        else { return [] }
+        var obstacles: [String] = []
+        for name in lost.map(\.name) {
+            guard let last = events.last(where: { $0.target == name && $0.completed != nil }) else { continue }
+            if case .failed(let reason) = last.state {
+                let remedy =
+                    fencing.ways(toFence: name).isEmpty
+                    ? "To configure a fence device, run: \(programName) fencing setup"
+                    : "Fix the fence device, and check it with: \(programName) fencing test \(name)"
+                obstacles.append(
+                    "\(name) is unclean and could not be fenced (\(reason)), so its resources cannot be recovered. "
+                        + "\(remedy). If you have confirmed that \(name) is powered off, run: \(programName) node clearstate \(name)"
+                )
+            }
+        }
+        return obstacles
+    }
+
+    /// Who cannot be understood, and what mends that.
+    func otherKeys(_ activity: NodeStatus) -> [String] {
+        activity.unreadableNodes.map { name in
+            "\(name) is using a different cluster key. \(NodeDirectory(root: root).authKey) must be identical on "
+                + "all nodes. Copy it from one node to the others, then run on those: \(programName) corosync reload"
+        }
+    }
+}
+
+extension NodeStatus {
+    /// Whose clock differs from that of the node that answered; or that this one does from all others. Who is not named may agree with
+    /// it, or have said nothing yet.
+    fileprivate var wrongClocks: [String] {
+        func sentence(_ subject: String, _ lead: Int64, _ other: String) -> String {
+            "\(subject) is \(roughly(lead)) \(lead > 0 ? "ahead of" : "behind") \(other)"
+        }
+        let leads = members.compactMap { member in clockDifferences[member].map { (node: member, seconds: $0) } }
+        if leads.count > 1, leads.count == members.count - 1, let usual = leads.first?.seconds,
+            leads.allSatisfy({ abs($0.seconds - usual) <= 2 })
+        {
+            return [sentence(node, -usual, "the other nodes")]
+        }
+        return leads.map { sentence($0.node, $0.seconds, node) }
+    }
+
+    /// Whether the node that answered is not in the cluster yet, or no controller has written down yet who is: then not even that
+    /// node counts as there.
+    func isJoining(_ nodes: [NodeCondition]) -> Bool {
+        let isWrittenDown = nodes.contains { $0.name == node && $0.isOnline }
+        return phase == .joining || nodes.isEmpty || phase == .member && activity == .computing && !isWrittenDown
+    }
+}

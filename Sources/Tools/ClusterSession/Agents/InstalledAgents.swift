@@ -1,0 +1,192 @@
+package import Agents
+internal import ClusterConfiguration
+internal import CommandLineSupport
+internal import Glibc
+internal import SystemAccess
+
+/// The agents in this machine's folders, asked for their meta-data by running them.
+package final class InstalledAgents: AgentSource {
+    private let directories: AgentDirectories
+    private var known: [AgentReference: AgentMetadata?] = [:]
+    /// Read at first use: most commands need no agent.
+    package private(set) lazy var catalogue = readCatalogue()
+
+    package init(directories: AgentDirectories) { self.directories = directories }
+
+    /// The agents of the system, or where corosync.conf says that they are, and those that came with this program: in the tree that
+    /// it was built in, or under the prefix where it is installed.
+    ///
+    /// - Parameter root: the node's directory, `nil` for the system's places.
+    package static func ofLocalHost(root: String?) -> InstalledAgents {
+        let directories = directoriesAboveProgram()
+        let own = directories.map { $0 + "/resource-agents" }.first { fileExists($0 + "/lockstep") }
+        var directories = AgentDirectories(ownDirectory: own)
+        let file = NodeDirectory(root: root).configuration
+        if let text = try? readFile(file),
+            let configured = try? ClusterSettings.parse(String(decoding: text, as: UTF8.self), file: file).settings
+                .lockstep
+        {
+            directories = AgentDirectories(
+                ownDirectory: own, ocfRoot: configured.ocfRoot, fenceDirectories: configured.fenceAgentDirectories)
+        }
+        if directories.count > 1 {
+            for (directory, list) in [
+                (directories[1] + "/lib/ocf/resource.d", \AgentDirectories.ocfDirectories),
+                (directories[1] + "/sbin", \.fenceDirectories),
+            ] where !directories[keyPath: list].contains(directory) && fileExists(directory) {
+                directories[keyPath: list].append(directory)
+            }
+        }
+        return InstalledAgents(directories: directories)
+    }
+
+    package func metadata(of agent: AgentReference) -> AgentMetadata? {
+        if let metadata = known[agent] { return metadata }
+        let metadata = metadataText(of: agent).flatMap { try? AgentMetadata(parsing: $0) }
+        known[agent] = metadata
+        return metadata
+    }
+
+    private func readCatalogue() -> AgentCatalog {
+        let providers = directories.ocfDirectories.flatMap { directory in
+            directoryEntries(directory).filter { $0 != "fence" && $0 != ".ocf-shellfuncs" }.map { provider in
+                AgentCatalog.Listing(directory: provider, names: programs(in: directory + "/" + provider))
+            }
+        }
+        let connection = AgentCatalog.Listing(directory: "pacemaker", names: [AgentReference.remoteConnection.type])
+        let fences = directories.fenceDirectories.map { AgentCatalog.Listing(directory: $0, names: programs(in: $0)) }
+        let units = ["/lib/systemd/system", "/etc/systemd/system"].flatMap(directoryEntries).filter {
+            $0.hasSuffix(".service") && !$0.hasSuffix("@.service")
+        }
+        return AgentCatalog(
+            providers: providers + [connection], fenceDirectories: fences, plugins: fencePlugins,
+            initScripts: programs(in: directories.initScriptDirectory),
+            units: units)
+    }
+
+    /// Those of cluster-glue: programs, and libraries that the program `stonith` calls.
+    private var fencePlugins: [String] {
+        var names: [String] = []
+        for directory in ["/usr/lib/stonith/plugins", "/usr/lib64/stonith/plugins"] {
+            names += programs(in: directory + "/external").map { "external/" + $0 }
+            for file in directoryEntries(directory + "/stonith2") where file.hasSuffix(".so") {
+                let name = String(file.dropLast(3))
+                // These only lead to others.
+                if !["external", "rhcs"].contains(name) { names.append(name) }
+            }
+        }
+        return names
+    }
+
+    private func programs(in directory: String) -> [String] {
+        directoryEntries(directory).filter { name in
+            var entry = stat()
+            let path = directory + "/" + name
+            return stat(path, &entry) == 0 && entry.st_mode & S_IFMT == S_IFREG && access(path, X_OK) == 0
+        }
+    }
+
+    package func metadataText(of agent: AgentReference) -> String? {
+        guard let path = path(of: agent) else { return agent == .remoteConnection ? remoteConnectionMetadata : nil }
+        let plugin = agent.fenceProgram?.plugin.map { ["--plugin=" + $0] } ?? []
+        let arguments = agent.standard == .stonith ? ["-o", "metadata"] + plugin : ["meta-data"]
+        return runProgram(path, arguments, environment: environment(agent, "meta-data"), limit: .seconds(10)).map {
+            String(decoding: $0.text, as: UTF8.self)
+        }
+    }
+
+    package func ask(
+        _ agent: AgentReference, _ action: String, parameters: [(name: String, value: String)]
+    ) -> ProgramOutput? {
+        guard agent.standard == .stonith else {
+            // Agents want the name of a resource, though there may be none yet.
+            let name = [(name: "OCF_RESOURCE_INSTANCE", value: "test")]
+            return operate(
+                agent, action, variables: name + parameters.map { (name: "OCF_RESKEY_" + $0.name, value: $0.value) })
+        }
+        guard let path = path(of: agent) else { return nil }
+        // Fence agents read their options, a line each; those of the cluster itself are not theirs.
+        let plugin = agent.fenceProgram?.plugin.map { [(name: "plugin", value: $0)] } ?? []
+        let options = [(name: "action", value: action)] + plugin + parameters.filter { !$0.name.hasPrefix("pcmk_") }
+        let lines = options.map { "\($0.name)=\($0.value)\n" }.joined()
+        return runProgram(
+            path, [], environment: environment(agent, action), input: Array(lines.utf8), limit: .seconds(60),
+            takesErrors: true)
+    }
+
+    package func operate(
+        _ agent: AgentReference, _ operation: String, variables: [(name: String, value: String)]
+    ) -> ProgramOutput? {
+        let timeout = variables.first { $0.name == "OCF_RESKEY_CRM_meta_timeout" }.flatMap { Int64($0.value) }
+        let values = variables.map { "\($0.name)=\($0.value)" }
+        // Init scripts and units know no monitors.
+        let verb = operation == "monitor" ? "status" : operation
+        let command: (path: String, words: [String])
+        switch agent.standard {
+        case .ocf:
+            guard let path = path(of: agent) else { return nil }
+            command = (path, [operation])
+        case .lsb where agent.isWellFormed: command = ("\(directories.initScriptDirectory)/\(agent.type)", [verb])
+        case .systemd where agent.isWellFormed: command = ("/bin/systemctl", [verb, agent.type])
+        default: return nil
+        }
+        return runProgram(
+            command.path, command.words, environment: environment(agent, operation) + values,
+            limit: .milliseconds(timeout ?? 20_000), takesErrors: true)
+    }
+
+    package func writesTraces(_ agent: AgentReference) -> Bool? {
+        guard agent.standard == .ocf else { return false }
+        guard let path = path(of: agent), let program = try? readFile(path) else { return nil }
+        // The functions that most agents share do it for them.
+        let text = String(decoding: program, as: UTF8.self)
+        return ["ocf-shellfuncs", "OCF_FUNCTIONS", "trace_ra"].contains { text.contains($0) }
+    }
+
+    /// The program of an agent with parameters; `nil` when it is not here.
+    private func path(of agent: AgentReference) -> String? {
+        let fence = agent.fenceProgram
+        guard agent.isWellFormed || fence != nil else { return nil }
+        let paths: [String]
+        switch agent.standard {
+        case .ocf: paths = directories.ocfDirectories.map { "\($0)/\(agent.provider ?? "")/\(agent.type)" }
+        case .stonith: paths = directories.fenceDirectories.map { "\($0)/\(fence?.name ?? agent.type)" }
+        case .systemd, .lsb, .service: return nil
+        }
+        return paths.first { access($0, X_OK) == 0 }
+    }
+
+    private func environment(_ agent: AgentReference, _ action: String) -> [String] {
+        [
+            "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C", "OCF_ROOT=\(directories.ocfRoot)",
+            "OCF_RA_VERSION_MAJOR=1", "OCF_RA_VERSION_MINOR=1", "__OCF_ACTION=\(action)",
+            "OCF_RESOURCE_TYPE=\(agent.type)", "OCF_RESOURCE_PROVIDER=\(agent.provider ?? "")",
+        ]
+    }
+}
+
+/// The folders above the program, the nearest first.
+private func directoriesAboveProgram() -> [String] {
+    var buffer = [CChar](repeating: 0, count: Int(PATH_MAX))
+    let count = readlink("/proc/self/exe", &buffer, buffer.count)
+    guard count > 0 else { return [] }
+    var parts = String(decoding: buffer[..<count].map { UInt8(bitPattern: $0) }, as: UTF8.self).split(separator: "/")
+    var directories: [String] = []
+    while parts.popLast() != nil, !parts.isEmpty { directories.append("/" + parts.joined(separator: "/")) }
+    return directories
+}
+
+/// Runs a program to its end; `nil` when it cannot be run, does not end in time, or prints more than 1 MiB.
+///
+/// - Parameters:
+///   - input: what it can read.
+///   - takesErrors: whether what it writes to standard error counts as output.
+package func runProgram(
+    _ path: String, _ arguments: [String], environment: [String], input: [UInt8] = [], limit: Duration,
+    takesErrors: Bool = false
+) -> ProgramOutput? {
+    var child = Subprocess(path, arguments, environment: environment)
+    (child.input, child.errorOutput) = (input.isEmpty ? .null : .bytes(input), .null)
+    let result = try? child.capture(includingErrors: takesErrors, timeout: limit, limit: 1 << 20)
+    return result.map { ProgramOutput(status: $0.termination.shellStatus, text: $0.output) }
+}

@@ -1,0 +1,50 @@
+package import CommandLineSupport
+package import ToolReports
+
+/// The options of programs whose answers have forms.
+package let outputFormatOptions = [
+    CommandOption("output-as", value: "FORMAT", choices: ["text", "xml", "none"], "Output format: text, xml or none"),
+    CommandOption("output-to", value: "FILE", "Write to a file; \"-\" is standard output"),
+    CommandOption("text-fancy", "With --output-as=text: add list titles"),
+]
+
+/// Of those that also write pages for browsers.
+package let pageOptions = [
+    CommandOption("html-title", value: "TITLE", "With --output-as=html: the page title"),
+    CommandOption("html-stylesheet", value: "URI", "With --output-as=html: the stylesheet URI"),
+]
+
+extension Session {
+    /// Where one of the incumbents' programs says what it has found.
+    package func toolOutput(_ arguments: Arguments) -> ToolOutput {
+        let form: ToolOutput.Form =
+            switch arguments.value("output-as") {
+            case "xml": .xml
+            case "none": .none
+            case "html":
+                .html(
+                    title: arguments.value("html-title") ?? requestText(commandLine),
+                    stylesheet: arguments.value("html-stylesheet"))
+            default: .text(isFancy: arguments.has("text-fancy"))
+            }
+        return ToolOutput(form, isQuiet: arguments.has("quiet"), request: requestText(commandLine))
+    }
+
+    /// Prints it, or writes it to the file that the options name, as all that the program says.
+    package func show(
+        _ output: inout ToolOutput, _ arguments: Arguments, ending code: ExitCode = .ok
+    ) throws(CommandFailure) {
+        output.finish(code)
+        for chunk in output.chunks where chunk.isProblem { console.plainError(trimmed(chunk.text)) }
+        let text = output.chunks.filter { !$0.isProblem }.map(\.text).joined()
+        guard let path = arguments.value("output-to"), path != "-" else { return console.write(text) }
+        try writeFile(path, Array(text.utf8), mode: nil)
+    }
+}
+
+/// Options that all of them have.
+package let commonToolOptions = [
+    CommandOption("quiet", "Q", "Print less output"),
+    CommandOption("verbose", "V", "Ignored (accepted for compatibility)"),
+    CommandOption("version", "$", "Show the version"),
+]

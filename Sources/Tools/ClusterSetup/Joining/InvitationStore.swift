@@ -1,0 +1,110 @@
+internal import ClusterConfiguration
+internal import CommandLineSupport
+internal import Glibc
+internal import SystemAccess
+internal import ToolReports
+
+/// Who is invited to this node at one of its addresses: a file for each, with when it ends, its secret, and the machine that it is bound to.
+///
+/// One process waits at that address for all of them, so that a firewall needs one open port. It ends when nobody is invited any more;
+/// whoever removes the folder withdraws every invitation.
+struct InvitationStore {
+    let path: String
+
+    init(path: String) { self.path = path }
+
+    init(root: String?, host: String) { path = Self.top(root: root) + "/" + host }
+
+    /// For all addresses of a node.
+    static func top(root: String?) -> String { NodeDirectory(root: root).run + "/invitations" }
+
+    /// Invites somebody; `open` makes a door when there is none.
+    ///
+    /// - Parameter limit: seconds from now.
+    /// - Returns: the port of the door.
+    func invite(
+        _ secret: String, for limit: Int64, at port: UInt16?, open: () throws -> (process: pid_t, port: UInt16)
+    ) throws -> UInt16 {
+        try makeDirectory(path)
+        chmod(path, 0o700)
+        return try alone {
+            let end = Int64(time(nil)) + limit
+            try writeFile(
+                path + "/" + InvitationToken.name(of: secret), Array("\(end) \(secret)".utf8), mode: 0o600)
+            let present = numbers(in: "door")
+            if present.count == 2, kill(pid_t(present[0]), 0) == 0, port == nil || port.map(Int.init) == present[1] {
+                return UInt16(clamping: present[1])
+            }
+            let door = try open()
+            try writeFile(path + "/door", Array("\(door.process) \(door.port)".utf8), mode: 0o600)
+            return door.port
+        }
+    }
+
+    /// The secret of an invitation that still holds, and that nobody is using.
+    func secret(named name: String) -> String? {
+        let isName = !name.isEmpty && name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber) }
+        return isName && name != "door" ? secret(in: name) : nil
+    }
+
+    private func secret(in file: String) -> String? {
+        guard let bytes = try? readFile(path + "/" + file) else { return nil }
+        let words = String(decoding: bytes, as: UTF8.self).split(separator: " ")
+        guard words.count >= 2, let end = Int64(words[0]), end > Int64(time(nil)) else { return nil }
+        return String(words[1])
+    }
+
+    /// Each invitation lets one machine in: false when another one is about to use it.
+    func take(_ name: String) -> Bool {
+        (try? File.rename(path + "/" + name, to: path + "/" + name + Self.takenMark)) != nil
+    }
+
+    /// Binds an invitation that was taken to the machine that is about to get the cluster key, unless it is bound already.
+    ///
+    /// - Parameter machine: its name and address.
+    /// - Returns: the machine that the invitation is bound to.
+    /// - Throws: when the invitation was withdrawn meanwhile, or cannot be written.
+    func bind(_ name: String, to machine: String) throws -> String {
+        try alone {
+            let file = path + "/" + name + Self.takenMark
+            let content = try readFile(file)
+            let words = content.split(separator: UInt8(ascii: " "), maxSplits: 2)
+            if words.count == 3 { return String(decoding: words[2], as: UTF8.self) }
+            try overwriteFile(file, content + " \(machine)".utf8)
+            return machine
+        }
+    }
+
+    /// An attempt that failed does not use it up, but it stays bound.
+    func giveBack(_ name: String) { try? File.rename(path + "/" + name + Self.takenMark, to: path + "/" + name) }
+
+    func withdraw(_ name: String) { for mark in ["", Self.takenMark] { unlink(path + "/" + name + mark) } }
+
+    private static let takenMark = ".taken"
+
+    /// Whether nobody is invited any more; then the door is gone for whoever invites next.
+    func stopListeningIfIdle() -> Bool {
+        (try? alone {
+            let names = directoryEntries(path).filter { $0 != "door" && $0 != "lock" }
+            let ended = names.filter { secret(in: $0) == nil }
+            for name in ended { unlink(path + "/" + name) }
+            let isEmpty = ended.count == names.count
+            if isEmpty { unlink(path + "/door") }
+            return isEmpty
+        }) ?? true
+    }
+
+    private func numbers(in file: String) -> [Int] {
+        guard let bytes = try? readFile(path + "/" + file) else { return [] }
+        return String(decoding: bytes, as: UTF8.self).split(separator: " ").compactMap { Int($0) }
+    }
+
+    /// While nobody else changes the folder.
+    private func alone<Result>(_ body: () throws -> Result) throws -> Result {
+        let lock = open(path + "/lock", O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
+        guard lock >= 0 else { throw CommandFailure(.cannotCreate, "\(path): \(systemError())") }
+        defer { close(lock) }
+        flock(lock, LOCK_EX)
+        return try body()
+    }
+}

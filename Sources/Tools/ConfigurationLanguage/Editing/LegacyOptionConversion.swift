@@ -1,0 +1,43 @@
+internal import CIB
+internal import CommandLineSupport
+package import XMLTree
+
+extension ConfigurationDraft {
+    /// Turns options that older clusters had into what became of them: another name, a default of all resources or operations, or
+    /// nothing, with a note.
+    ///
+    /// The schemas before pacemaker-3 have these options; a configuration in one of them keeps them.
+    mutating func convertLegacyOptions(outOf set: XMLElement) throws(CommandFailure) -> XMLElement {
+        if isLegacySchema(base.root) { return set }
+        var present = set
+        present.children = []
+        for pair in set.children {
+            var pair = pair
+            let name = pair["name"] ?? ""
+            switch pair.name == "nvpair" ? LegacyOptions.fate(of: name, value: pair["value"]) : nil {
+            case nil: break
+            case .renamed(let new):
+                notes.append("the legacy option \(name) was renamed to \(new)")
+                pair["name"] = new
+            case .moved(let section, let new, let value):
+                notes.append("the legacy option \(name) was converted to \(new) in \(section)")
+                let moved = XMLElement("nvpair", ["name": new, "value": value ?? pair["value"]])
+                if let section = CIBSection(rawValue: section) {
+                    try mergeOptions(XMLElement("meta_attributes", children: [moved]), into: section)
+                }
+                continue
+            case .dropped(let reason):
+                notes.append("the legacy option \(name) was dropped: \(reason)")
+                continue
+            }
+            present.children.append(pair)
+        }
+        return present
+    }
+}
+
+/// Whether a document is in a schema before pacemaker-3.
+package func isLegacySchema(_ root: XMLElement) -> Bool {
+    if case .version(let version) = DeclaredSchema(root) { return version < .oldestRead }
+    return false
+}

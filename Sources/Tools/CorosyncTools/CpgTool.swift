@@ -1,0 +1,108 @@
+internal import CorosyncClient
+package import CorosyncIPC
+internal import LocalServices
+
+/// Runs `corosync-cpgtool`, which shows process groups and their members.
+///
+/// - Source: corosync-cpgtool(8) of corosync 3.1.
+package func runCpgTool(_ arguments: [String], program: String, place: ServiceSocketLocation) -> Int32 {
+    let streams = ToolStreams(program: program, place: place)
+    do {
+        var tool = CpgTool(streams: streams)
+        try tool.read(arguments)
+        try tool.show()
+        return 0
+    } catch { return (error as? ToolExit)?.status ?? 1 }
+}
+
+private struct CpgTool {
+    let streams: ToolStreams
+    var delimiter: Character?
+    var escapes = true
+    var showsNamesOnly = false
+
+    init(streams: ToolStreams) { self.streams = streams }
+
+    mutating func read(_ arguments: [String]) throws {
+        var options = OptionReader(arguments, program: streams.program, letters: "hd:ne")
+        while let item = options.next() {
+            switch item {
+            case .option("d", let value): delimiter = value.first ?? delimiter
+            case .option("n", _): showsNamesOnly = true
+            case .option("e", _): escapes = false
+            case .option("h", _):
+                streams.write(
+                    """
+                    \(streams.shortName) [-d delimiter] [-e] [-n] [-h]
+
+                    Shows the cluster's CPG process groups and their members.
+                    options:
+                    \t-d\tPrint one line per member, with this delimiter between fields.
+                    \t-e\tDo not escape unprintable characters in group names.
+                    \t-n\tShow only the group names.
+                    \t-h\tShow this help.
+
+                    """)
+                throw ToolExit.success
+            case .option: break
+            case .mistake(let text):
+                streams.complain(text)
+                throw ToolExit.failure
+            }
+        }
+    }
+
+    func show() throws {
+        let groups: GroupClient
+        let administration: AdministrationClient
+        do { groups = try GroupClient(at: streams.place) } catch {
+            streams.complain("Could not initialize corosync cpg API error \(error.rawValue)")
+            throw ToolExit.failure
+        }
+        do { administration = try AdministrationClient(at: streams.place) } catch {
+            streams.complain("Could not initialize corosync configuration API error \(error.rawValue)")
+            throw ToolExit.failure
+        }
+        do throws(ServiceError) {
+            if showsNamesOnly {
+                try showNames(groups)
+            } else {
+                try showMembers(groups, administration)
+            }
+        } catch {
+            streams.complain("cpg iteration error \(error.rawValue)")
+            throw ToolExit.failure
+        }
+    }
+
+    private func name(_ group: [UInt8]) -> String { escapes ? escaped(group) : String(decoding: group, as: UTF8.self) }
+
+    private func showNames(_ groups: GroupClient) throws(ServiceError) {
+        for group in try groups.names() { streams.write(name(group) + String(delimiter ?? "\n")) }
+        if delimiter != nil { streams.print() }
+    }
+
+    private func showMembers(_ groups: GroupClient, _ administration: AdministrationClient) throws(ServiceError) {
+        let members = try groups.members()
+        guard delimiter == nil else { return showFields(members) }
+        streams.print("Group Name\t\(NumberText.padded("PID", to: 10))\t\(NumberText.padded("Node ID", to: 10))")
+        var last: [UInt8] = []
+        for member in members {
+            if member.group != last { streams.print(name(member.group)) }
+            last = member.group
+            let addresses = (try? administration.addresses(of: member.node)) ?? []
+            let process = NumberText.padded(String(member.process), to: 10)
+            let node = NumberText.padded(String(member.node), to: 10)
+            streams.print("\t\t\(process)\t\(node) (\(addresses.map(AddressText.text).joined(separator: " ")))")
+        }
+    }
+
+    private func showFields(_ members: [GroupClient.Member]) {
+        let delimiter = String(delimiter ?? ",")
+        streams.print(["GRP_NAME", "PID", "NODEID"].joined(separator: delimiter))
+        for member in members {
+            streams.print(
+                [name(member.group), String(member.process), String(member.node)].joined(separator: delimiter))
+        }
+    }
+}

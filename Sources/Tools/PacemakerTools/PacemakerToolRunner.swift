@@ -1,0 +1,122 @@
+internal import ClusterCommands
+package import ClusterSession
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import ToolReports
+internal import XMLTree
+
+/// The programs of Pacemaker that this one answers for when it is called by their names: what resource agents and
+/// people's scripts call. Options, output and exit codes are those of Pacemaker 2.1.
+package let pacemakerTools: [Command] =
+    [
+        crmAttributeProgram, crmMasterProgram, crmFailcountProgram, crmStandbyProgram, attrdUpdaterProgram,
+        crmNodeProgram, crmResourceProgram, cibadminProgram, crmMonProgram, crmShadowProgram, crmDiffProgram,
+        crmAdminProgram, stonithAdminProgram, cibsecretProgram, crmTicketProgram, crmErrorProgram, pacemakerdProgram,
+        crmReportProgram, fenceWatchdogProgram,
+    ] + optionDocumentPrograms
+
+/// Runs one of the programs; the exit status.
+///
+/// Messages have the program's name in front and no colour: scripts compare them.
+package func runPacemakerTool(_ program: Command, _ words: [String], _ session: Session) -> Int32 {
+    var arguments = Arguments(words: [])
+    do {
+        let helpTopic: String?
+        (arguments, helpTopic) = try readArguments(words, for: program)
+        if let helpTopic {
+            session.console.write(program.description.help(topic: helpTopic))
+            return ExitCode.ok.rawValue
+        }
+        if arguments.has("version") {
+            session.console.write(ToolVersion.text)
+        } else {
+            session.commandLine = [program.name] + words
+            // Agents and daemons that act for somebody say so there.
+            session.options.user = session.environment["CIB_user"].flatMap { $0.isEmpty ? nil : $0 }
+            try session.options.take(arguments)
+            try program.run(session, arguments)
+        }
+        return ExitCode.ok.rawValue
+    } catch let end as ProgramExit {
+        return end.status
+    } catch let failure as CommandFailure {
+        session.console.isMuted = false
+        let named = failure.message.hasPrefix(program.name + ":")
+        let message = (named ? "" : program.name + ": ") + failure.message
+        // Who asked for a document gets one, whatever happens.
+        if arguments.value("output-as") == "xml" {
+            var output = session.toolOutput(arguments)
+            output.problem(message)
+            if (try? session.show(&output, arguments, ending: failure.code)) != nil { return failure.code.rawValue }
+        }
+        session.console.plainError(message)
+        if let advice = failure.advice { session.console.plainError(advice) }
+        return failure.code.rawValue
+    } catch {
+        session.console.plainError("\(program.name): \(error)")
+        return ExitCode.software.rawValue
+    }
+}
+
+/// Does what may change the configuration: what a parser or a schema refuses is a wrong configuration to these programs.
+func reportingConfigurationErrors(_ work: () throws -> Void) throws {
+    do { try work() } catch let failure as CommandFailure where failure.code == .dataError {
+        throw CommandFailure(.configuration, failure.message, advice: failure.advice)
+    }
+}
+
+extension CommandOption: ToolOption {
+    package var letter: Character? { short }
+    package var name: String { long }
+    package var takesValue: Bool { value != nil }
+}
+
+/// Reads the arguments of an incumbents' program as all tools of its kind do.
+///
+/// - Returns: `helpTopic` when help is asked for.
+private func readArguments(
+    _ words: [String], for program: Command
+) throws(CommandFailure) -> (Arguments, helpTopic: String?) {
+    // What follows belongs to the program, whatever it looks like.
+    if program.takesRawWords, words.first.map({ !$0.hasPrefix("--") && $0 != "-?" && $0 != "-$" }) ?? true {
+        return (Arguments(words: words), nil)
+    }
+    var arguments = Arguments(words: [])
+    // Ours are understood, too: `--root`, `--file`.
+    let options = program.options + globalOptions.filter { $0.long != "help" }
+    let found: RemainingArguments
+    do throws(UsageFailure) {
+        found = try readOptions(words, options, helpTopics: ["all"]) { option, value, _ in
+            arguments.set(option.long, value)
+        }
+    } catch { throw .usage(error.message) }
+    for (name, value) in arguments.values {
+        guard let choices = options.first(where: { $0.long == name })?.choices, !choices.isEmpty,
+            !choices.contains(value)
+        else { continue }
+        if name == "output-as" {
+            throw CommandFailure(.failure, "Error creating output format \(value): Unknown output format")
+        }
+        throw .usage("invalid value \"\(value)\" for --\(name), expected \(list(choices, last: "or"))")
+    }
+    arguments.words = found.words
+    return (arguments, found.helpTopic)
+}
+
+extension Command {
+    /// For the help of an incumbents' program.
+    fileprivate var description: ToolDescription {
+        let forms = usage.filter { !$0.isEmpty }.map { "  \(name) \($0)" }
+        let explanation = [name + " - " + summary, forms.joined(separator: "\n"), details].filter { !$0.isEmpty }
+        return ToolDescription(
+            name: name, summary: explanation.joined(separator: "\n\n"),
+            ownOptions: options.map { ToolDescription.Option($0.short, $0.long, $0.summary, value: $0.value) },
+            epilogue: "")
+    }
+}
+
+extension CommandFailure {
+    /// What Pacemaker's programs say of something that is not there.
+    static let noSuchDevice = CommandFailure(
+        .noSuchObject, "Error performing operation: No such device or address")
+}

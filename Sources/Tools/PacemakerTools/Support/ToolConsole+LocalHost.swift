@@ -1,0 +1,24 @@
+internal import Glibc
+internal import SystemAccess
+internal import ToolReports
+
+extension ToolConsole {
+    /// Returns a console that uses this host's terminal, files and clock.
+    ///
+    /// - Parameter clusterCIB: fetches the cluster's CIB.
+    package static func ofLocalHost(
+        clusterCIB: @escaping @Sendable () -> Result<[UInt8], ToolCIBFailure>
+    ) -> ToolConsole {
+        ToolConsole(
+            write: { stream, text in _ = writeAll(stream == .output ? 1 : 2, Array(text.utf8)) },
+            save: { text, path in (try? File.write(Array(text.utf8), to: path)) != nil },
+            read: { try? File.input($0).readAll() }, clusterCIB: clusterCIB,
+            clock: {
+                var now = time(nil)
+                var local = tm()
+                localtime_r(&now, &local)
+                // Round to whole minutes, as UTC offsets are written.
+                return (Int64(now), Int64(local.tm_gmtoff) / 60 * 60)
+            })
+    }
+}

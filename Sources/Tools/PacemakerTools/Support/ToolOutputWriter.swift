@@ -1,0 +1,48 @@
+internal import ToolReports
+internal import XMLTree
+
+/// A tool's output, with the format and destination chosen by `--output-as` and `--output-to`.
+struct ToolOutputWriter {
+    var output: ToolOutput
+    private let console: ToolConsole
+    private let destination: String?
+
+    /// Reports an error and returns `nil` if the output format is unknown.
+    init?(_ name: String, _ words: [String], _ arguments: ToolArguments, _ console: ToolConsole) {
+        let form: ToolOutput.Form
+        switch arguments.value("output-as") {
+        case nil, "text": form = .text(isFancy: false)
+        case "xml": form = .xml
+        case "none": form = .none
+        case let other?:
+            console.write(.error, "\(name): Error creating output format \(other): Unknown output format\n")
+            return nil
+        }
+        let program = console.program.split(separator: "/").last.map(String.init) == name ? console.program : name
+        let request = ([program] + words).map(Self.quoted).joined(separator: " ")
+        output = ToolOutput(form, request: request)
+        let destination = arguments.value("output-to")
+        self.destination = destination == "-" ? nil : destination
+        self.console = console
+    }
+
+    /// Writes the collected output. Returns `code`, or `cannotCreate` if the destination cannot be written.
+    mutating func finish(_ code: ExitCode) -> Int32 {
+        output.finish(code)
+        var text = ""
+        for chunk in output.chunks {
+            if chunk.isProblem { console.write(.error, chunk.text) } else { text += chunk.text }
+        }
+        guard let destination else {
+            if !text.isEmpty { console.write(.output, text) }
+            return code.rawValue
+        }
+        return console.save(text, destination) ? code.rawValue : ExitCode.cannotCreate.rawValue
+    }
+
+    /// Quotes an argument as Pacemaker's tools do when they echo the command line.
+    private static func quoted(_ word: String) -> String {
+        guard word.contains(" ") else { return word }
+        return "'" + word.split(separator: "'", omittingEmptySubsequences: false).joined(separator: "\\'") + "'"
+    }
+}

@@ -1,0 +1,48 @@
+internal import ClusterTypes
+package import Scheduler
+internal import ToolReports
+internal import TransitionGraph
+internal import XMLTree
+
+/// A dry run of a cluster: repeatedly runs the scheduler and simulates the transition until there is nothing left to
+/// do.
+///
+/// Every agent returns its expected result. No real cluster is affected.
+package struct DryRunCluster: Sendable {
+    /// The simulated CIB so far, and the scheduler's other inputs.
+    package private(set) var input: SchedulerInput
+    /// The nodes that were fenced, in order.
+    package private(set) var fenced: [String] = []
+    /// The nodes that needed fencing but could not be fenced.
+    package private(set) var dreaded: Set<String> = []
+    private let unfenceable: Set<String>
+
+    /// The maximum number of scheduler runs, in case the cluster never becomes stable.
+    private static let limit = 12
+
+    /// - Parameter unfenceable: the nodes that no device can fence, regardless of what the scheduler assumes.
+    package init(_ input: SchedulerInput, unfenceable: Set<String> = []) {
+        self.input = input
+        self.unfenceable = unfenceable
+    }
+
+    package mutating func settle() {
+        for _ in 0..<Self.limit {
+            let plan = schedule(input)
+            dreaded.formUnion(plan.unfenceable)
+            for action in plan.graph.actions where action.operation == "stonith" {
+                if let node = action.node, unfenceable.contains(node) { dreaded.insert(node) }
+            }
+            var run = TransitionRun(
+                plan.graph, cib: SimulatedCIB(input.cib), recordedNames: plan.recordedNames, failures: [],
+                time: input.now.seconds)
+            run.unfenceable = unfenceable
+            var silence = ToolOutput(.none, isQuiet: true)
+            // Ignore the error: a node that is not in the CIB plays no part.
+            _ = try? run.execute(&silence)
+            input.cib = run.cib.document
+            fenced += run.fenced
+            if run.executedActionCount == 0 { return }
+        }
+    }
+}

@@ -1,0 +1,240 @@
+internal import CIB
+internal import ClusterClient
+internal import ClusterConfiguration
+internal import ClusterSession
+internal import ClusterTypes
+internal import CommandLineSupport
+internal import ConfigurationLanguage
+internal import Glibc
+internal import JSONText
+internal import Synchronization
+internal import ToolReports
+internal import WebServer
+internal import XMLTree
+
+/// Answers the web UI's API requests by running `crm` commands against the local daemon on behalf of the logged-in
+/// user.
+final class ClusterWebBackend: WebBackend {
+    private let root: String?
+    private let programName: String
+    private let dispatcher: any CommandDispatcher
+    private let errands: String
+    private let metricsToken: String
+    let timeline: TimelineFollower
+
+    private struct Memory {
+        /// The time until which each login is accepted without checking its account again.
+        var admitted: [WebLogin: ContinuousClock.Instant] = [:]
+        var messaging: (answer: JSON, isValidUntil: ContinuousClock.Instant)?
+    }
+    private let memory = Mutex(Memory())
+
+    init(root: String?, programName: String, dispatcher: any CommandDispatcher, errands: String, metricsToken: String) {
+        self.root = root
+        self.programName = programName
+        self.dispatcher = dispatcher
+        self.errands = errands
+        self.metricsToken = metricsToken
+        timeline = TimelineFollower(path: NodeDirectory(root: root).timeline)
+    }
+
+    // MARK: Authentication
+
+    func logIn(_ user: String, password: String, from origin: String) throws(LoginRefusal) -> WebLogin {
+        let answer: JSON
+        do {
+            answer = try PrivilegedRequest.password(user: user, password: password, origin: origin).run(at: errands)
+        } catch {
+            throw LoginRefusal("The password could not be checked. Try again, or restart the web UI: crm web enable")
+        }
+        guard let name = answer["user"]?.string, let stamp = answer["stamp"]?.string else {
+            throw LoginRefusal(
+                "Incorrect user name or password. Only root and members of the haclient group can log in")
+        }
+        return WebLogin(user: name, origin: origin, passwordStamp: stamp)
+    }
+
+    /// Checks the account through the privileged helper, at most once every five seconds for each login.
+    func admits(_ login: WebLogin) -> Bool {
+        let now = ContinuousClock.now
+        if let end = memory.withLock({ $0.admitted[login] }), end > now { return true }
+        guard (try? PrivilegedRequest.account(login).run(at: errands))?["user"] != nil else { return false }
+        memory.withLock { memory in
+            memory.admitted = memory.admitted.filter { $0.value > now }
+            memory.admitted[login] = now + .seconds(5)
+        }
+        return true
+    }
+
+    // MARK: API requests
+
+    func answer(_ request: WebRequest, for user: String) -> WebResponse {
+        switch (request.method, request.path) {
+        case ("GET", "/api/who"): return WebResponse(.object(["user": .string(user)]))
+        case ("GET", "/api/live"): return WebResponse { [self] in StatusEventStream(self, user) }
+        case ("POST", "/api/explain"): return answering(request, user, explain)
+        case ("POST", "/api/resource"): return answering(request, user, choices)
+        case ("POST", "/api/node"):
+            return answering(request, user) { order, user in
+                .object(["may": permitted(["standby", "online"], try WebAction.name(order["node"]), user)])
+            }
+        case ("POST", "/api/plan"): return answering(request, user, plan)
+        case ("POST", "/api/do"): return answering(request, user, perform)
+        default: return .failure(404, "unknown API endpoint \(request.path)")
+        }
+    }
+
+    private func answering(
+        _ request: WebRequest, _ user: String, _ body: (JSON, String) throws -> JSON
+    ) -> WebResponse {
+        guard let order = request.json else { return .failure(422, "the request body must be a JSON object") }
+        do { return WebResponse(try body(order, user)) } catch let failure as CommandFailure {
+            let status =
+                switch failure.code {
+                case .insufficientPrivileges: 403
+                case .noSuchObject: 404
+                case .usage, .dataError, .configuration: 422
+                case .disconnected, .timeout, .unavailable: 503
+                default: 409
+                }
+            return .failure(status, failure.message, advice: failure.advice)
+        } catch { return .failure(500, "\(error)") }
+    }
+
+    /// Returns the explanation of a resource's placement.
+    private func explain(_ order: JSON, _ user: String) throws -> JSON {
+        let name = try WebAction.name(order["resource"])
+        let said = Said()
+        try session(for: user, said).run(["explain", name, "--output-as=json"])
+        return (try? JSON(parsing: Array(said.output.utf8))) ?? .null
+    }
+
+    /// Returns the actions that the user may perform on a resource. This is a separate request because it is slower
+    /// than the explanation.
+    private func choices(_ order: JSON, _ user: String) throws -> JSON {
+        let object = try WebAction.name(order["resource"])
+        let constraints =
+            try session(for: user, Said()).currentDraft().configuration.child("constraints")?.children ?? []
+        return .object([
+            "may": permitted(["start", "stop", "move", "clear", "cleanup"], object, user),
+            "moved": .bool(constraints.contains { $0["rsc"] == object && $0.id?.hasPrefix("cli-") == true }),
+        ])
+    }
+
+    /// Returns those of the given actions that the ACLs permit for the user.
+    private func permitted(_ verbs: [String], _ object: String, _ user: String) -> JSON {
+        let node = try? session(for: user, Said()).currentDraft().nodeNames.first
+        return .array(
+            verbs.filter { verb in
+                let order = JSON.object([
+                    "action": .string(verb), "object": .string(object), "node": node.map(JSON.string),
+                ])
+                do { _ = try WebAction(order).rehearse(for: user, self, isBrief: true) } catch {
+                    return (error as? CommandFailure)?.code != .insufficientPrivileges
+                }
+                return true
+            }.map(JSON.string))
+    }
+
+    private func plan(_ order: JSON, _ user: String) throws -> JSON {
+        let plan = try WebAction(order).rehearse(for: user, self)
+        return .object([
+            "does": .array(plan.phrases.map(JSON.string)), "remarks": .array(plan.remarks.map(JSON.string)),
+        ])
+    }
+
+    private func perform(_ order: JSON, _ user: String) throws -> JSON {
+        let said = Said()
+        let session = session(for: user, said)
+        session.foretells = false
+        try session.run(try WebAction(order).words(session))
+        return .object(["remarks": .array(said.remarks.map(JSON.string))])
+    }
+
+    // MARK: Running commands
+
+    /// The captured output of a command.
+    final class Said {
+        fileprivate(set) var output = ""
+        private var messages = ""
+
+        fileprivate func take(_ stream: Console.Stream, _ text: String) {
+            if stream == .output { output += text } else { messages += text }
+        }
+
+        /// The command's notes and warnings, without their prefixes.
+        var remarks: [String] {
+            messages.split(separator: "\n").map { line in
+                for kind in ["INFO: ", "WARNING: "] where line.hasPrefix(kind) {
+                    return String(line.dropFirst(kind.count))
+                }
+                return String(line)
+            }
+        }
+    }
+
+    /// Returns a session that runs commands on behalf of a user, on the calling thread.
+    ///
+    /// - Parameter user: `nil` for the web server's own account, which ACLs do not restrict.
+    func session(for user: String?, _ said: Said, connection: (any ClusterConnection)? = nil) -> Session {
+        let console = Console { said.take($0, $1) }
+        let client = client(for: user)
+        let session = Session(
+            programName: programName, console: console,
+            facilities: SessionServices(
+                connect: { [programName, root] _ in
+                    let silence = DaemonDownAdvice(programName: programName, root: root)
+                    return connection ?? LiveConnection(client: client, silence: silence) { console.warning($0) }
+                },
+                agents: { InstalledAgents.ofLocalHost(root: $0) }, now: { WallTime(seconds: Int64(time(nil))) },
+                pause: { _ = poll(nil, 0, Int32(clamping: $0.milliseconds)) }, hostName: ""), dispatcher: dispatcher)
+        session.options.root = root
+        session.options.place = .cluster
+        return session
+    }
+
+    func client(for user: String?) -> NodeClient {
+        NodeClient(socketPath: NodeDirectory(root: root).socket, clientName: "web", user: user)
+    }
+
+    /// Returns the state of links, membership and quorum, as reported by the privileged helper. The result is cached
+    /// for four seconds. While a link is down, it is cached for only one second, because a link comes up shortly after
+    /// its ring forms.
+    func messaging() -> JSON {
+        let now = ContinuousClock.now
+        if let known = memory.withLock({ $0.messaging }), known.isValidUntil > now { return known.answer }
+        let answer = (try? PrivilegedRequest.messaging.run(at: errands)) ?? .null
+        let links = (answer["nodes"]?.array ?? []).flatMap { $0["links"]?.array ?? [] }
+        let isWell = !links.isEmpty && links.allSatisfy { $0["connected"]?.bool == true }
+        memory.withLock { $0.messaging = (answer, now + .seconds(isWell ? 4 : 1)) }
+        return answer
+    }
+
+    /// Invalidates the cached link and quorum state after a membership change.
+    func invalidateMessagingCache() { memory.withLock { $0.messaging = nil } }
+
+    // MARK: Metrics
+
+    func metrics(for request: WebRequest) -> WebResponse {
+        guard request.values("authorization").contains("Bearer \(metricsToken)") else {
+            return .failure(401, "the metrics require a bearer token. To find its file, run: \(programName) web status")
+        }
+        do {
+            let session = session(for: nil, Said())
+            let document = try session.connection().document()
+            let text = try ClusterMetrics(
+                status: session.status(of: document, withDetails: true), messaging: messaging(),
+                outages: timeline.outages(),
+                constraints: document.configuration.child("constraints")?.children ?? []
+            ).text
+            let asksForOpenMetrics = request.values("accept").contains {
+                $0.contains("application/openmetrics-text")
+            }
+            let type =
+                asksForOpenMetrics
+                ? "application/openmetrics-text; version=1.0.0; charset=utf-8"
+                : "text/plain; version=0.0.4; charset=utf-8"
+            return WebResponse(type: type, body: Array(text.utf8))
+        } catch { return .failure(503, "\(error)") }
+    }
+}

@@ -1,0 +1,59 @@
+internal import ClusterClient
+internal import ClusterCommands
+internal import Glibc
+internal import JSONText
+internal import Synchronization
+
+/// Reads the node's timeline file incrementally, so that a request does not have to parse weeks of events.
+final class TimelineFollower: Sendable {
+    private struct Reading {
+        var descriptor: Int32 = -1
+        /// An incomplete last line.
+        var rest: [UInt8] = []
+        var reader = OutageReader()
+    }
+
+    private let path: String
+    private let reading = Mutex(Reading())
+
+    init(path: String) { self.path = path }
+
+    deinit { reading.withLock { if $0.descriptor >= 0 { close($0.descriptor) } } }
+
+    /// Returns the resource outages in the current and the rotated timeline file, oldest first.
+    func outages() -> [Outage] {
+        reading.withLock { reading in
+            if reading.descriptor < 0 {
+                readAll(&reading, open(path + ".old", O_RDONLY | O_CLOEXEC))
+                readAll(&reading, open(path, O_RDONLY | O_CLOEXEC))
+            }
+            readAll(&reading, reading.descriptor)
+            // When the file has been rotated, finish reading it and continue with the new one.
+            var (present, own) = (stat(), stat())
+            if stat(path, &present) == 0, fstat(reading.descriptor, &own) == 0, present.st_ino != own.st_ino {
+                readAll(&reading, reading.descriptor)
+                readAll(&reading, open(path, O_RDONLY | O_CLOEXEC))
+            }
+            return reading.reader.outages
+        }
+    }
+
+    /// Reads the new lines of a file, and makes it the current file.
+    private func readAll(_ reading: inout Reading, _ descriptor: Int32) {
+        guard descriptor >= 0 else { return }
+        if descriptor != reading.descriptor {
+            if reading.descriptor >= 0 { close(reading.descriptor) }
+            reading.descriptor = descriptor
+            reading.rest = []
+        }
+        var buffer = [UInt8](repeating: 0, count: 1 << 16)
+        while case let count = read(descriptor, &buffer, buffer.count), count > 0 {
+            reading.rest += buffer[..<count]
+            guard let end = reading.rest.lastIndex(of: UInt8(ascii: "\n")) else { continue }
+            for line in reading.rest[..<end].split(separator: UInt8(ascii: "\n")) {
+                if let event = try? TimelineEvent(line: line) { reading.reader.note(event) }
+            }
+            reading.rest.removeSubrange(...end)
+        }
+    }
+}

@@ -1,0 +1,39 @@
+import ClusterTypes
+import Messaging
+import Testing
+
+struct SendBatchingTests {
+    @Test("A few packets leave at once; of many that follow each other, one each four milliseconds")
+    func pace() {
+        var pace = SendBatching()
+        var now = Instant.origin + .seconds(10)
+        for _ in 0..<30 {
+            #expect(pace.next(at: now) == now)
+            pace.sent(at: now)
+        }
+        for _ in 0..<100 {
+            now = pace.next(at: now)
+            pace.sent(at: now)
+        }
+        #expect(pace.next(at: now) == now + .milliseconds(4))
+        now = now + .seconds(1)
+        #expect(pace.next(at: now) == now)
+    }
+
+    @Test("Messages to one group that follow each other are one request; all keep their order")
+    func joining() throws {
+        let (first, second) = (GroupName.resourceManager, try #require(GroupName("other")))
+        let joined = GroupRequest.joining(
+            [
+                .join(first), .multicast(first, [1]), .multicast(first, [2, 3]), .multicast(second, [4]),
+                .multicast(first, [5]), .leave(first),
+            ], of: 7)
+        #expect(
+            joined == [
+                .join(first, processID: 7),
+                .multicast(first, processID: 7, ByteStrings(in: [1, 2, 3], at: [0..<1, 1..<3])),
+                .multicast(second, processID: 7, ByteStrings([4])), .multicast(first, processID: 7, ByteStrings([5])),
+                .leave(first, processID: 7),
+            ])
+    }
+}

@@ -1,0 +1,177 @@
+import APIMessages
+import CIB
+import ClusterTypes
+import Testing
+import ToolReports
+import XMLTree
+
+@testable import ClusterSession
+
+@Suite struct StatusWarningTests {
+    /// What `crm status` says on top.
+    private func attention(_ configuration: [String], _ activity: NodeStatus) throws -> String {
+        let cluster = try TestCluster(configuration)
+        cluster.activities = [activity]
+        let text = try run("status", on: cluster).output
+        guard text.hasPrefix("Attention:\n") else { return "" }
+        return String(text.dropFirst("Attention:\n".count).prefix { $0 != "\n" })
+    }
+
+    private let pair = NodeStatus(node: "n1", members: ["n1", "n2"])
+
+    @Test func nothingStartsWithoutAFenceDevice() throws {
+        #expect(
+            try attention(["primitive a Dummy"], pair).hasPrefix(
+                "  * Resources cannot be started or stopped because no fence device is configured."))
+        #expect(try attention(["property stonith-enabled=false"], pair).isEmpty)
+    }
+
+    @Test func aNodeThatWaitsForTheOtherSaysWhatEndsThat() throws {
+        let alone = NodeStatus(node: "n1", members: ["n1"], isQuorate: false, isWaitingForAll: true)
+        #expect(
+            try attention(["property stonith-enabled=false"], alone)
+                == "  * n1 will not start resources until n2 has joined (wait_for_all). If you have confirmed that n2 is powered off, run: crm node clearstate n2"
+        )
+    }
+
+    @Test func anotherKeyIsNamed() throws {
+        let other = NodeStatus(
+            node: "n1", members: ["n1"], isQuorate: false, isWaitingForAll: true, unreadableNodes: ["n2"])
+        let text = try attention(["property stonith-enabled=false"], other)
+        #expect(text.hasPrefix("  * n2 is using a different cluster key. /etc/corosync/authkey must be identical"))
+        #expect(!text.contains("clearstate"))
+    }
+
+    @Test func aQuorumDeviceThatIsSilentIsMissedBeforeItIsNeeded() throws {
+        var activity = pair
+        activity.lacksDeviceVotes = true
+        let text = try attention(["property stonith-enabled=false"], activity)
+        #expect(
+            text.hasPrefix(
+                "  * The quorum device is not voting for n1 and n2, so quorum may be lost if a node fails."))
+        activity.isQuorate = false
+        #expect(
+            try attention(["property stonith-enabled=false"], activity).contains("n1 and n2, so there is no quorum."))
+    }
+
+    @Test func clocksThatDifferAreNamed() throws {
+        var activity = pair
+        activity.clockDifferences = ["n2": 3 * 86_400 + 5]
+        #expect(
+            try attention(["property stonith-enabled=false"], activity).hasPrefix(
+                "  * Clocks differ: n2 is 3 days ahead of n1. "))
+        // The one that was asked is wrong.
+        activity.memberNodes.append(NamedNode(id: NodeID(3), name: "n3"))
+        activity.clockDifferences = ["n2": 90, "n3": 90]
+        #expect(
+            try attention(["property stonith-enabled=false"], activity).contains(
+                "differ: n1 is 90 s behind the other nodes."))
+        // One has said nothing yet: who is wrong is not known.
+        activity.clockDifferences = ["n2": 90]
+        #expect(try attention(["property stonith-enabled=false"], activity).contains("differ: n2 is 90 s ahead of n1."))
+    }
+
+    @Test func aWrongClockHidesNoDanger() throws {
+        let cluster = try TestCluster(["primitive f stonith:fence_test params pcmk_host_list=n1"])
+        for id in 1...2 {
+            let state =
+                #"<node_state id="\#(id)" uname="n\#(id)" in_ccm="true" crmd="online" join="member" expected="member"/>"#
+            _ = try cluster.change([.create(try XMLElement(parsing: state), in: .section(.status))], expecting: nil)
+        }
+        cluster.activities[0].clockDifferences = ["n2": 90]
+        let (status, health) = (try run("status", on: cluster).output, try run("cluster health", on: cluster).errors)
+        for text in [status, health] {
+            #expect(text.contains("No fence device can fence n2") && text.contains("Clocks differ"))
+        }
+    }
+
+    @Test func lostQuorumIsNamed() throws {
+        let alone = NodeStatus(node: "n1", members: ["n1"], isQuorate: false)
+        #expect(
+            try attention(["property stonith-enabled=false"], alone).hasPrefix(
+                "  * The cluster has no quorum without n2,"))
+        #expect(try attention(["property stonith-enabled=false no-quorum-policy=ignore"], alone).isEmpty)
+    }
+
+    /// Of that the web page makes what it shows above all else.
+    @Test func programsHearOfIt() throws {
+        let cluster = try TestCluster(["property stonith-enabled=false"])
+        var activity = pair
+        activity.clockDifferences = ["n2": 90]
+        cluster.activities = [activity]
+        let text = try run("status --output-as json", on: cluster).output
+        #expect(text.contains(#""obstacles":["Clocks differ: n2 is 90 s ahead of n1."#))
+    }
+
+    @Test func aNodeThatNoDeviceSwitchesOffHoldsUpItsServices() throws {
+        let cluster = try TestCluster(["primitive f stonith:fence_test params ip=10.0.0.9"])
+        cluster.activities = [NodeStatus(node: "n1", members: ["n1"])]
+        let lost = try XMLElement(
+            parsing: #"<node_state id="2" uname="n2" in_ccm="false" crmd="offline" join="down" expected="member"/>"#)
+        _ = try cluster.change([.create(lost, in: .section(.status))], expecting: nil)
+        let text = try run("status", on: cluster).output
+        #expect(text.hasPrefix("Attention:\n  * n2 is unclean and could not be fenced (no device), so its"), "\(text)")
+        #expect(text.contains("crm fencing test n2") && text.contains("crm node clearstate n2"))
+    }
+
+    @Test("what a joining node knows is old, and not shown")
+    func joining() throws {
+        let cluster = try TestCluster()
+        cluster.activities = [NodeStatus(node: "n1", phase: .joining)]
+        #expect(try run("status", on: cluster).output == "Attention:\n  * n1 is joining the cluster\n")
+        // The document is from before this start: not even the node that answers counts as there.
+        cluster.activities = [NodeStatus(node: "n1", members: ["n1"], work: .computing)]
+        #expect(try run("status", on: cluster).output == "Attention:\n  * n1 is joining the cluster\n")
+    }
+
+    @Test func whoIsInTheClusterIsNotDeclaredOff() throws {
+        let cluster = try TestCluster()
+        let outcome = try run("node clearstate n2", on: cluster, input: ["y"], isTerminal: true)
+        #expect(outcome.errors.contains("node \"n2\" is an active cluster member, so it is not down"))
+        #expect(outcome.output.isEmpty && cluster.calls.isEmpty)
+    }
+
+    @Test func aMachineWithoutDaemonIsToldWhatToType() {
+        func advice(_ name: String, root: String? = nil, isConfigured: Bool) -> String {
+            DaemonDownAdvice(programName: name, root: root, isConfigured: isConfigured).advice
+        }
+        #expect(advice("crm", isConfigured: false).contains("To create a cluster, run: crm cluster init."))
+        #expect(advice("crm_mon", isConfigured: true).hasPrefix("To start it, run: lockstep cluster start."))
+        #expect(advice("crm", root: "/n1", isConfigured: true) == "To start it, run: lockstepd --root /n1")
+    }
+
+    @Test func whoDeletesTheLastFenceDeviceHearsWhatThatMeans() throws {
+        let cluster = try TestCluster(["primitive f stonith:fence_test params ip=10.0.0.9", "primitive a Dummy"])
+        let text = try run("configure delete f", on: cluster).errors
+        #expect(
+            text.contains(
+                "WARNING: no fence device is configured, so no resources will be started. To configure fencing, run: crm fencing setup"
+            ))
+    }
+
+    @Test("who vouches for a node ends the waiting for it, too")
+    func clearing() throws {
+        let cluster = try TestCluster()
+        cluster.activities = [NodeStatus(node: "n1", members: ["n1"], isWaitingForAll: true)]
+        #expect(try run("node clearstate n2", on: cluster).status == 0)
+        #expect(cluster.calls == ["end waiting", "confirm n2"])
+    }
+
+    @Test func helpBreaksBetweenWords() throws {
+        let text = try run("resource move --help", on: TestCluster(), isTerminal: true).output
+        #expect(text.split(separator: "\n").allSatisfy { $0.count <= 80 })
+        #expect(text.contains("the constraint bans\nthe resource from its current node. The constraint remains"))
+        #expect(text.contains("\n  crm resource move web n2 --wait\n"))
+    }
+
+    @Test func anAgentThatIsNotThereIsRefusedWhenItIsTyped() throws {
+        let cluster = try TestCluster()
+        for agent in ["stonith:fence_tets", "ocf:heartbeat:Dumy"] {
+            let outcome = try run("configure primitive f \(agent)", on: cluster)
+            #expect(outcome.status == ExitCode.notInstalled.rawValue)
+            #expect(outcome.errors.contains("Did you mean \"\(agent.hasPrefix("o") ? "Dummy" : "fence_test")\"?"))
+        }
+        #expect(cluster.changes.isEmpty)
+        #expect(try run("configure primitive f stonith:fence_tets --force", on: cluster).status == 0)
+    }
+}
