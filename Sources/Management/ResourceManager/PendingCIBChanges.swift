@@ -1,3 +1,4 @@
+internal import APIMessages
 import CIB
 
 /// The CIB changes that this node has submitted and that have not been acknowledged yet.

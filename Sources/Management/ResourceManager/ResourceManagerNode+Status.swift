@@ -1,3 +1,4 @@
+package import APIMessages
 import CIB
 import ClusterTypes
 import Executor

@@ -1,3 +1,4 @@
+internal import APIMessages
 package import CIB
 package import ClusterTypes
 import Executor

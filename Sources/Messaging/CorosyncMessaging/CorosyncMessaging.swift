@@ -1,5 +1,6 @@
 package import ClusterTypes
 package import EventLoop
+internal import SystemAccess
 
 /// The messaging layer for running on an existing Corosync. Membership, quorum and ordered messages come from a
 /// `corosync` daemon on this node, through libcpg and libquorum.

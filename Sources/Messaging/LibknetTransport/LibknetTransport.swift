@@ -3,6 +3,7 @@ package import ClusterTypes
 package import EventLoop
 internal import Glibc
 package import KronosnetTransport
+internal import SystemAccess
 
 /// The knet transport based on libknet, for the features that the built-in one lacks: compression and SCTP.
 ///

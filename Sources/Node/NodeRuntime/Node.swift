@@ -1,5 +1,5 @@
-internal import APIMessages
 internal import Agents
+internal import APIMessages
 internal import CIB
 internal import ClusterConfiguration
 internal import ClusterStore
@@ -16,6 +16,7 @@ internal import Messaging
 internal import PacemakerIPC
 internal import RemoteTransport
 internal import ResourceManager
+internal import SystemAccess
 internal import TLSSessions
 
 /// A running node. It starts and stops the daemon's threads in the right order.

@@ -1,4 +1,5 @@
 import Agents
+internal import APIMessages
 import CIB
 import ClusterTypes
 import Executor

@@ -1,3 +1,4 @@
+internal import APIMessages
 import ClusterTypes
 
 /// Coordinates changes to the files that all nodes share: the node list, addresses, cluster name and key.

@@ -1,3 +1,4 @@
+internal import APIMessages
 import CIB
 import ClusterTypes
 import Executor

@@ -18,8 +18,8 @@ package final class InstalledAgents: AgentSource {
     ///
     /// - Parameter root: the node's directory, `nil` for the system's places.
     package static func ofLocalHost(root: String?) -> InstalledAgents {
-        let directories = directoriesAboveProgram()
-        let own = directories.map { $0 + "/resource-agents" }.first { fileExists($0 + "/lockstep") }
+        let parents = directoriesAboveProgram()
+        let own = parents.map { $0 + "/resource-agents" }.first { fileExists($0 + "/lockstep") }
         var directories = AgentDirectories(ownDirectory: own)
         let file = NodeDirectory(root: root).configuration
         if let text = try? readFile(file),
@@ -29,10 +29,10 @@ package final class InstalledAgents: AgentSource {
             directories = AgentDirectories(
                 ownDirectory: own, ocfRoot: configured.ocfRoot, fenceDirectories: configured.fenceAgentDirectories)
         }
-        if directories.count > 1 {
+        if parents.count > 1 {
             for (directory, list) in [
-                (directories[1] + "/lib/ocf/resource.d", \AgentDirectories.ocfDirectories),
-                (directories[1] + "/sbin", \.fenceDirectories),
+                (parents[1] + "/lib/ocf/resource.d", \AgentDirectories.ocfDirectories),
+                (parents[1] + "/sbin", \.fenceDirectories),
             ] where !directories[keyPath: list].contains(directory) && fileExists(directory) {
                 directories[keyPath: list].append(directory)
             }

@@ -1,5 +1,5 @@
 package import CommandLineSupport
-internal import Glibc
+package import Glibc
 internal import SystemAccess
 internal import ToolReports
 
