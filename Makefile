@@ -1,4 +1,4 @@
-# `make demo` shows a failover, `make test` checks everything; both install what is missing. `make help` lists the rest.
+# `make demo` shows a failover and `make test` runs all checks; both install missing packages. `make help` lists the other targets.
 SWIFT ?= swift
 PREFIX ?= /usr/local
 DESTDIR ?=
@@ -10,77 +10,83 @@ DECODER_SEEDS ?= 500
 MINUTES ?= 5
 FUZZ_SECONDS ?= 5
 JOBS ?= $(shell nproc)
+# COMPAT=no installs Lockstep without the Pacemaker and Corosync command names (crm, crm_mon, corosync-cfgtool, and so on).
+COMPAT ?= yes
 
-# The products are linked statically: a node then needs no Swift installation, and need not look for libraries beside themselves. The
-# demonstration and the unit tests are an ordinary debug build. Backtraces and profiles need lines, not the variables of optimised code,
-# whose description takes a tenth of the build.
+# Release binaries are linked statically, so that nodes need no Swift installation. The demo and the unit tests use a debug build.
+# Line tables are enough for backtraces and profiles; full debug information would make the build a tenth slower.
 BUILD = $(SWIFT) build -c release --static-swift-stdlib --disable-local-rpath -Xswiftc -gline-tables-only
 BIN = .build/release
-# Stories that failed are told again at the end, below all that ran beside them.
-FAILURES = .build/failed-stories
-LIVE = --failures $(FAILURES)-live --part live
-PAPER = --failures $(FAILURES)-paper --part paper
-# What `make install` puts in place: a node, and the incumbents' names for it.
-NAMES = names
-INSTALLED = node $(NAMES)
+# Failed and flaky integration tests are written here, and repeated at the end of `make test`.
+REPORT = .build/integration-report
+# Most Python scripts have no file name extension.
+PYTHON_FILES = $(sort $(shell grep -rlIE '^.!/usr/bin/(env )?python3' Benchmarks Tests tools) $(shell find Benchmarks Tests tools -name '*.py'))
 
-.PHONY: help demo test test-long beside compiler programs build bench chaos lab install uninstall package clean lint unit simulate fuzz agents integration live paper
+.PHONY: help demo check-compiler programs build test test-long test-recorded test-cluster test-offline test-low-priority lint unit agents \
+	simulate fuzz integration chaos compare-scenarios bench install uninstall package clean
 
 help: ## list the targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-# Not optimised: that takes a third of the time, one service does not show the difference, and the unit tests go on from this build.
-demo: compiler ## start a pair on loopback, kill the active node, watch the service come back
+# The demo uses a debug build: it compiles in a third of the time, is fast enough for one resource, and the unit tests reuse it.
+demo: check-compiler ## start two nodes on loopback, kill the active one, and watch the failover
 	@$(SWIFT) build --product lockstepd
 	@$(SWIFT) build --product lockstep
 	@.build/debug/lockstep demo
 
-compiler:
+check-compiler:
 	@tools/packages build
 	@command -v $(SWIFT) >/dev/null || { echo "swift is not on the PATH: install Swift 6.3 or newer"; exit 69; }
-	@echo "Building (the first time takes some minutes) ..."
+	@echo "Building (the first time takes a few minutes) ..."
 
-programs: compiler ## build the daemon and the commands (release): all that a node needs
+programs: check-compiler ## build the release binaries that a node needs: lockstepd and lockstep
 	@$(BUILD) --product lockstepd
 	@$(BUILD) --product lockstep
 
-# All at once, so that large modules compile side by side.
-build: compiler ## build the simulator and the generator of configurations, too
+# One build for all products, so that large modules compile in parallel.
+build: check-compiler ## also build the simulator and the CIB generator
 	@$(BUILD)
 
-test: ## check everything: unit tests, simulator seeds, agents, real pairs
+test: ## run lint, unit tests, the simulator, fuzzers and integration tests
 	@tools/packages test
 	@$(MAKE) --no-print-directory build
 	@$(MAKE) --no-print-directory lint agents
-	@$(MAKE) --no-print-directory --jobs 3 --output-sync=target live paper beside || { cat $(FAILURES)-* 2>/dev/null; exit 1; }
-	@echo "make test: everything passed"
+	@$(MAKE) --no-print-directory --jobs 3 --output-sync=target test-cluster test-offline test-low-priority || { cat $(REPORT)-* 2>/dev/null; exit 1; }
+	@if grep -h . $(REPORT)-*; then echo "make test: nothing failed, but the tests above are flaky"; else echo "make test: everything passed"; fi
 
-test-long: ## run the long campaigns (some hours): 5,000 seeds, fuzzers, 5,000 resources, an upgrade between builds, chaos
+test-long: ## run for hours: 5,000 seeds, fuzzers, 5,000 resources, an upgrade, chaos
 	@tools/packages test
 	@$(MAKE) --no-print-directory build
 	@$(MAKE) --no-print-directory simulate SEEDS=5000 DEVICE_SEEDS=1000 WATCHDOG_SEEDS=500 MESSAGING_SEEDS=2000 DECODER_SEEDS=3000
 	@$(MAKE) --no-print-directory fuzz FUZZ_SECONDS=600
-	@Tests/integration/run --part long
+	@Tests/integration/run --group long
 	@$(MAKE) --no-print-directory chaos MINUTES=15
 	@Tests/chaos/run --minutes 5 --nodes 2 --resources 2000 --only power-cut,stop-node,kill-daemon
-	@echo "make test-long: everything passed"
+	@echo "make test-long: nothing failed"
 
-# Real nodes mostly wait: the compiler gets the time that they leave.
-beside:
-	@$$(chrt --idle 0 echo chrt --idle 0 2>/dev/null) $(SWIFT) build --build-tests # some containers forbid it
+test-recorded: build ## run the tests that need recorded cases, which are not in this repository; CASES=DIRECTORY
+	@test -d "$(CASES)/scheduler-cases" || { echo "Set CASES to the directory that contains scheduler-cases, field-cases and bin."; exit 64; }
+	@LOCKSTEP_CASES=$(abspath $(CASES)) Tests/integration/run --group recorded
+	@LOCKSTEP_CASES=$(abspath $(CASES)) $(SWIFT) test --filter InCases
+
+# Real clusters mostly wait, so `make test` runs this in parallel with them on the CPU time that they leave.
+test-low-priority:
+	@$$(chrt --idle 0 echo chrt --idle 0 2>/dev/null) $(SWIFT) build --build-tests # some containers forbid chrt
 	@nice $(MAKE) --no-print-directory JOBS=1 unit simulate fuzz
 
-lint: ## check the format of the sources and the scripts
+lint: ## check the format of the sources, and lint the shell and Python scripts
 	@$(SWIFT) format lint --strict --recursive --parallel Package.swift Sources Tests
-	@shellcheck -x tools/packages packaging/build packaging/install packaging/*-generator packaging/debian/*.p* Tests/fuzz/run Tests/integration/run Tests/integration/*.sh Tests/lab/machine Tests/lab/node Tests/lab/agents/* Tests/peers/*-suites Tests/peers/executor-suite
+	@shellcheck -x tools/packages packaging/build packaging/install packaging/*-generator packaging/debian/*.p* Tests/fuzz/run Tests/integration/run Tests/integration/*.sh Tests/harness/boot-* Tests/scenario-runner/agents/* Tests/peers/*-suites Tests/peers/executor-suite
+	@flake8 $(PYTHON_FILES)
+	@! grep -rnIE 'type[", ]+bridge|netns[", ]+add' Benchmarks Tests --exclude=network.py || { echo "Only Tests/harness/network.py may create bridges and namespaces."; exit 1; }
 
 unit: ## run the unit tests
-	@$(SWIFT) test
+	@$(SWIFT) test --skip InCases
 
-agents: ## check our resource agents
+agents: ## test Lockstep's resource and fence agents
 	@Tests/agents/run
 
-simulate: ## run SEEDS simulated clusters (300), and those that once found something
+simulate: ## simulate SEEDS clusters (300), plus the regression seeds
 	@nice $(BIN)/lockstep-simulator --merges
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seed-file Tests/simulator-seeds.txt
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seeds 1..$(SEEDS) --hard
@@ -92,28 +98,28 @@ simulate: ## run SEEDS simulated clusters (300), and those that once found somet
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope transport --seeds 1..$(DECODER_SEEDS)
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope tools --seeds 1..$(DECODER_SEEDS)
 
-fuzz: ## fuzz the parsers and changes of the CIB with libFuzzer, each for FUZZ_SECONDS (5); ONLY=NAME picks one
+fuzz: ## run each fuzzer for FUZZ_SECONDS (5); ONLY=NAME selects one
 	@nice Tests/fuzz/run $(FUZZ_SECONDS) $(ONLY)
 
-integration: ## run real daemons: failover, tutorial session, bad input, kills
-	@Tests/integration/run
+integration: ## run the integration tests; ONLY="NAME ..." selects some
+	@Tests/integration/run $(ONLY)
 
-live:
-	@Tests/integration/run $(LIVE)
+test-cluster:
+	@Tests/integration/run --group cluster --report $(REPORT)-cluster
 
-# Without daemons: nothing there depends on time.
-paper:
-	@nice Tests/integration/run $(PAPER)
+# These tests start no daemons and do not depend on timing, so they can run at low priority.
+test-offline:
+	@nice Tests/integration/run --group offline --report $(REPORT)-offline
 
-chaos: programs ## break real clusters for MINUTES (5); NODES=, SEED= and ONLY=KIND,... narrow it down
+chaos: programs ## inject faults into real clusters for MINUTES (5); also NODES=, SEED=, ONLY=KIND,...
 	@tools/packages test
 	@Tests/chaos/run --minutes $(MINUTES) $(if $(NODES),--nodes $(NODES)) $(if $(SEED),--seed $(SEED)) $(if $(ONLY),--only $(ONLY))
 
-lab: programs ## play the scenarios on Lockstep and on Debian's corosync and pacemaker, and show where they part; ONLY=NAME
+compare-scenarios: programs ## run the scenarios on Lockstep and Pacemaker and show the differences; ONLY=NAME
 	@tools/packages test
-	@Tests/lab/run --both $(ONLY)
+	@Tests/scenario-runner/run --both $(ONLY)
 
-bench: build ## measure failover, cold start, move, memory and the scheduler beside the incumbents
+bench: build ## compare failover, messaging, tools and the scheduler with Pacemaker and Corosync
 	@tools/packages bench || true
 	@Benchmarks/run
 	@Benchmarks/resources/run
@@ -121,15 +127,15 @@ bench: build ## measure failover, cold start, move, memory and the scheduler bes
 	@Benchmarks/messaging/run
 	@Benchmarks/scheduler/run --short
 
-install: programs ## install under PREFIX (/usr/local), below DESTDIR; NAMES= leaves the incumbents' names to them
-	@DESTDIR=$(DESTDIR) PREFIX=$(PREFIX) packaging/install $(INSTALLED)
+install: programs ## install under DESTDIR and PREFIX (/usr/local); COMPAT=no omits crm, crm_mon, etc.
+	@DESTDIR=$(DESTDIR) PREFIX=$(PREFIX) packaging/install node $(if $(filter no,$(COMPAT)),,names)
 
-uninstall: programs ## remove what install put there; configuration and state stay
+uninstall: programs ## remove the installed files, but keep the configuration and state
 	@DESTDIR=$(DESTDIR) PREFIX=$(PREFIX) packaging/install remove
 
-package: programs ## make Debian packages in .build/packages: lockstep, and lockstep-compat with the incumbents' names
+package: programs ## build the Debian packages lockstep and lockstep-compat in .build/packages
 	@tools/packages package
 	@packaging/build
 
-clean: ## remove the build
+clean: ## remove all build output
 	rm -rf .build

@@ -1,4 +1,4 @@
-"""A node's local API, over its Unix socket."""
+"""A client for a node's local API, over its Unix socket."""
 import http.client
 import json
 import socket
@@ -16,7 +16,7 @@ class _Connection(http.client.HTTPConnection):
 
 
 def call(path, method, target, body=None, timeout=10):
-    """The status and the text of the answer; status 0 and the reason when none came."""
+    """Returns the HTTP status and the response body, or status 0 and the error if there was no response."""
     connection = _Connection(path, timeout)
     try:
         text = None if body is None else json.dumps(body)

@@ -1,51 +1,51 @@
-"""Clusters one after the other, each apart from the machine and from the others, and what is known of them afterwards."""
+"""Runs clusters one after another, each in its own sandbox, and collects their results."""
 import json
 import os
 import shutil
-import subprocess
 import time
 
-import figures
-from apart import run_apart
-from place import Place, lockstep_programs
-from report import report
-from trial import ADVERSITY, Trial
+import summary
+from harness.cgroup import ControlGroup
+from harness.sandbox import run_in_sandbox
+from report import FAILED, FLAKY, PASSED, report
+from trial import FAULT_SECONDS, Trial
+from workspace import Workspace
 
-# How many rounds a cluster lives, and the shortest that is worth its start.
+# The number of rounds per cluster, and the shortest round that is worth starting, in seconds.
 ROUNDS, SHORTEST = 3, 20
-# What healing and judging need besides, in seconds.
-JUDGEMENT = 12
+# The time reserved for recovery and checking after each round, in seconds.
+CHECK_SECONDS = 12
 
 
 class Campaign:
-    """`rounds` are the figures of all rounds so far; `is_wrong` says whether anything was broken that nothing excuses."""
+    """`rounds` has the statistics of all rounds so far. `is_wrong` and `is_flaky` are set once any cluster has failed or been flaky."""
 
-    def __init__(self, folder, group, is_loud, keeps_all):
-        self.folder, self.group, self.is_loud, self.keeps_all = folder, group, is_loud, keeps_all
+    def __init__(self, directory, group, is_verbose, keeps_all):
+        self.directory, self.group, self.is_verbose, self.keeps_all = directory, group, is_verbose, keeps_all
         self.rounds = []
-        self.is_wrong = False
+        self.is_wrong = self.is_flaky = False
 
-    def rage(self, seed, count, kinds, end):
-        """A cluster with random faults, until `end` at most."""
-        def live(place):
-            trial = Trial(place, seed, count, is_loud=self.is_loud)
+    def run_random(self, seed, count, kinds, end):
+        """Runs a cluster with random faults, until the time `end` at the latest."""
+        def live(workspace):
+            trial = Trial(workspace, seed, count, is_verbose=self.is_verbose)
             if trial.begin():
                 for number in range(1, ROUNDS + 1):
-                    seconds = min(ADVERSITY, end - time.monotonic() - JUDGEMENT)
-                    if number > 1 and seconds < SHORTEST or trial.judge.violations:
+                    seconds = min(FAULT_SECONDS, end - time.monotonic() - CHECK_SECONDS)
+                    if number > 1 and seconds < SHORTEST or trial.violations.entries:
                         break
                     result = trial.round(number, max(seconds, SHORTEST), kinds)
-                    print(f"  {figures.line(result)}", flush=True)
-                    with open(f"{place.folder}/rounds", "a", encoding="utf-8") as rounds:
+                    print(f"  {summary.of_round(result)}", flush=True)
+                    with open(f"{workspace.directory}/rounds", "a", encoding="utf-8") as rounds:
                         rounds.write(json.dumps(result) + "\n")
             return report(trial, f"make chaos SEED={seed} NODES={count}")
 
         return self._live(f"seed-{seed}", live)
 
     def play(self, scenario, count, seed):
-        """A cluster on which an exact story happens; whether it went right."""
-        def live(place):
-            trial = Trial(place, seed, count, is_loud=self.is_loud)
+        """Runs a scripted scenario on a new cluster, and returns PASSED, FLAKY or a failure status."""
+        def live(workspace):
+            trial = Trial(workspace, seed, count, is_verbose=self.is_verbose)
             if trial.begin():
                 scenario.play(trial)
             return report(trial, f"Tests/chaos/run --scenario {scenario.name} --nodes {count}")
@@ -53,26 +53,22 @@ class Campaign:
         return self._live(f"{scenario.name}-{seed}", live)
 
     def _live(self, name, live):
-        place = Place(
-            folder=f"{self.folder}/{name}", disks=f"{self.folder}/{name}/disks", group=self.group.path,
-            programs=f"{self.folder}/programs", lockstep=lockstep_programs())
-        os.makedirs(place.disks)
-
-        def begin():
-            # The nodes' disks lie in memory, so that a test wears no real one out.
-            subprocess.run(["mount", "-t", "tmpfs", "tmpfs", place.disks], check=True)
-            return live(place)
-
-        is_right = False
+        workspace = Workspace(
+            directory=f"{self.directory}/{name}", disks=f"{self.directory}/{name}/disks", group=self.group.path,
+            programs=f"{self.directory}/programs")
+        os.makedirs(workspace.disks)
+        status = FAILED
         try:
-            is_right = run_apart(begin) == 0
+            # The nodes' disks are kept in memory, so that the test does not wear out a real one.
+            status = run_in_sandbox(lambda: live(workspace), tmpfs=workspace.disks)
         finally:
-            if os.path.exists(f"{place.folder}/rounds"):
-                with open(f"{place.folder}/rounds", encoding="utf-8") as rounds:
+            if os.path.exists(f"{workspace.directory}/rounds"):
+                with open(f"{workspace.directory}/rounds", encoding="utf-8") as rounds:
                     self.rounds += map(json.loads, rounds)
-            self.group.empty()
-            # What is in doubt is not wrong, but somebody has to look at it.
-            if is_right and not self.keeps_all and not os.path.exists(f"{place.folder}/violations"):
-                shutil.rmtree(place.folder, ignore_errors=True)
-        self.is_wrong |= not is_right
-        return is_right
+            for name in next(os.walk(self.group.path))[1]:
+                ControlGroup(f"{self.group.path}/{name}").remove()
+            if status == PASSED and not self.keeps_all:
+                shutil.rmtree(workspace.directory, ignore_errors=True)
+        self.is_flaky |= status == FLAKY
+        self.is_wrong |= status not in (PASSED, FLAKY)
+        return status

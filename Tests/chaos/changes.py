@@ -1,11 +1,11 @@
-"""Changes of the configuration that hurt nothing: named values, each a property of its own, which later are there or not."""
+"""Harmless CIB changes. Each sets or removes a cluster property of its own, so that its presence can be checked later."""
 import xml.etree.ElementTree as ElementTree
 
 PROPERTIES = "chaos"
 
 
 def setting(name, value="1"):
-    """An edit for the local API."""
+    """Returns the local API operation that sets a property."""
     pair = f'<nvpair id="{name}" name="{name}" value="{value}"/>'
     return {"op": "modify", "section": "crm_config", "allow_create": True,
             "xml": f'<crm_config><cluster_property_set id="{PROPERTIES}">{pair}</cluster_property_set></crm_config>'}
@@ -20,5 +20,5 @@ def removing_all():
 
 
 def values(document):
-    """All named values of a CIB."""
+    """Returns all name/value pairs of a CIB."""
     return {value.get("name"): value.get("value") for value in ElementTree.fromstring(document).iter("nvpair")}

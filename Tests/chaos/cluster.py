@@ -1,4 +1,4 @@
-"""Nodes, what is between them, and how an operator reaches them."""
+"""A cluster under chaos: its nodes, its network, the operator's commands, and the health check."""
 import json
 import os
 import random
@@ -10,110 +10,80 @@ import xml.etree.ElementTree as ElementTree
 
 import api
 import services
+from ground_truth import GroundTruth
+from harness import BINARIES, corosync_conf, wait_until, write_file
+from harness.network import Network
 from machine import Machine
-from network import Network
-from outside import Outside
-
-CONFIGURATION = """totem {{
-    version: 2
-    cluster_name: chaos
-    transport: knet
-    crypto_cipher: aes256
-    crypto_hash: sha256
-}}
-nodelist {{
-{nodes}}}
-quorum {{
-    provider: corosync_votequorum
-    two_node: {is_pair}
-}}
-logging {{
-    timestamp: off
-}}
-lockstep {{
-    ocf_root: {programs}/ocf
-    fence_agents: {programs}/fence
-}}
-"""
+from timeline import Timeline
 
 
 class Cluster:
-    """Real daemons in a directory; `place` says where its parts go, `story` and `judge` are told what happens."""
+    """Real daemons in a `Workspace`. Events go to `timeline`, and broken guarantees go to `violations`."""
 
-    def __init__(self, place, count, seed, story_of, judge):
-        self.place, self.judge = place, judge
-        self.dice = random.Random(f"{seed}.cluster")
+    def __init__(self, workspace, count, seed, is_verbose, violations):
+        self.workspace, self.violations = workspace, violations
+        self.rng = random.Random(f"{seed}.cluster")
         self.names = [f"n{number}" for number in range(1, count + 1)]
-        self.outside = Outside(place.folder)
-        self.story = story_of(self.outside)
-        self.network = Network(self.names, links=self.dice.choice([1, 2]))
-        self.machines = {}
-        for name in self.names:
-            os.makedirs(f"{place.folder}/{name}/etc")
-            self.machines[name] = Machine(
-                name, place, self.network, self.outside, self.story, judge, random.Random(f"{seed}.{name}"))
+        self.truth = GroundTruth(workspace.directory)
+        self.timeline = Timeline(workspace.directory, self.truth, is_verbose)
+        subnets = [f"10.76.{link}" for link in range(self.rng.choice([1, 2]))]
+        self.network = Network("chaos", {name: int(name[1:]) for name in self.names}, subnets)
+        self.network.create()
+        self.machines = {name: Machine(name, self, random.Random(f"{seed}.{name}")) for name in self.names}
+        self._key = os.urandom(256)
         self.write_configuration()
-        self.command("n1", "keygen")
-        with open(f"{place.folder}/n1/etc/authkey", "rb") as key:
-            secret = key.read()
-        for name in self.names[1:]:
-            with open(os.open(f"{place.folder}/{name}/etc/authkey", os.O_WRONLY | os.O_CREAT, 0o400), "wb") as copy:
-                copy.write(secret)
-        threading.Thread(target=self._tend, daemon=True).start()
+        threading.Thread(target=self._supervise, daemon=True).start()
 
-    def _tend(self):
+    def _supervise(self):
         while True:
             for machine in self.machines.values():
                 try:
-                    machine.tend()
-                except Exception:  # Else no machine would ever start again, and the cluster be blamed for it.
-                    self.judge.violated(f"the harness failed at {machine.name}: {traceback.format_exc()}")
+                    machine.supervise()
+                except Exception:  # Otherwise no node would ever restart, and the cluster would be blamed.
+                    self.violations.add(f"the harness failed at {machine.name}: {traceback.format_exc()}")
             time.sleep(0.05)
 
     def token_timeout(self):
-        """Seconds of silence after which a node is lost; corosync.conf(5), token and token_coefficient."""
+        """Returns the effective token timeout in seconds; see token and token_coefficient in corosync.conf(5)."""
         return 1 + 0.65 * max(0, len(self.names) - 2)
 
     def write_configuration(self):
-        """The same corosync.conf for all nodes, with the addresses that they have now."""
-        nodes = ""
-        for name in self.names:
-            rings = "".join(f"        ring{link}_addr: {address}\n" for link, address in enumerate(self.network.addresses[name]))
-            nodes += f"    node {{\n        name: {name}\n        nodeid: {name[1:]}\n{rings}    }}\n"
-        text = CONFIGURATION.format(nodes=nodes, is_pair=int(len(self.names) == 2), programs=self.place.programs)
-        for name in self.names:
-            with open(f"{self.place.folder}/{name}/etc/corosync.conf", "w", encoding="ascii") as file:
-                file.write(text)
+        """Writes the same corosync.conf for all nodes, with their current addresses."""
+        settings = corosync_conf.ENCRYPTED | {
+            "quorum.two_node": int(len(self.names) == 2), "logging.timestamp": "off",
+            "lockstep.ocf_root": f"{self.workspace.programs}/ocf", "lockstep.fence_agents": f"{self.workspace.programs}/fence"}
+        for machine in self.machines.values():
+            corosync_conf.write(f"{machine.directory}/etc", self.network.addresses, settings, self._key)
 
-    # What an operator does.
+    # Operator actions.
 
     def ask(self, node, method, target, body=None, timeout=10):
-        return api.call(f"{self.place.folder}/{node}/run/lockstep.sock", method, target, body, timeout)
+        return api.call(f"{self.workspace.directory}/{node}/run/lockstep.sock", method, target, body, timeout)
 
     def command(self, node, *words, timeout=20):
-        """`lockstep WORDS` on a node: its exit status and what it printed."""
+        """Runs `lockstep WORDS` on a node, and returns its exit status and output."""
         try:
             done = subprocess.run(
-                [f"{self.place.lockstep}/lockstep", "--root", f"{self.place.folder}/{node}", *words],
+                [f"{BINARIES}/lockstep", "--root", f"{self.workspace.directory}/{node}", *words],
                 stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=timeout, check=False)
             return done.returncode, (done.stdout + done.stderr).strip()
         except subprocess.TimeoutExpired:
-            return 124, f"no end after {timeout} s"
+            return 124, f"timed out after {timeout} s"
 
     def operate(self, node, *words, timeout=20):
-        """The same, noted in the story."""
+        """Like `command`, but also records the command in the timeline."""
         status, text = self.command(node, *words, timeout=timeout)
         outcome = f"status {status}: {' / '.join(text.splitlines())[:200]}" if status or text else "done"
-        self.story.note("operator", f"{node}$ {' '.join(words)} -> {outcome}")
+        self.timeline.note("operator", f"{node}$ {' '.join(words)} -> {outcome}")
         return status, text
 
     def status(self, node):
-        """What `GET /v1/status` says; None when there is no answer."""
+        """Returns the result of `GET /v1/status`, or None if the node does not respond."""
         code, text = self.ask(node, "GET", "/v1/status", timeout=3)
         return json.loads(text) if code == 200 else None
 
     def controller(self):
-        """The designated controller, as the first node that answers says."""
+        """Returns the DC, as reported by the first node that knows one."""
         for name in self.names:
             status = self.status(name)
             if status and status["controller"]:
@@ -121,57 +91,50 @@ class Cluster:
         return None
 
     def change(self, node, operations, timeout=15):
-        """Changes the CIB: whether the node acknowledged it as on every disk, and whether it did so with quorum."""
+        """Changes the CIB. Returns whether the change was acknowledged as written to every disk, and whether the node had quorum."""
         code, text = self.ask(node, "POST", "/v1/cib/changes", {"operations": operations}, timeout)
         return code == 200 and "disk_failures" not in json.loads(text), code == 200 and json.loads(text)["quorate"]
 
-    # Beginning, and whether all is well.
+    # Startup and health checks.
 
     def begin(self):
-        """Starts the nodes and has them run the services; whether that worked."""
+        """Starts the nodes and the resources, and returns whether the cluster became healthy."""
         for machine in self.machines.values():
             machine.start()
         if not self.wait(30, self.is_whole):
-            self.judge.violated("the nodes do not form a cluster in 30 s", is_timing=True)
+            self.violations.add("the nodes did not form a cluster within 30 s", is_timing=True)
             return False
-        script = f"{self.place.folder}/start.crm"
-        with open(script, "w", encoding="ascii") as file:
-            file.write(services.configuration(self.names, self.outside, self.place.group, self.dice))
+        script = f"{self.workspace.directory}/start.crm"
+        write_file(script, services.configuration(self.names, self.truth, self.workspace.group, self.rng))
         status, text = self.operate("n1", "configure", "load", "update", script, timeout=60)
         if status != 0:
-            self.judge.violated(f"the first configuration is refused: {text}")
+            self.violations.add(f"the initial configuration was rejected: {text}")
             return False
-        return self.settle(45, "at the beginning")
+        return self.settle(45, "at startup")
 
     def is_whole(self):
-        """Whether all nodes are members together."""
+        """Returns whether all nodes are members of one partition."""
         states = [self.status(name) for name in self.names]
         return all(state and state["phase"] == "member" and len(state["members"]) == len(self.names) for state in states)
 
     @staticmethod
     def wait(seconds, condition):
-        """Whether the condition came to hold within so many seconds."""
-        limit = time.monotonic() + seconds
-        while time.monotonic() < limit:
-            if condition():
-                return True
-            time.sleep(0.1)
-        return condition()
+        return wait_until(seconds, condition, 0.1)
 
     def settle(self, seconds, when):
-        """Waits until all is well; that it never is, is a violation."""
+        """Waits until the cluster is healthy, and records a violation on timeout."""
         if self.wait(seconds, lambda: self.trouble() is None):
             return True
-        self.judge.violated(f"{when}: not well within {seconds} s: {self.trouble()}", is_timing=True)
+        self.violations.add(f"{when}: the cluster did not become healthy within {seconds} s: {self.trouble()}", is_timing=True)
         return False
 
     def trouble(self):
-        """What is not as it should be on a healthy cluster, in words; None when all is well."""
+        """Returns a description of why the cluster is not healthy, or None if it is."""
         controllers = set()
         for name in self.names:
             status = self.status(name)
             if not status:
-                return f"{name} does not answer"
+                return f"{name} does not respond"
             if status["phase"] != "member" or not status["quorate"]:
                 return f"{name}: {status['phase']}, quorate: {status['quorate']}"
             if len(status["members"]) != len(self.names):
@@ -181,25 +144,25 @@ class Cluster:
             controllers.add(status["controller"])
         if len(controllers) != 1:
             return f"several controllers: {controllers}"
-        missing = services.missing(self.outside.active(), len(self.names))
+        missing = services.missing(self.truth.active(), len(self.names))
         if missing:
             return missing
-        if len({self.document(name) for name in self.names}) != 1:
+        if len({self.cib(name) for name in self.names}) != 1:
             return "the nodes have different CIBs"
         return None
 
-    def document(self, node):
-        """The text of the node's CIB."""
+    def cib(self, node):
+        """Returns the node's CIB as text."""
         return self.ask(node, "GET", "/v1/cib")[1]
 
     def recorded(self, node):
-        """Where the node says that services run: {service: {node, …}}; promoted copies as services of their own."""
+        """Returns where the node reports resources as running: {resource: {node, …}}. Promoted instances are also listed as NAME.promoted."""
         _, text = self.command(node, "status", "--output-as=xml")
         found = {}
         for resource in ElementTree.fromstring(text).iter("resource"):
             name = resource.get("id", "").partition(":")[0]
-            for place in resource.iter("node") if resource.get("active") == "true" else ():
-                found.setdefault(name, set()).add(place.get("name"))
+            for location in resource.iter("node") if resource.get("active") == "true" else ():
+                found.setdefault(name, set()).add(location.get("name"))
                 if resource.get("role") in ("Promoted", "Master"):
-                    found.setdefault(f"{name}.promoted", set()).add(place.get("name"))
+                    found.setdefault(f"{name}.promoted", set()).add(location.get("name"))
         return found

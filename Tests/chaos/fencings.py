@@ -1,32 +1,32 @@
-"""Which fencings were needed: those of nodes that others had reason to give up."""
+"""Decides whether each fencing action was justified, meaning that the other nodes had a reason to give up on its target."""
 import itertools
 import re
 from dataclasses import dataclass
 
-# How long after its reason a fencing may begin: the device may have to be asked again, or quorum to be found first.
+# How many seconds after its cause fencing may begin. The device may need retries, or the partition may first need quorum.
 MEMORY = 15
-# Silences with less than this between them are one: a token does not get round in so short a time.
+# Outages less than this many seconds apart count as one, because the token cannot complete a rotation in between.
 GAP = 0.3
-# How long after the end of a daemon, which its machine tells at once, the fencing may begin although the daemon is there again.
+# How many seconds after a killed daemon has restarted its node may still be fenced. The other nodes notice the kill at once.
 NOTICE = 2
-# Who is not heard for so many token timeouts may be given up.
+# A node may be given up after being unreachable for this many token timeouts.
 SILENT = 0.9
-# Within so many token timeouts after a fault a new ring turns: one for the token, and 1.2 for consensus at most.
+# A new ring forms within this many token timeouts of a fault: one for the token, and at most 1.2 for consensus.
 NEW_RING = 2.2
 
 
 @dataclass
 class Fencing:
-    """`reason` is None when the node was fenced without need."""
+    """`reason` is None if the fencing was unnecessary."""
     moment: float
     target: str
     by: str
     reason: str | None
 
 
-def fencings(cluster, strain, since):
-    """All fencings that succeeded since a moment, with the reason of each."""
-    records = list(cluster.outside.log(since - MEMORY - 30))
+def fencings(cluster, host_load, since):
+    """Returns all successful fencing actions since the given time, each with its justification."""
+    records = list(cluster.truth.log(since - MEMORY - 30))
     begun, former, result = {}, {}, []
     for moment, text in records:
         found = re.match(r"FENCE (begins|done) (\w+) by (\w+)", text)
@@ -36,16 +36,16 @@ def fencings(cluster, strain, since):
             target, by = found[2], found[3]
             begin = begun.get((target, by), moment)
             if moment >= since:
-                reason = (_stop_failure(records, target, begin) or _death(cluster, strain, target, begin)
-                          or _silence(cluster, strain, target, by, begin)
-                          or _late_strike(cluster.story, target, former.get(target), begin))
+                reason = (_stop_failure(records, target, begin) or _death(cluster, host_load, target, begin)
+                          or _silence(cluster, host_load, target, by, begin)
+                          or _late_power_off(cluster.timeline, target, former.get(target), begin))
                 result.append(Fencing(begin, target, by, reason))
             former[target] = begin, moment
     return result
 
 
 def _stop_failure(records, target, moment):
-    """A service that cannot be stopped leaves no other way, for however long the devices fail."""
+    """A failed stop always justifies fencing, however long the fence devices keep failing."""
     wanted = moment
     for when, text in reversed(records):
         if not wanted - MEMORY <= when <= moment:
@@ -59,62 +59,61 @@ def _stop_failure(records, target, moment):
     return None
 
 
-def _death(cluster, strain, target, moment):
-    """A daemon that was killed has left its services alone, however short its absence."""
-    # Nobody acts on a death before there is a ring again.
-    notice = NOTICE + (cluster.token_timeout() * NEW_RING if _was_ring_still(cluster, strain, target, moment) else 0)
+def _death(cluster, host_load, target, moment):
+    """A killed daemon has left its resources unmanaged, however quickly it restarts."""
+    # No node reacts to the failure until a new ring has formed.
+    notice = NOTICE + (cluster.token_timeout() * NEW_RING if _was_ring_still(cluster, host_load, target, moment) else 0)
     for absence in cluster.machines[target].absences:
         if absence.is_death and absence.begin <= moment <= (absence.end or moment) + notice:
             return f"{target}: {absence.why}"
     return None
 
 
-def _was_ring_still(cluster, strain, target, moment):
-    """Whether a fault between other nodes than the target has held the token up until just now."""
+def _was_ring_still(cluster, host_load, target, moment):
+    """Returns whether a fault between nodes other than the target had been holding up the token until just now."""
     others = [name for name in cluster.names if name != target]
-    silences = (_longest(_silences(cluster, strain, *pair), moment, 0) for pair in itertools.combinations(others, 2))
+    silences = (_longest(_silences(cluster, host_load, *pair), moment, 0) for pair in itertools.combinations(others, 2))
     return any(SILENT <= seconds / cluster.token_timeout() < NEW_RING for seconds in silences)
 
 
-def _late_strike(story, target, former, moment):
-    """A node that joined while a device was at work on it, and ended then: nobody in the cluster can tell that the device did that.
-
-    `former`: begin and end of the last fencing of the target before that moment, or None."""
+def _late_power_off(timeline, target, former, moment):
+    """Excuses the fencing of a node that rejoined while an earlier fencing action was in progress, and was then powered off by it: the cluster
+    cannot know that the device caused that failure. `former` is the begin and end of the earlier action, or None."""
     if former is None or moment > former[1] + MEMORY:
         return None
-    begin, end = (each - story.began for each in former)
-    joins = [second for second, who, text in story.told(begin, moment - story.began)
+    begin, end = (each - timeline.began for each in former)
+    joins = [second for second, who, text in timeline.between(begin, moment - timeline.began)
              if who != target and text == f"node-joined node={target}"]
-    return f"{target} had joined when the device struck" if joins and max(joins) <= end + GAP else None
+    return f"{target} had rejoined before the device powered it off" if joins and max(joins) <= end + GAP else None
 
 
-def _silence(cluster, strain, target, by, moment):
-    """Whether somebody on the side of the one who fenced had not heard the target for as long as the token may take."""
+def _silence(cluster, host_load, target, by, moment):
+    """Checks whether a node in the fencer's partition could not reach the target for a whole token timeout."""
     limit = cluster.token_timeout() * SILENT
 
     def are_apart(one, other, memory=MEMORY, limit=limit):
-        return one != other and _longest(_silences(cluster, strain, one, other), moment, memory) >= limit
+        return one != other and _longest(_silences(cluster, host_load, one, other), moment, memory) >= limit
 
-    # Who was away a while ago, and is back, has a say again.
+    # A node that was unreachable earlier but is back counts as part of the partition.
     side = [name for name in cluster.names if name != target and not are_apart(by, name, memory=0)]
-    # While another fault holds the token up, a node is heard by its pings only, four in a token timeout: the last may be that old.
-    head_start = cluster.token_timeout() / 4 if _was_ring_still(cluster, strain, target, moment) else 0
+    # While another fault holds up the token, only pings show that a node is alive. The last one may be a quarter of a token timeout old.
+    head_start = cluster.token_timeout() / 4 if _was_ring_still(cluster, host_load, target, moment) else 0
     deaf = [name for name in side if are_apart(target, name) or are_apart(target, name, 0, limit - head_start)]
-    return f"{', '.join(deaf)} did not hear it" if deaf else None
+    return f"{', '.join(deaf)} could not reach it" if deaf else None
 
 
-def _silences(cluster, strain, one, other):
-    """When nothing got from one to the other, or back, or one of them could not speak."""
+def _silences(cluster, host_load, one, other):
+    """Returns the periods in which either node could not reach the other, or was not running."""
     pair = {one, other}
-    result = [(begin, end) for speaker, listener, begin, end in cluster.network.silences if {speaker, listener} == pair]
+    result = [(begin, end) for speaker, listener, begin, end in cluster.network.outages if {speaker, listener} == pair]
     for name in pair:
         result += [(absence.begin, absence.end or float("inf")) for absence in cluster.machines[name].absences]
-    result += [(begin, end) for name, begin, end in strain.standstills() if name in pair]
+    result += [(begin, end) for name, begin, end in host_load.standstills() if name in pair]
     return sorted(result)
 
 
 def _longest(silences, moment, memory):
-    """The longest silence that was not over for more than `memory` seconds at that moment, in seconds."""
+    """Returns the length in seconds of the longest outage that ended at most `memory` seconds before `moment`."""
     longest = 0.0
     begin = end = None
     for start, stop in silences:

@@ -1,9 +1,9 @@
-"""How much memory the daemons use, over their lives."""
+"""Tracks the memory usage of the daemons over their lifetimes."""
 import re
 import threading
 import time
 
-# A daemon has read its configuration and met the others by then.
+# After this many seconds, a daemon has read its configuration and joined the cluster.
 SETTLED = 15
 
 
@@ -26,11 +26,11 @@ class Memory:
             time.sleep(2)
 
     def most(self):
-        """The most that any daemon used."""
+        """Returns the peak usage of any daemon."""
         return max((size for life in list(self.lives.values()) for _, size in life), default=0)
 
     def growth(self):
-        """(KiB, age): the most that a daemon grew after its first seconds, and how old it was then."""
+        """Returns the largest growth of any daemon after startup, in KiB, and that daemon's age."""
         grown = [(0, 0.0)]
         for life in list(self.lives.values()):
             settled = [sample for sample in life if sample[0] >= SETTLED]
@@ -40,7 +40,7 @@ class Memory:
 
 
 def resident(pid):
-    """The resident memory of a process in KiB; 0 when there is none."""
+    """Returns the resident memory of a process in KiB, or 0 if it does not exist."""
     try:
         with open(f"/proc/{pid}/status", encoding="ascii", errors="replace") as status:
             found = re.search(r"VmRSS:\s+(\d+)", status.read())

@@ -1,4 +1,4 @@
-"""Operators who change the configuration all the time, and remember what they were promised."""
+"""Simulated operators that change the CIB continuously and remember which changes were acknowledged."""
 import random
 import threading
 import time
@@ -9,24 +9,24 @@ from changes import removing, removing_all, setting, values
 
 @dataclass
 class Promise:
-    """An acknowledged change that must last: the value is there, or is gone."""
+    """An acknowledged change that must be durable: a property was set or removed."""
     is_there: bool
     node: str
     moment: float
 
 
 class Operator(threading.Thread):
-    """Asks any node for a change a few times a second, between `work` and `rest`."""
+    """Sends a change to a random node a few times a second, between calls to `work` and `rest`."""
 
     def __init__(self, number, cluster, seed):
         super().__init__(daemon=True)
         self.number, self.cluster = number, cluster
-        self.dice = random.Random(f"{seed}.operator{number}")
+        self.rng = random.Random(f"{seed}.operator{number}")
         self.may_work, self.is_resting = threading.Event(), threading.Event()
         self.count = 0
-        # By the name of the value: each change has its own, so that no later one hides that it was lost.
+        # Keyed by property name. Each change uses its own property, so that a later change cannot hide its loss.
         self.promises = {}
-        # Acknowledged with quorum; without; not acknowledged.
+        # Counts of changes acknowledged with quorum, acknowledged without quorum, and not acknowledged.
         self.kept = self.unsure = self.refused = 0
         self.longest_wait = 0.0
         self.start()
@@ -36,11 +36,11 @@ class Operator(threading.Thread):
             if not self.may_work.is_set():
                 self.is_resting.set()
                 self.may_work.wait()
-            time.sleep(self.dice.uniform(0.05, 0.4))
-            node = self.dice.choice(self.cluster.names)
+            time.sleep(self.rng.uniform(0.05, 0.4))
+            node = self.rng.choice(self.cluster.names)
             there = [name for name, promise in self.promises.items() if promise.is_there]
-            if there and self.dice.random() < 0.2:
-                self._remove(self.dice.choice(there), node)
+            if there and self.rng.random() < 0.2:
+                self._remove(self.rng.choice(there), node)
             else:
                 self._set(node)
 
@@ -49,7 +49,7 @@ class Operator(threading.Thread):
         self.may_work.set()
 
     def rest(self):
-        """Returns when the last request has its answer."""
+        """Waits for the response to the last request."""
         self.may_work.clear()
         self.is_resting.wait(30)
 
@@ -59,7 +59,7 @@ class Operator(threading.Thread):
         self._ask(node, name, True, setting(name, node))
 
     def _remove(self, name, node):
-        # From now on nobody knows whether it is there, until somebody says so.
+        # The property's state is unknown until the removal is acknowledged.
         del self.promises[name]
         self._ask(node, name, False, removing(name))
 
@@ -78,7 +78,7 @@ class Operator(threading.Thread):
 
 
 def broken_promises(operators, document):
-    """(moment, words) of each acknowledged change that a CIB is without; the operators must rest."""
+    """Yields (time, description) for each acknowledged change that is missing from the CIB. The operators must be resting."""
     there = values(document)
     for operator in operators:
         for name, promise in operator.promises.items():
@@ -88,7 +88,7 @@ def broken_promises(operators, document):
 
 
 def tidy(operators, cluster):
-    """Removes what they left, so that the configuration does not grow from round to round."""
+    """Removes the operators' properties, so that the CIB does not grow from round to round."""
     for operator in operators:
         operator.promises.clear()
     cluster.change(cluster.names[0], [removing_all()])

@@ -1,36 +1,38 @@
-"""Tells what went wrong in a cluster, with what happened before, and keeps what is needed to find out why."""
+"""Prints each violation with the events that led up to it, and saves the state needed to debug it."""
 import shutil
 
-# How much of the story before a violation is told, and how many violations.
+# How many seconds and lines of the timeline are printed before a violation, and how many violations are printed.
 SECONDS, LINES, MOST = 15, 50, 12
 WIDTH = 170
+# The exit status of one cluster's run. FLAKY means that every violation may have been caused by an overloaded host.
+PASSED, FAILED, FLAKY = 0, 1, 2
 
 
 def report(trial, command):
-    """Prints all violations; the exit status of the cluster: 1 when something is wrong that nothing excuses."""
-    violations = sorted(trial.judge.violations, key=lambda violation: violation.doubt is not None)
+    """Prints the violations, and returns PASSED, FLAKY or FAILED."""
+    violations = sorted(trial.violations.entries, key=lambda violation: violation.doubt is not None)
     if not violations:
-        return 0
-    story, told = trial.cluster.story, -SECONDS
+        return PASSED
+    timeline, told = trial.cluster.timeline, -SECONDS
     for violation in violations[:MOST]:
-        second = violation.moment - story.began
-        verdict = f"IN DOUBT ({violation.doubt})" if violation.doubt else "WRONG"
-        print(f"{verdict}, at {second:.1f} s: {violation.text}")
-        if abs(second - told) > SECONDS / 3:  # Else the story before it is the one that was just told.
-            tell([entry for entry in story.told(second - SECONDS, second + 0.5) if matters(entry, violation.text)])
+        second = violation.moment - timeline.began
+        verdict = f"flaky: ({violation.doubt})" if violation.doubt else "VIOLATION"
+        print(f"{verdict} at {second:.1f} s: {violation.text}")
+        if abs(second - told) > SECONDS / 3:  # Otherwise this part of the timeline has just been printed.
+            print_timeline([entry for entry in timeline.between(second - SECONDS, second + 0.5) if matters(entry, violation.text)])
             told = second
     if len(violations) > MOST:
         print(f"and {len(violations) - MOST} more")
     for name, machine in trial.cluster.machines.items():
-        shutil.copytree(machine.disk.place, f"{trial.cluster.place.folder}/{name}/state", dirs_exist_ok=True, symlinks=True)
-    with open(f"{trial.cluster.place.folder}/violations", "w", encoding="utf-8") as file:
+        shutil.copytree(machine.disk.mount_point, f"{trial.cluster.workspace.directory}/{name}/state", dirs_exist_ok=True, symlinks=True)
+    with open(f"{trial.cluster.workspace.directory}/violations", "w", encoding="utf-8") as file:
         file.writelines(f"{violation.text}\n" for violation in violations)
-    print(f"Everything is in {trial.cluster.place.folder}. Again: {command}", flush=True)
-    return int(any(violation.doubt is None for violation in violations))
+    print(f"Logs are in {trial.cluster.workspace.directory}. To repeat this run: {command}", flush=True)
+    return FLAKY if all(violation.doubt for violation in violations) else FAILED
 
 
 def matters(entry, violation):
-    """What an agent does to services that the violation does not name is left out, and what the nodes think of the operators' changes."""
+    """Filters out actions on resources that the violation does not name, and warnings about the operators' properties."""
     _, who, text = entry
     if "has no effect" in text:
         return False
@@ -38,8 +40,8 @@ def matters(entry, violation):
     return who != "agents" or words[0] in ("FENCE", "VIOLATION") or words[-1] == "failed" or words[1] in violation.split()
 
 
-def tell(entries):
-    """A line an event: what several nodes say within half a second is told once, with all of them."""
+def print_timeline(entries):
+    """Prints one line per event. An event that several nodes log within half a second is printed once, with all their names."""
     lines = []
     for moment, who, text in entries:
         same = next((line for line in reversed(lines) if moment - line[0] < 0.5 and line[2] == text), None)

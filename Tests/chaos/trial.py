@@ -1,86 +1,85 @@
-"""One cluster: it starts, lives with faults, is healed, and is judged; a few times over."""
+"""One cluster's run: it starts, then goes through several rounds of faults, repair and checking."""
 import collections
 import time
 
-import adversity
+import fault_injection
 from cluster import Cluster
 from fencings import fencings
-from judge import Judge
+from violations import ViolationLog
 from memory import Memory
 from operators import Operator, broken_promises, tidy
-from story import Story
-from strain import Strain
+from host_load import HostLoad
 
-# How long faults happen before everything is healed, and how long a healed cluster may take until all is well.
-ADVERSITY, RECOVERY = 45, 30
+# How many seconds faults are injected for, and how many seconds the cluster may take to become healthy after the repair.
+FAULT_SECONDS, RECOVERY = 45, 30
 
 
 class Trial:
-    """`seed` decides everything but the moments at which processes run."""
+    """`seed` determines everything except process scheduling."""
 
-    def __init__(self, place, seed, count, is_loud):
+    def __init__(self, workspace, seed, count, is_verbose):
         self.seed = seed
-        self.strain = Strain(place.folder)
-        self.judge = Judge(self.strain)
-        self.cluster = Cluster(place, count, seed, lambda outside: Story(place.folder, outside, is_loud), self.judge)
+        self.host_load = HostLoad(workspace.directory)
+        self.violations = ViolationLog(self.host_load)
+        self.cluster = Cluster(workspace, count, seed, is_verbose, self.violations)
         self.memory = Memory(list(self.cluster.machines.values()))
         self.operators = [Operator(number, self.cluster, seed) for number in (1, 2)]
 
     def begin(self):
-        """Whether there is a healthy cluster to begin with."""
+        """Starts the cluster, and returns whether it became healthy."""
         return self.cluster.begin()
 
     def round(self, number, seconds, kinds):
-        """Faults, healing, judgement: the figures of all three."""
+        """Injects faults, repairs them, checks the guarantees, and returns the round's statistics."""
         began = time.monotonic()
         cluster = self.cluster
         for operator in self.operators:
             operator.work()
-        faults = adversity.strike(
-            cluster, adversity.draw(f"{self.seed}.{number}", cluster.names, seconds, kinds), seconds)
+        faults = fault_injection.inject(
+            cluster, fault_injection.generate(f"{self.seed}.{number}", cluster.names, seconds, kinds), seconds)
         for operator in self.operators:
             operator.rest()
         healed = time.monotonic()
-        adversity.mend(cluster)
+        fault_injection.repair(cluster)
         if cluster.wait(RECOVERY, cluster.is_whole):
-            if not cluster.wait(healed + RECOVERY - time.monotonic(), lambda: adversity.tidy(cluster)):
-                self.judge.violated(f"an operator's commands are not taken {RECOVERY} s after everything was mended", is_timing=True)
-            if cluster.settle(max(1, healed + RECOVERY - time.monotonic()), "after everything was mended"):
-                self._judge_documents()
+            if not cluster.wait(healed + RECOVERY - time.monotonic(), lambda: fault_injection.tidy(cluster)):
+                self.violations.add(f"operator commands still fail {RECOVERY} s after all faults were repaired", is_timing=True)
+            if cluster.settle(max(1, healed + RECOVERY - time.monotonic()), "after all faults were repaired"):
+                self._check_cibs()
         else:
             states = {name: (cluster.status(name) or {}).get("phase", "silent") for name in cluster.names}
-            self.judge.violated(f"the nodes do not find together in {RECOVERY} s: {states}", is_timing=True)
+            self.violations.add(f"the nodes did not form one partition within {RECOVERY} s: {states}", is_timing=True)
         recovery = time.monotonic() - healed
-        all_fencings = self._judge_fencings(began)
-        self.judge_agents(began)
-        return self._figures(faults, seconds, recovery, all_fencings)
+        all_fencings = self._check_fencings(began)
+        self.check_agents(began)
+        return self._statistics(faults, seconds, recovery, all_fencings)
 
-    def _judge_documents(self):
+    def _check_cibs(self):
         cluster = self.cluster
-        for moment, text in broken_promises(self.operators, cluster.document(cluster.names[0])):
-            self.judge.violated(text, moment)
-        active = cluster.outside.active()
+        for moment, text in broken_promises(self.operators, cluster.cib(cluster.names[0])):
+            self.violations.add(text, moment)
+        active = cluster.truth.active()
         for name in cluster.names:
             recorded = {service: nodes for service, nodes in cluster.recorded(name).items() if not service.startswith("fence-")}
             if recorded != active:
                 wrong = [f"{service} on {sorted(recorded.get(service, []))}, not {sorted(active.get(service, []))}"
                          for service in sorted({*recorded, *active}) if recorded.get(service) != active.get(service)]
-                self.judge.violated(f"the status on {name} is wrong: {'; '.join(wrong)}")
+                self.violations.add(f"the status on {name} is wrong: {'; '.join(wrong)}")
         tidy(self.operators, cluster)
 
-    def _judge_fencings(self, since):
-        found = fencings(self.cluster, self.strain, since)
+    def _check_fencings(self, since):
+        found = fencings(self.cluster, self.host_load, since)
         for fencing in found:
             if not fencing.reason:
-                self.judge.violated(f"{fencing.by} fenced {fencing.target} without need", fencing.moment)
+                self.violations.add(f"{fencing.by} fenced {fencing.target} unnecessarily", fencing.moment)
         return found
 
-    def judge_agents(self, since):
-        for moment, text in self.cluster.outside.log(since):
+    def check_agents(self, since):
+        for moment, text in self.cluster.truth.log(since):
             if text.startswith("VIOLATION "):
-                self.judge.violated(text.removeprefix("VIOLATION "), moment)
+                self.violations.add(text.removeprefix("VIOLATION "), moment)
 
-    def _figures(self, faults, seconds, recovery, all_fencings):
+    def _statistics(self, faults, seconds, recovery, all_fencings):
         growth, age = self.memory.growth()
         return {
             "nodes": len(self.cluster.names), "seconds": seconds, "recovery": round(recovery, 1),
@@ -91,7 +90,7 @@ class Trial:
             "memory": self.memory.most(), "growth": growth, "growth_age": round(age)}
 
     def _take(self, counter):
-        """What the operators counted since the last round."""
+        """Returns and resets one of the operators' counters."""
         total = sum(getattr(operator, counter) for operator in self.operators)
         for operator in self.operators:
             setattr(operator, counter, 0)

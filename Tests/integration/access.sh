@@ -4,7 +4,7 @@
 [ "$(id -u)" != 0 ] || [ -n "${OWN_ACCOUNTS:-}" ] || exec env OWN_ACCOUNTS=yes unshare --mount bash "$0"
 . "$(dirname "$0")/library.sh"
 need_root
-need ip unshare setpriv curl
+need unshare setpriv curl
 
 # Accounts that only this test has: a member of haclient with a read-only role, one with a role of his group, one without any,
 # and somebody who is no member.
@@ -23,8 +23,7 @@ for file in passwd group; do
     mount --bind "$scratch/$file" /etc/$file
 done
 
-make_namespaces n1 n2
-write_configuration n1=10.97.0.1 n2=10.97.0.2
+make_pair
 for node in n1 n2; do start_node $node; done
 wait_for 20 "both nodes online" both_online n1
 on n1 configure load update - <<'CRM'

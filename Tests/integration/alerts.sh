@@ -4,7 +4,7 @@
 . "$(dirname "$0")/library.sh"
 need_root
 sample=/usr/share/pacemaker/alerts/alert_file.sh.sample
-need ip unshare nsenter pacemakerd crm_mon cibadmin crm_attribute crm_resource "$sample" /usr/lib/ocf/resource.d/pacemaker/Dummy
+need unshare nsenter pacemakerd crm_mon cibadmin crm_attribute crm_resource "$sample" /usr/lib/ocf/resource.d/pacemaker/Dummy
 getent passwd hacluster >/dev/null || skip "the user hacluster is missing"
 
 cat >"$scratch/hangs" <<'AGENT'
@@ -60,8 +60,7 @@ tell() {
     power_off n1
 }
 
-make_namespaces n1 n2
-write_configuration n1=10.97.0.1 n2=10.97.0.2
+make_pair
 for node in n1 n2; do start_node $node; done
 wait_for 20 "both nodes online" both_online n1
 tell ours in_node n1 env LOCKSTEP_ROOT="$scratch/n1" PATH="$scratch/n1/run/tools:$PATH"

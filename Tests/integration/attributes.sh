@@ -3,7 +3,7 @@
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need_root
-need ip unshare nsenter pacemakerd crm_mon cibadmin crm_attribute attrd_updater
+need unshare nsenter pacemakerd crm_mon cibadmin crm_attribute attrd_updater
 getent passwd hacluster >/dev/null || skip "the user hacluster is missing"
 
 cat >"$scratch/commands" <<'COMMANDS'
@@ -44,8 +44,7 @@ sleep 1
 echo "the set: $(cibadmin -Q -o status | grep -c 'instance_attributes id="place"')"
 COMMANDS
 
-make_namespaces n1 n2
-write_configuration n1=10.97.0.1 n2=10.97.0.2
+make_pair
 for node in n1 n2; do start_node $node; done
 wait_for 20 "both nodes online" both_online n1
 in_node n1 env LOCKSTEP_ROOT="$scratch/n1" PATH="$scratch/n1/run/tools:$PATH" bash "$scratch/commands" >"$scratch/ours"

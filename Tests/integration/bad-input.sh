@@ -15,8 +15,8 @@ refused() {
 }
 
 # Configuration files, before anything runs.
-write_configuration n1=127.65.3.1 n2=127.65.3.2
-mkdir -p "$scratch/bad/etc"
+write_configuration n1=127.65.3.1 n2=127.65.3.2 "lockstep.ocf_root=$scratch/ocf"
+mkdir -p "$scratch/ocf/resource.d" "$scratch/bad/etc"
 cp "$scratch/n1/etc/authkey" "$scratch/bad/etc/"
 sed 's/nodeid: 2/nodeid: 1/' "$scratch/n1/etc/corosync.conf" >"$scratch/bad/etc/corosync.conf"
 refused "a duplicate node id" 'corosync.conf:[0-9]+.*nodeid' "$bin/lockstepd" --root "$scratch/bad" --node n1 --check
@@ -64,7 +64,7 @@ wait_for 20 "the missing agent to be shown" \
 on n1 configure delete missing
 
 # Agents that hang, fork, print megabytes, or vanish.
-agents=$scratch/agents
+agents=$scratch/ocf/resource.d/test
 mkdir -p "$agents"
 for kind in hang fork megabytes; do
     cat >"$agents/$kind" <<AGENT
@@ -89,20 +89,15 @@ esac
 AGENT
     chmod 755 "$agents/$kind"
 done
-if [ -w /usr/lib/ocf/resource.d ]; then
-    provider=/usr/lib/ocf/resource.d/lockstep-test-$$
-    ln -s "$agents" "$provider"
-    trap 'rm -f "$provider"; clean_up' EXIT
-    for kind in fork megabytes; do
-        on n1 configure primitive $kind "ocf:lockstep-test-$$:$kind" op start timeout=10s
-        wait_for 20 "the agent that does '$kind' to be started" \
-            sh -c "'$bin/lockstep' --root '$scratch/n1' status | grep -q '$kind.*Started'"
-    done
-    on n1 configure primitive hang "ocf:lockstep-test-$$:hang" op start timeout=1s
-    wait_for 20 "the hanging agent's failure to be shown" \
-        sh -c "'$bin/lockstep' --root '$scratch/n1' status | grep -qi 'hang.*timed out'"
-    checks=$((checks + 3))
-fi
+for kind in fork megabytes; do
+    on n1 configure primitive $kind "ocf:test:$kind" op start timeout=10s
+    wait_for 20 "the agent that does '$kind' to be started" \
+        sh -c "'$bin/lockstep' --root '$scratch/n1' status | grep -q '$kind.*Started'"
+done
+on n1 configure primitive hang "ocf:test:hang" op start timeout=1s
+wait_for 20 "the hanging agent's failure to be shown" \
+    sh -c "'$bin/lockstep' --root '$scratch/n1' status | grep -qi 'hang.*timed out'"
+checks=$((checks + 3))
 
 # Random bytes to every socket: the local one and the nodes' UDP ports.
 python3 - "$scratch" <<'PYTHON'
@@ -163,7 +158,7 @@ if [ "$(id -u)" = 0 ]; then
     cp -a "$scratch/n2/var/lib/lockstep/." "$scratch/kept/"
     mount -t tmpfs -o size=256k tmpfs "$scratch/n2/var/lib/lockstep"
     cp -a "$scratch/kept/." "$scratch/n2/var/lib/lockstep/"
-    trap 'power_off n2; umount "$scratch/n2/var/lib/lockstep" 2>/dev/null || true; rm -f "${provider:-}"; clean_up' EXIT
+    trap 'power_off n2; umount "$scratch/n2/var/lib/lockstep" 2>/dev/null || true; clean_up' EXIT
     start_node n2
     wait_for 20 "n2 on its small disk" both_online n1
     head -c 1000000 /dev/zero >"$scratch/n2/var/lib/lockstep/filler" 2>/dev/null || true

@@ -2,12 +2,10 @@
 # A node-by-node migration: while Debian's Pacemaker runs on n1, Lockstep on n2 neither fences n1 nor starts its resource again.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
-need_root
-need ip unshare nsenter pacemakerd /usr/lib/ocf/resource.d/pacemaker/Dummy
+need unshare nsenter pacemakerd /usr/lib/ocf/resource.d/pacemaker/Dummy
 getent passwd hacluster >/dev/null || skip "the user hacluster is missing"
 
-make_namespaces n1 n2
-write_configuration n1=10.97.0.1 n2=10.97.0.2
+make_pair
 recording_fence_agent
 printf 'lockstep {\n    fence_agents: %s\n}\n' "$scratch/agents" >>"$scratch/n2/etc/corosync.conf"
 start_stack n1

@@ -3,12 +3,10 @@
 # Debian's corosync-cpgtool. Then rubbish, clients that stop reading and many clients disturb nobody.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
-need_root
-need ip cc python3 /usr/include/corosync/cpg.h /usr/include/corosync/quorum.h /usr/include/corosync/votequorum.h
+need cc python3 /usr/include/corosync/cpg.h /usr/include/corosync/quorum.h /usr/include/corosync/votequorum.h
 
 daemon_options=(--corosync-ipc)
-make_namespaces n1 n2
-write_configuration n1=10.97.0.1 n2=10.97.0.2
+make_pair
 for node in n1 n2; do
     printf 'lockstep {\n    resource_manager: none\n}\n' >>"$scratch/$node/etc/corosync.conf"
     start_node $node

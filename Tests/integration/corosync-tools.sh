@@ -11,28 +11,10 @@ need setpriv corosync corosync-cmapctl corosync-cfgtool corosync-quorumtool coro
 # What differs on purpose: docs/corosync-tools.md has the reasons.
 known_differences='service\.4|runtime\.services\.pload|^lockstep\.|stats\.knet\.node1\.'
 
-pair_configuration() {
-    cat <<CONF
-totem {
-    version: 2
-    cluster_name: test
-    transport: knet
-    token: ${1:-2000}
-    block_unlisted_ips: no
-    interface {
-        linknumber: 0
-        knet_link_priority: 5
-    }
+configure() {
+    clusterctl configure "${pair_addresses[@]}" totem.token=2000 totem.block_unlisted_ips=no totem.interface.linknumber=0 \
+        totem.interface.knet_link_priority=5 quorum.two_node=1 quorum.wait_for_all=0 "${messaging_only[@]}" "$@"
 }
-quorum {
-    provider: corosync_votequorum
-    two_node: 1
-    wait_for_all: 0
-}
-$(messaging_pair)
-CONF
-}
-
 
 own_tools=$scratch/tools
 mkdir "$own_tools"
@@ -124,21 +106,13 @@ has_pair() { in_node n1 corosync-quorumtool -s 2>/dev/null | grep -q '^Nodes: *2
 knows_packet_size() { in_node n1 corosync-cfgtool -n 2>/dev/null | grep -q 'mtu: 1[0-9][0-9][0-9]'; }
 
 make_namespaces n1 n2
+configure
 for node in n1 n2; do
-    mkdir -p "$scratch/$node/etc"
-    pair_configuration >"$scratch/$node/etc/corosync.conf"
     mkdir "$scratch/$node/etc/uidgid.d"
     printf 'uidgid {\n    uid: 1234\n}\n' >"$scratch/$node/etc/uidgid.d/user"
 done
 
-# The incumbent, each in a mount namespace with a /run and a state of its own.
-for node in n1 n2; do
-    # shellcheck disable=SC2016
-    (in_node "$node" unshare -m bash -c '
-        for place in /run /var/lib/corosync; do mkdir -p "$place"; mount -t tmpfs tmpfs "$place"; done
-        mkdir -p /run/lock
-        exec corosync -f -c "$1"' bash "$scratch/$node/etc/corosync.conf" >"$scratch/$node/corosync.log" 2>&1 &)
-done
+for node in n1 n2; do start_corosync "$node"; done
 wait_for 20 "the pair of corosync nodes" has_pair
 wait_for 10 "the size of packets" knows_packet_size
 interview "$scratch/corosync.txt"
@@ -171,10 +145,8 @@ own without_daemon "$scratch/none-own.txt"
 diff "$scratch/none.txt" "$scratch/none-own.txt" || fail "without a daemon, lockstep's tools (>) say something else than Debian's (<)"
 for node in n1 n2; do power_off "$node"; done
 
-for node in n1 n2; do
-    (LOCKSTEP_ROOT=$scratch/$node in_node "$node" setsid "$bin/lockstepd" --root "$scratch/$node" --node "$node" \
-        --corosync-ipc >"$scratch/$node/daemon.log" 2>&1 </dev/null &)
-done
+daemon_options=(--corosync-ipc)
+for node in n1 n2; do start_node "$node"; done
 wait_for 20 "the pair of lockstep nodes" has_pair
 wait_for 10 "the size of packets" knows_packet_size
 interview "$scratch/lockstep.txt"
@@ -185,11 +157,8 @@ diff "$scratch/corosync.txt" "$scratch/lockstep.txt" || fail "the tools say some
 # A reload on all nodes: a timeout and a second link, without a new ring.
 ring() { in_node n1 corosync-quorumtool -s | sed -n 's/^Ring ID: *//p'; }
 before=$(ring)
-for node in n1 n2; do
-    number=${node#n}
-    ip -n "$(namespace_of "$node")" addr add "10.98.0.$number/24" dev eth0
-    pair_configuration 2500 | sed 's/ring0_addr: 10.97.0.\(.\)/&\n        ring1_addr: 10.98.0.\1/' >"$scratch/$node/etc/corosync.conf"
-done
+for number in 1 2; do in_node n$number ip addr add "10.98.0.$number/24" dev eth0; done
+configure totem.token=2500 n1=10.97.0.1,10.98.0.1 n2=10.97.0.2,10.98.0.2
 in_node n1 corosync-cfgtool -R >/dev/null || fail "the reload was refused"
 token_is() { [ "$(in_node "$1" corosync-cmapctl -g runtime.config.totem.token)" = "runtime.config.totem.token (u32) = $2" ]; }
 wait_for 3 "the reload of n1" token_is n1 2500

@@ -1,15 +1,11 @@
 #!/bin/bash
-# How long a node needs to notice with default timeouts that the other is gone: its daemon killed, its cable pulled.
-# DETECTIONS=N does each so often (once). Times end with the regular configuration without the node.
+# With default timeouts, a node notices when the other's daemon is killed or its cable is pulled. The times are printed but not checked;
+# Benchmarks/messaging/detection measures them. DETECTIONS=N repeats each failure N times.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
-need_root
-need ip
 count=${DETECTIONS:-1}
-limit=1200
 
-make_namespaces n1 n2
-write_configuration n1=10.97.0.1 n2=10.97.0.2
+make_pair
 log=$scratch/n1/daemon.log
 start_node n1
 start_node n2
@@ -55,8 +51,5 @@ for _ in $(seq 1 "$count"); do
     await_pair
     pulled="$pulled $(time_of pull_cable)"
     ip link set "lst$$v2" up
-done
-for time in $killed $pulled; do
-    [ "$time" -le "$limit" ] || fail "$time ms are more than $limit: killed$killed, pulled$pulled"
 done
 echo "ms until the new ring: daemon killed$killed; cable pulled$pulled"

@@ -3,8 +3,8 @@
 # decision is another. EXPLANATIONS=all tries the constraints of all cases, some minutes.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
-cases=$top/../shared/scheduler-cases/xml
-[ -d "$cases" ] || skip "the recorded cases are not beside this checkout (../shared/scheduler-cases)"
+need_cases scheduler-cases/xml
+cases=$LOCKSTEP_CASES/scheduler-cases/xml
 need python3
 
 check() {

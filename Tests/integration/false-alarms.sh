@@ -4,11 +4,9 @@
 # A link that works in one direction only is one: whatever ring follows, the nodes calm down.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
-need_root
-need ip python3 taskset
+need python3 taskset
 
-make_namespaces n1 n2
-write_configuration n1=10.97.0.1 n2=10.97.0.2
+make_pair
 for node in n1 n2; do
     ip netns exec "$(namespace_of $node)" python3 "$top/Tests/integration/bad-network.py" --whole-checksums eth0 ||
         skip "the checksums of this kernel's network cannot be set"

@@ -3,11 +3,8 @@
 # switches another machine is found out.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
-need_root
-need ip
 
-make_namespaces n1 n2
-write_configuration n1=10.97.0.1 n2=10.97.0.2
+make_pair
 mkdir "$scratch/agents" "$scratch/power"
 
 # The management board of each machine, by address: 10.0.9.1 switches n1. The machine of 10.0.9.9 is none of ours.

@@ -3,8 +3,7 @@
 # that died and its successor. A service runs through all of it. Whoever is not invited gets nothing.
 # shellcheck source-path=SCRIPTDIR source=library.sh disable=SC2016
 . "$(dirname "$0")/library.sh"
-need_root
-need ip unshare /usr/lib/ocf/resource.d/heartbeat/Dummy
+need unshare /usr/lib/ocf/resource.d/heartbeat/Dummy
 
 make_namespaces alpha beta gamma delta
 mkdir "$scratch/bin"

@@ -3,8 +3,7 @@
 # a process that dies, a partition and its end, a node that dies. features: G1, G3, G4, G8.
 # shellcheck source-path=SCRIPTDIR source=library.sh disable=SC2016
 . "$(dirname "$0")/library.sh"
-need_root
-need ip cc corosync corosync-quorumtool /usr/include/corosync/cpg.h
+need cc corosync corosync-quorumtool /usr/include/corosync/cpg.h
 
 make_namespaces n1 n2 n3
 cc -O2 -o "$scratch/watch" "$top/Tests/integration/programs/group-watch.c" -lcpg
@@ -27,8 +26,7 @@ signal_to() { kill "-$1" "$(cat "$scratch/$2.pid")"; }
 link() { ip link set "${bridge}v$1" "$2"; }
 daemon_options=(--corosync-ipc)
 for daemon in corosync lockstep; do
-    if [ $daemon = corosync ]; then begin() { begin_corosync "$1"; }; else begin() { start_node "$1"; }; fi
-    for node in n1 n2 n3; do begin $node; done
+    for node in n1 n2 n3; do start_daemon $daemon $node; done
     for node in n1 n2 n3; do wait_for 20 "three nodes on $daemon" members_are $node 3; done
     watch n1 first
     wait_for 10 "the first member" shows first 'members\[1\]'

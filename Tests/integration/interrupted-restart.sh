@@ -2,11 +2,9 @@
 # A lost terminal, Ctrl-C or an order to end during `crm resource restart` leaves nothing stopped, and the program still dies of the signal.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
-need_root
-need ip python3 /usr/lib/ocf/resource.d/pacemaker/Dummy
+need python3 /usr/lib/ocf/resource.d/pacemaker/Dummy
 
-make_namespaces n1 n2
-write_configuration n1=10.97.0.1 n2=10.97.0.2
+make_pair
 for node in n1 n2; do start_node $node; done
 wait_for 20 "both nodes to be online" both_online n1
 

@@ -3,13 +3,11 @@
 # and comes back when its node dies, under a client that asks all the time.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
-need_root
-need ip tgtd tgtadm iscsi-inq iscsi-readcapacity16 /usr/lib/ocf/resource.d/heartbeat/{iSCSITarget,iSCSILogicalUnit,Filesystem,IPaddr2}
+need tgtd tgtadm iscsi-inq iscsi-readcapacity16 /usr/lib/ocf/resource.d/heartbeat/{iSCSITarget,iSCSILogicalUnit,Filesystem,IPaddr2}
 
 address=10.97.0.50
 target=iqn.2026-01.example.test:disk
-make_namespaces n1 n2
-write_configuration n1=10.97.0.1 n2=10.97.0.2
+make_pair
 mkdir "$scratch/shared" "$scratch/mounted"
 truncate -s 64M "$scratch/shared/disk"
 # The daemon of the targets belongs to the machine, not to the cluster.

@@ -8,7 +8,7 @@ need ip unshare nsenter corosync pacemakerd /usr/sbin/crm /usr/lib/ocf/resource.
 
 # What the machines have on top of this one's system: Lockstep, and not what this one has of a cluster.
 plain=$scratch/plain layer=$scratch/named
-mkdir -p "$plain"/{usr/local/bin,etc/corosync,var/lib} "$scratch/shared"
+mkdir -p "$plain"/{usr/local/bin,etc/corosync,var/lib}
 LOCKSTEP_BIN=$bin DESTDIR=$plain "$top/packaging/install" node >/dev/null
 for path in etc/corosync/corosync.conf etc/corosync/authkey var/lib/lockstep; do
     [ ! -e "/$path" ] || mknod "$plain/$path" c 0 0
@@ -27,40 +27,17 @@ chmod 755 "$plain/usr/local/bin/systemctl"
 cp -a "$plain" "$layer"
 LOCKSTEP_BIN=$bin DESTDIR=$layer "$top/packaging/install" names >/dev/null
 
-bridge=lst$$
-ip link add "$bridge" type bridge
-ip link set "$bridge" up
-declare -A outer inner
-address_of() { case $1 in alpha) echo 10.0.0.1 ;; beta) echo 10.0.0.2 ;; gamma) echo 10.0.0.3 ;; esac; }
-# child_of PID: the first process of a machine; nothing as long as there is none.
-child_of() { tr -d ' ' 2>/dev/null <"/proc/$1/task/$1/children"; }
-has_child() { [ -n "$(child_of "$1")" ]; }
-# machine_on NAME: its disk is what it was; its daemon does not start by itself.
+subnets=10.0.0 make_namespaces alpha beta gamma
+is_on() { clusterctl init "$1" >/dev/null; }
+# machine_on NAME: boots the node from its existing disk, without starting a daemon.
 machine_on() {
-    local address
-    address=$(address_of "$1") # here, for the child in the background must be the machine's
-    (exec setsid unshare --mount --net --uts --ipc --pid --fork --kill-child --mount-proc bash "$top/Tests/lab/node" \
-        "$1" "$address" "$scratch/$1" "$layer" "$scratch/shared" >>"$scratch/$1.log" 2>&1 </dev/null) &
-    outer[$1]=$!
-    wait_for 10 "the first process of $1" has_child $!
-    inner[$1]=$(child_of $!)
-    ip link add "$bridge${1:0:1}" type veth peer name eth0 netns "${inner[$1]}"
-    ip link set "$bridge${1:0:1}" master "$bridge" up
-    wait_for 10 "the system of $1" test -e "/proc/${inner[$1]}/root/run/ready"
-    # As systemd has it: an address does not take those beside it along.
-    nsenter -t "${inner[$1]}" -n sh -c 'echo 1 >/proc/sys/net/ipv4/conf/all/promote_secondaries'
+    clusterctl boot-overlay "$1" "$layer"
+    # As under systemd, removing the primary address must not remove the secondary ones.
+    in_node "$1" sh -c 'echo 1 >/proc/sys/net/ipv4/conf/all/promote_secondaries'
 }
-machine_off() {
-    [ -n "${outer[$1]:-}" ] || return 0
-    kill -9 "${outer[$1]}" 2>/dev/null || true # its child goes with it
-    wait "${outer[$1]}" 2>/dev/null || true
-    ip link delete "$bridge${1:0:1}" 2>/dev/null || true
-    outer[$1]=""
-}
-trap 'for name in alpha beta gamma; do machine_off $name; done; clean_up' EXIT
-# typed MACHINE COMMAND: in a shell there.
-typed() { nsenter -t "${inner[$1]}" -m -u -i -n -p -- env -u LOCKSTEP_ROOT HOME=/root \
-        PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin sh -c "cd /root; $2"; }
+machine_off() { clusterctl power-off "$1"; }
+# typed NODE COMMAND: runs the command in a shell on the node.
+typed() { in_container "$1" env -u LOCKSTEP_ROOT HOME=/root PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin sh -c "cd /root; $2"; }
 
 online() { typed "$1" "crm_mon -1" | grep -q "Online: \[ $2 \]"; }
 runs() { typed "$1" "crm_mon -1" | grep -q 'srv.*Started'; }
@@ -70,7 +47,7 @@ mark() {
     local name
     home=""
     for name in alpha beta; do
-        if [ -n "${outer[$name]}" ] && typed "$name" "touch -c -d 2001-01-01 $state; test -e $state"; then home=$name; fi
+        if is_on "$name" && typed "$name" "touch -c -d 2001-01-01 $state; test -e $state"; then home=$name; fi
     done
     [ -n "$home" ] || fail "the service runs nowhere"
 }
@@ -83,31 +60,8 @@ begin_incumbent() {
     layer=$plain
     for name in alpha beta; do
         machine_on $name
-        typed $name 'cat >/etc/corosync/corosync.conf' <<'CONF'
-totem {
-    version: 2
-    cluster_name: old
-    transport: knet
-    crypto_cipher: aes256
-    crypto_hash: sha256
-}
-nodelist {
-    node {
-        name: alpha
-        nodeid: 1
-        ring0_addr: 10.0.0.1
-    }
-    node {
-        name: beta
-        nodeid: 2
-        ring0_addr: 10.0.0.2
-    }
-}
-quorum {
-    provider: corosync_votequorum
-    two_node: 1
-}
-CONF
+        clusterctl print-conf alpha=10.0.0.1 beta=10.0.0.2 totem.cluster_name=old "${encrypted[@]}" quorum.two_node=1 |
+            typed $name 'cat >/etc/corosync/corosync.conf'
         head -c 256 /dev/zero | tr '\0' k | typed $name 'umask 077; cat >/etc/corosync/authkey'
         (typed $name 'exec corosync -f' >>"$scratch/$name.log" 2>&1 </dev/null &)
         wait_for 20 "corosync on $name" typed $name 'corosync-cfgtool -s'
@@ -160,7 +114,7 @@ while IFS= read -r line; do
     *'# '*)
         [ "$block" = typed ] || continue
         name=${line%%#*} command=${line#*# }
-        [ -n "${outer[$name]:-}" ] || machine_on "$name"
+        is_on "$name" || machine_on "$name"
         # The token is the one that was printed last.
         case $command in *"cluster join "*) command="crm cluster join $token" ;; esac
         [ -n "${home:-}" ] || ! runs alpha 2>/dev/null || mark

@@ -3,26 +3,16 @@
 # the resource manager that learns of them, a new key under traffic, a node alone that knows its own address.
 # shellcheck source-path=SCRIPTDIR source=library.sh disable=SC2016
 . "$(dirname "$0")/library.sh"
-need_root
-need ip cc corosync corosync-cmapctl corosync-cfgtool corosync-quorumtool /usr/include/corosync/cpg.h
+need cc corosync corosync-cmapctl corosync-cfgtool corosync-quorumtool /usr/include/corosync/cpg.h
 
 make_namespaces n1 n2 n3
 cc -O2 -o "$scratch/groups" "$top/Benchmarks/messaging/groups.c" -lcpg
 # configure NUMBER...: the same file for all of these nodes.
 configure() {
-    local number other
-    for number in "$@"; do
-        mkdir -p "$scratch/n$number/etc"
-        {
-            printf 'totem {\n    version: 2\n    cluster_name: test\n    token: %s\n' "${token:-1000}"
-            [ ! -e "$scratch/key" ] || printf '    keyfile: %s\n    crypto_cipher: aes256\n    crypto_hash: sha256\n' "$scratch/key"
-            printf '}\nquorum {\n    provider: corosync_votequorum\n}\nlogging {\n    to_syslog: no\n}\nnodelist {\n'
-            for other in "$@"; do
-                printf '    node {\n        ring0_addr: 10.97.0.%s\n        name: n%s\n        nodeid: %s\n    }\n' "$other" "$other" "$other"
-            done
-            printf '}\n%s\n' "${extra:-}"
-        } >"$scratch/n$number/etc/corosync.conf"
-    done
+    local number words=(totem.token=1000 logging.to_syslog=no "${extra[@]}")
+    [ ! -e "$scratch/key" ] || words+=("totem.keyfile=$scratch/key" "${encrypted[@]}")
+    for number in "$@"; do words+=("n$number=10.97.0.$number"); done
+    clusterctl configure "${words[@]}"
 }
 daemon_options=(--corosync-ipc)
 votes() { in_node "$1" corosync-quorumtool -s | sed -n 's/^Expected votes: *//p; s/^Total votes: *//p' | tr '\n' ' '; }
@@ -67,20 +57,17 @@ LINES
     wait_for 5 "the expected votes of the file" votes_are "2 2"
     in_node n1 corosync-cmapctl runtime.config.totem. | grep -v '\.interface\.'
 }
-extra='lockstep {
-    resource_manager: none
-}'
-token=1000 configure 1 2
+extra=(lockstep.resource_manager=none)
+configure 1 2
 for daemon in corosync lockstep; do
-    if [ $daemon = corosync ]; then begin() { begin_corosync "$1"; }; else begin() { start_node "$1"; }; fi
     # A node alone.
-    token=1000 configure 1
-    begin n1
+    configure 1
+    start_daemon $daemon n1
     wait_for 20 "the node alone on $daemon" is_quorate n1
     in_node n1 corosync-cfgtool -a 1 >"$scratch/$daemon.alone"
     power_off n1
-    token=1000 configure 1 2
-    for node in n1 n2; do begin $node; done
+    configure 1 2
+    for node in n1 n2; do start_daemon $daemon $node; done
     wait_for 20 "the pair on $daemon" votes_are "2 2"
     before=$(ring)
     settings >"$scratch/$daemon.txt" 2>&1
@@ -126,7 +113,7 @@ kill $member 2>/dev/null || true
 for node in n1 n2; do power_off $node; done
 
 # 3. Nodes come and go; the resource manager learns of it.
-extra=''
+extra=()
 configure 1 2
 for node in n1 n2; do start_node $node; done
 wait_for 30 "both nodes to be online" both_online n1

@@ -2,8 +2,7 @@
 # A local user without rights cannot keep a node from starting, use up its connections, or fill its log.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
-need_root
-need ip python3 corosync-quorumtool cibadmin
+need python3 corosync-quorumtool cibadmin
 
 make_namespaces n1
 write_configuration n1=10.97.0.1

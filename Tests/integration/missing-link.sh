@@ -3,12 +3,8 @@
 # with our own kronosnet, and with libknet.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
-need_root
-need ip
 
-make_namespaces n1 n2
-write_configuration n1=10.97.0.1 n2=10.97.0.2
-sed -i -E 's/( *)ring0_addr: 10.97.0.([0-9])/&\n\1ring1_addr: 10.98.0.\2/' "$scratch"/n[12]/etc/corosync.conf
+make_pair n1=10.97.0.1,10.98.0.1 n2=10.97.0.2,10.98.0.2
 address() { ip -n "$(namespace_of "n$2")" addr "$1" "10.98.0.$2/24" dev eth0; }
 says() { in_node "$1" "$bin/lockstep" --root "$scratch/$1" status | grep -q "$2"; }
 is_quiet() { says "$1" "Online" && ! says "$1" "Link 1"; }

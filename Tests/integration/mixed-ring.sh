@@ -4,66 +4,26 @@
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need_root
-need ip tc corosync corosync-quorumtool cc nsenter unshare
+need nft corosync corosync-quorumtool cc nsenter unshare
 [ -e /usr/include/corosync/cpg.h ] || skip "libcpg-dev is not installed"
 cc -O1 -o "$scratch/cpg-peer" "$top/Tests/integration/cpg-peer.c" -lcpg
 
-second=lsx$$
-end_second() { ip link delete "$second" 2>/dev/null || true; }
-trap 'end_all; end_second; clean_up' EXIT
-
-# add_second_link NODE...: eth1 with 10.98.0.1, .2, … in the nodes' namespaces.
-add_second_link() {
-    local node index=0 name
-    ip link add "$second" type bridge
-    ip link set "$second" up
-    for node in "$@"; do
-        index=$((index + 1))
-        name=$(namespace_of "$node")
-        ip link add "lsw$$v$index" type veth peer name eth1 netns "$name"
-        ip link set "lsw$$v$index" master "$second" up
-        ip -n "$name" addr add "10.98.0.$index/24" dev eth1
-        ip -n "$name" link set eth1 up
-    done
-}
-
-# configure COUNT LINKS [TOTEM_LINE ...]: the same corosync.conf and key for every node.
+# configure COUNT LINKS [TOTEM_LINE ...]: writes the same corosync.conf and key for every node.
 configure() {
-    local count=$1 links=$2 index line network=${network:-10.97.0.}
-    shift 2
-    {
-        printf 'totem {\n    version: 2\n    cluster_name: mixed\n    transport: knet\n    token: 1000\n'
-        for line in "$@"; do printf '    %s\n' "$line"; done
-        printf '}\nquorum {\n    provider: corosync_votequorum\n'
-        [ "$count" != 2 ] || printf '    two_node: 1\n    wait_for_all: 0\n'
-        printf '}\nlogging {\n    to_logfile: yes\n    logfile: /var/log/corosync.log\n    to_syslog: no\n}\nnodelist {\n'
-        for index in $(seq 1 "$count"); do
-            printf '    node {\n        name: n%s\n        nodeid: %s\n        ring0_addr: %s\n' \
-                "$index" "$index" "$network$index"
-            [ "$links" = 1 ] || printf '        ring1_addr: 10.98.0.%s\n' "$index"
-            printf '    }\n'
-        done
-        printf '}\n'
-    } >"$scratch/corosync.conf"
-    [ -s "$scratch/authkey" ] || head -c 256 /dev/urandom >"$scratch/authkey"
+    local count=$1 links=$2 index line words=(totem.token=1000 logging.to_logfile=yes logging.logfile=/var/log/corosync.log logging.to_syslog=no)
+    for line in "${@:3}"; do words+=("totem.${line/: /=}"); done
+    [ "$count" != 2 ] || words+=(quorum.two_node=1 quorum.wait_for_all=0)
     for index in $(seq 1 "$count"); do
-        mkdir -p "$scratch/n$index/etc" "$scratch/n$index/lib" "$scratch/n$index/log"
-        cp "$scratch/corosync.conf" "$scratch/n$index/etc/"
-        rm -f "$scratch/n$index/etc/authkey"
-        case "$*" in *crypto_hash*) install -m 400 "$scratch/authkey" "$scratch/n$index/etc/authkey" ;; esac
+        mkdir -p "$scratch/n$index/"{lib,log}
+        words+=("n$index=${network:-10.97.0.}$index$([ "$links" = 1 ] || echo ",10.98.0.$index")")
     done
+    clusterctl configure "${words[@]}"
 }
 
-# start_corosync NODE: the incumbent with directories of its own.
+# Unlike the library's version, this one keeps Corosync's state across restarts and reads the key from /etc/corosync.
 start_corosync() {
-    local directory=$scratch/$1
-    (setsid ip netns exec "$(namespace_of "$1")" unshare -m sh -c "
-        mount --make-rprivate /
-        for d in /dev/shm /run; do mount -t tmpfs tmpfs \$d; done
-        mount --bind $directory/log /var/log
-        mount --bind $directory/lib /var/lib/corosync
-        mount --bind $directory/etc /etc/corosync
-        exec corosync -f" >>"$directory/daemon.log" 2>&1 </dev/null &)
+    clusterctl spawn "$1" "mount -t tmpfs tmpfs /dev/shm && mount --bind $scratch/$1/log /var/log &&
+        mount --bind $scratch/$1/lib /var/lib/corosync && mount --bind $scratch/$1/etc /etc/corosync" daemon.log corosync -f
 }
 
 # The corosync process of a node.
@@ -111,10 +71,8 @@ ring_of() {
 }
 
 end_all() {
-    local node pid
-    for node in $ours $incumbents; do
-        for pid in $(ip netns pids "$(namespace_of "$node")" 2>/dev/null); do kill -9 "$pid" 2>/dev/null || true; done
-    done
+    local node
+    for node in $ours $incumbents; do power_off "$node"; done
     ours="" incumbents=""
 }
 
@@ -151,27 +109,10 @@ exchange() {
     grep -q "^delivered $((2 * $#)) " "$scratch/first.out" || fail "messages are missing: $(cat "$scratch/first.out")"
 }
 
-has_netem() {
-    tc -n "$(namespace_of client)" qdisc add dev lo root netem loss 0% 2>/dev/null || return 1
-    tc -n "$(namespace_of client)" qdisc del dev lo root
-}
-
-# loss_on_all PERCENT: on the first link of every node; 0 ends it.
-loss_on_all() {
-    local node
-    for node in $ours $incumbents; do
-        tc -n "$(namespace_of "$node")" qdisc del dev eth0 root 2>/dev/null || true
-        [ "$1" = 0 ] || tc -n "$(namespace_of "$node")" qdisc add dev eth0 root netem loss "$1%"
-    done
-}
-
 # ended NODE: no daemon runs there any more.
 ended() { [ -z "$(corosync_of "$1")$(daemon_of "$1")" ]; }
 
-daemon_of() { pgrep -f -x "$bin/lockstepd --root $scratch/$1 .*" | head -n 1; }
-
-make_namespaces n1 n2 n3
-add_second_link n1 n2 n3
+subnets=10.97.0,10.98.0 make_namespaces n1 n2 n3
 
 if [ "${MIXED_RING:-}" = full ]; then
     for links in 1 2; do
@@ -226,9 +167,9 @@ ip -n "$(namespace_of n3)" link set eth0 up
 [ "$(ring_of n3)" = "$before" ] || fail "the loss of one of two links ended ring $before"
 end_all
 form "1+2, corosync represents, aes128/sha256" 1 n3 "n1 n2" "crypto_cipher: aes128" "crypto_hash: sha256"
-if has_netem; then loss_on_all 10; else echo "without loss: this kernel has no netem"; fi
+clusterctl packet-loss 10
 exchange n1 n2 10 300 5000 70000 300000 900000 1
-if has_netem; then loss_on_all 0; fi
+clusterctl packet-loss 0
 ip -n "$(namespace_of n3)" link set eth0 down
 wait_for 10 "the partition" all_see "1 2" n1 n2
 wait_for 10 "n3 alone" sees n3 3

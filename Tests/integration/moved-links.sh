@@ -3,8 +3,6 @@
 # changing order, or all at once: no ring ends, nobody is fenced, and a killed daemon is still noticed at once.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
-need_root
-need ip
 
 nodes=(n1 n2 n3)
 make_namespaces "${nodes[@]}"
@@ -14,30 +12,17 @@ done
 
 # configure NETS PORT KEY [NODE=NET...]: links of all nodes in these networks; some nodes may have link 0 elsewhere.
 configure() {
-    local node net link other links=$1 port=$2 key=$3 text="" place
-    shift 3
+    local node net other addresses words=("totem.keyfile=$scratch/$3" "${encrypted[@]}" totem.interface.linknumber=0 "totem.interface.mcastport=$2")
     for other in 1 2 3; do
-        link=0
-        text+="    node {"$'\n'"        name: n$other"$'\n'"        nodeid: $other"$'\n'
-        for net in $links; do
-            place=$net
-            [ "$link" != 0 ] || for node in "$@"; do [ "${node%=*}" != "n$other" ] || place=${node#*=}; done
-            text+="        ring${link}_addr: 10.97.$place.$other"$'\n'
-            link=$((link + 1))
-        done
-        text+="    }"$'\n'
+        addresses=()
+        for net in $1; do addresses+=("10.97.$net.$other"); done
+        for node in "${@:4}"; do [ "${node%=*}" != "n$other" ] || addresses[0]=10.97.${node#*=}.$other; done
+        words+=("n$other=$(IFS=, && echo "${addresses[*]}")")
     done
-    for node in "${nodes[@]}"; do
-        mkdir -p "$scratch/$node/etc"
-        printf 'totem {\n    version: 2\n    cluster_name: test\n    keyfile: %s\n    crypto_cipher: aes256\n    crypto_hash: sha256\n' \
-            "$scratch/$key" >"$scratch/$node/etc/corosync.conf"
-        printf '    interface {\n        linknumber: 0\n        mcastport: %s\n    }\n}\nnodelist {\n%s}\nquorum {\n    provider: corosync_votequorum\n}\n' \
-            "$port" "$text" >>"$scratch/$node/etc/corosync.conf"
-    done
+    clusterctl configure "${words[@]}"
 }
 for key in key1 key2; do head -c 256 /dev/urandom >"$scratch/$key" && chmod 400 "$scratch/$key"; done
 
-daemon_of() { pgrep -f "lockstepd --root $scratch/$1 " | head -n 1; }
 reload() { # [-SECONDS] NODE...: with a pause between them
     local pause=0 node
     case $1 in -*) pause=${1#-} && shift ;; esac

@@ -2,11 +2,9 @@
 # Debian's corosync-notifyd says on lockstepd what it says on corosync: nodes that join and leave, quorum, programs that come and go.
 # shellcheck source-path=SCRIPTDIR source=library.sh disable=SC2016
 . "$(dirname "$0")/library.sh"
-need_root
-need ip cc corosync corosync-notifyd corosync-quorumtool /usr/include/corosync/cpg.h
+need cc corosync corosync-notifyd corosync-quorumtool /usr/include/corosync/cpg.h
 
-make_namespaces n1 n2
-write_configuration n1=10.97.0.1 n2=10.97.0.2
+make_pair
 for node in n1 n2; do
     sed -i "s|transport: knet|&\n    token: 1000\n    keyfile: $scratch/$node/etc/authkey|; /two_node/d" "$scratch/$node/etc/corosync.conf"
     printf 'logging {\n    to_syslog: no\n}\nlockstep {\n    resource_manager: none\n}\n' >>"$scratch/$node/etc/corosync.conf"
@@ -15,8 +13,7 @@ cc -O2 -o "$scratch/groups" "$top/Benchmarks/messaging/groups.c" -lcpg
 said() { [ "$(grep -c "$1" "$scratch/said")" -ge "$2" ]; }
 daemon_options=(--corosync-ipc)
 for daemon in corosync lockstep; do
-    if [ $daemon = corosync ]; then begin() { begin_corosync "$1"; }; else begin() { start_node "$1"; }; fi
-    for node in n1 n2; do begin $node; done
+    for node in n1 n2; do start_daemon $daemon $node; done
     wait_for 20 "the pair on $daemon" is_quorate
     forget "$scratch/said"
     ip netns exec "$(namespace_of n1)" stdbuf -oL corosync-notifyd -f -o -n >"$scratch/said" 2>&1 </dev/null &
@@ -31,7 +28,7 @@ for daemon in corosync lockstep; do
     wait_for 10 "the loss of the node to be seen" said "\[2\] ip:10.97.0.2 left" 1
     wait_for 10 "the loss of quorum to be seen" said "has lost quorum" 1
     wait_for 10 "the loss of the link to be seen" said "link 0 to node 2 is now disconnected" 1
-    begin n2
+    start_daemon $daemon n2
     wait_for 20 "the node to be seen" said "\[2\] ip:10.97.0.2 joined" 1
     wait_for 10 "quorum to be seen" said "is now quorate" 2
     wait_for 10 "the link to be seen" said "link 0 to node 2 is now operational" 1

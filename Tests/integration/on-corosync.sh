@@ -2,40 +2,17 @@
 # Our resource manager on a ring of Debian's corosync: two nodes form, run a resource, one dies, the other recovers it.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
-need_root
-need ip corosync /usr/lib/ocf/resource.d/heartbeat/Dummy
+need corosync /usr/lib/ocf/resource.d/heartbeat/Dummy
 ldconfig -p | grep -q libcpg.so.4 || skip "Corosync's client libraries (libcpg4, libquorum5) are not installed"
 
-make_namespaces n1 n2
-write_configuration n1=10.97.0.1 n2=10.97.0.2
-for node in n1 n2; do
-    mkdir -p "$scratch/$node/corosync"
-    # Both daemons read the same file; corosync takes no notice of the section that is not for it.
-    sed -i "s|transport: knet|&\n    token: 1000\n    keyfile: $scratch/$node/etc/authkey|; s|two_node: 1|&\n    wait_for_all: 0|" \
-        "$scratch/$node/etc/corosync.conf"
-    cat >>"$scratch/$node/etc/corosync.conf" <<CONF
-lockstep {
-    messaging: corosync
-}
-logging {
-    to_stderr: yes
-    to_syslog: no
-}
-system {
-    state_dir: $scratch/$node/corosync
-}
-CONF
-done
+# Both daemons read the same file. Corosync ignores the lockstep section.
+make_pair totem.token=1000 quorum.wait_for_all=0 lockstep.messaging=corosync logging.to_stderr=yes logging.to_syslog=no
 
-# start_both NODE: corosync and lockstepd, in the node's namespace, with a /run of their own.
-# shellcheck disable=SC2016
+# start_both NODE: starts Corosync and lockstepd, which share the node's private /run.
 start_both() {
-    local directory=$scratch/$1
-    (LOCKSTEP_ROOT=$directory setsid ip netns exec "$(namespace_of "$1")" sh -c '
-        mount -t tmpfs tmpfs /run && mkdir -p /run/lock
-        corosync -f -c "$1/etc/corosync.conf" >>"$1/corosync.log" 2>&1 &
-        exec "$2" --root "$1" --node "$3" --foreground' sh "$directory" "$bin/lockstepd" "$1" \
-        >>"$directory/daemon.log" 2>&1 </dev/null &)
+    mkdir -p "$scratch/$1/corosync"
+    node_mounts="mount --bind $scratch/$1/corosync /var/lib/corosync && mount --bind $scratch/$1/etc /etc/corosync &&
+        (corosync -f >>$scratch/$1/corosync.log 2>&1 &)" start_node "$1"
 }
 
 for node in n1 n2; do start_both $node; done

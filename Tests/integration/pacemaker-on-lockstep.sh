@@ -3,12 +3,10 @@
 # the same node, and comes back after its node died.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
-need_root
-need ip unshare nsenter pacemakerd crm_mon crm_resource cibadmin crm_attribute /usr/lib/ocf/resource.d/pacemaker/Dummy
+need unshare nsenter pacemakerd crm_mon crm_resource cibadmin crm_attribute /usr/lib/ocf/resource.d/pacemaker/Dummy
 getent passwd hacluster >/dev/null || skip "the user hacluster is missing"
 
-make_namespaces n1 n2
-write_configuration n1=10.97.0.1 n2=10.97.0.2
+make_pair
 
 shows() { in_stack "$1" crm_mon -1 2>/dev/null | grep -qE "$2"; }
 

@@ -4,12 +4,11 @@
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need_root
-need ip cc python3 /usr/include/pacemaker/crm/lrmd.h /usr/sbin/crm_mon /usr/sbin/cibadmin /usr/sbin/attrd_updater /usr/sbin/stonith_admin \
+need cc python3 /usr/include/pacemaker/crm/lrmd.h /usr/sbin/crm_mon /usr/sbin/cibadmin /usr/sbin/attrd_updater /usr/sbin/stonith_admin \
     /usr/lib/ocf/resource.d/pacemaker/Dummy
 
 daemon_options=(--corosync-ipc)
-make_namespaces n1 n2
-write_configuration n1=10.97.0.1 n2=10.97.0.2
+make_pair
 for node in n1 n2; do start_node $node; done
 wait_for 20 "both nodes to be online" both_online n1
 

@@ -12,30 +12,17 @@ need mmdebstrap dh lintian curl python3
 disks=$scratch/disks
 mkdir "$disks"
 mount -t tmpfs tmpfs "$disks"
-bridge=lst$$
-ip link add "$bridge" type bridge
-ip link set "$bridge" up
-groups=/sys/fs/cgroup
-[ "$(stat -f -c %T $groups)" = cgroup2fs ] || groups+=/systemd
-declare -A address=([alpha]=10.0.0.1 [beta]=10.0.0.2 [gamma]=10.0.0.3 [boards]=10.0.0.100)
+clusterctl network "$bridge" 10.0.0 alpha beta gamma boards=100
 
-# init MACHINE: its first process, as the host numbers it; nothing when it is off.
-init() { [ -s "$scratch/$1.pid" ] && pgrep -P "$(cat "$scratch/$1.pid")"; }
-# machine_on NAME: its disk is that of every new machine, and what was written on it.
+# init NODE: prints the PID of the node's init process, or fails if the node is powered off.
+init() { clusterctl init "$1"; }
+# machine_on NAME: boots the node from a fresh installation, plus whatever it has written since.
 machine_on() {
-    local disk=$disks/$1 group=$groups/$bridge-$1
-    mkdir -p "$disk"/{root,files,work} "$group"
+    local disk=$disks/$1
+    mkdir -p "$disk"/{root,files,work}
     mountpoint -q "$disk/root" ||
         mount -t overlay overlay "$disk/root" -o "lowerdir=$disks/new,upperdir=$disk/files,workdir=$disk/work"
-    # A group of its own, so that each systemd finds itself alone.
-    # shellcheck disable=SC2016
-    setsid sh -c 'echo $$ >"$0/cgroup.procs" && exec "$@"' "$group" unshare --mount --pid --net --ipc --uts --cgroup --fork --kill-child \
-        "$top/Tests/lab/machine" "$1" "${address[$1]}" "$disk/root" >>"$scratch/$1.log" 2>&1 </dev/null &
-    echo $! >"$scratch/$1.pid"
-    disown
-    wait_for 20 "the first process of $1" init "$1"
-    ip link add "$bridge${1:0:2}" type veth peer name eth0 netns "$(init "$1")"
-    ip link set "$bridge${1:0:2}" master "$bridge" up
+    clusterctl boot-systemd "$1" "$disk/root"
 }
 # begin NAME: switches a machine on for the first time, and returns when its systemd has started all.
 begin() {
@@ -46,24 +33,15 @@ begin() {
     done
     skip "systemd does not run in a namespace here: $(tail -n 1 "$scratch/$1.log")"
 }
-machine_off() {
-    [ -s "$scratch/$1.pid" ] || return 0
-    kill -9 "$(cat "$scratch/$1.pid")" 2>/dev/null || true # its child goes with it, and all that runs there
-    wait_for 20 "the end of $1" is_off "$1"
-    ip link delete "$bridge${1:0:2}" 2>/dev/null || true
-    rm "$scratch/$1.pid"
-}
-is_off() { ! kill -0 "$(cat "$scratch/$1.pid")" 2>/dev/null && [ ! -s "$groups/$bridge-$1/cgroup.procs" ]; }
+machine_off() { clusterctl power-off "$1"; }
+is_off() { ! init "$1"; }
 enter() { nsenter --target "$(init "$1")" --mount --pid --ipc --uts --cgroup --wdns=/root "${@:2}"; }
 # at MACHINE COMMAND...: as its root.
 at() { enter "$1" --net -- env -i HOME=/root PATH=/usr/sbin:/usr/bin:/sbin:/bin "${@:2}"; }
 # apt_get MACHINE WORDS...: the network is the host's only for that.
 apt_get() { enter "$1" -- env DEBIAN_FRONTEND=noninteractive LC_ALL=C apt-get -y --no-install-recommends "${@:2}"; }
 finish() {
-    local name
     [ -z "${supply:-}" ] || kill "$supply" 2>/dev/null || true
-    for name in "${!address[@]}"; do machine_off "$name"; done
-    find "$groups" -depth -path "$groups/$bridge-*" -type d -exec rmdir {} + 2>/dev/null || true
     cd /
     umount --recursive --lazy "$disks"
     clean_up
@@ -136,8 +114,9 @@ supply() {
         done
     done
 }
+number=100
 for name in alpha beta; do
-    board=10.0.0.10${address[$name]##*.}
+    board=10.0.0.$((++number))
     at boards ip address add "$board/24" dev eth0
     at boards python3 board.py $name "$board" >>"$scratch/boards.log" 2>&1 </dev/null &
     disown
@@ -148,7 +127,7 @@ supply=$!
 
 # type_there MACHINE COMMAND: as a person does at a terminal, who has these answers, and else takes what is offered.
 type_there() {
-    "$top/Tests/lab/typist" "continue? [Y/n]=" "Fence agent:=fence_ipmilan" "for alpha:=10.0.0.101" "for beta:=10.0.0.102" \
+    "$top/Tests/harness/answer-prompts" "continue? [Y/n]=" "Fence agent:=fence_ipmilan" "for alpha:=10.0.0.101" "for beta:=10.0.0.102" \
         "name:=admin" "passphrase:=swordfish" "(y/n)=y" -- \
         nsenter --target "$(init "$1")" --mount --pid --ipc --uts --cgroup --net --wdns=/root -- \
         env -i HOME=/root TERM=dumb LC_ALL=C.UTF-8 PATH=/usr/sbin:/usr/bin:/sbin:/bin sh -c "$2" >"$scratch/$1.screen" 2>&1
@@ -207,23 +186,7 @@ inside getent group haclient >/dev/null || fail "there is no group haclient"
 [ "$(inside stat -c %G:%a /var/log/lockstep)" = lockstep-log:2750 ] || fail "the logs are open to others than their group"
 removed=$(install --simulate install crmsh | sed -n 's/^Remv \([^ ]*\).*/\1/p')
 [ "$removed" = lockstep-compat ] || fail "for crmsh would go, instead of only our names: $removed"
-cat >"$disks/gamma/root/etc/corosync/corosync.conf" <<'CONF'
-totem {
-    version: 2
-    cluster_name: test
-    transport: knet
-}
-nodelist {
-    node {
-        name: gamma
-        nodeid: 1
-        ring0_addr: 10.0.0.3
-    }
-}
-quorum {
-    provider: corosync_votequorum
-}
-CONF
+clusterctl print-conf gamma=10.0.0.3 >"$disks/gamma/root/etc/corosync/corosync.conf"
 inside corosync-keygen >/dev/null
 
 # By the name that people are used to.

@@ -3,8 +3,7 @@
 # switch, the death of the primary, and its return as a standby, while a client writes a row after the other.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
-need_root
-need ip /usr/lib/ocf/resource.d/heartbeat/{pgsqlms,IPaddr2}
+need /usr/lib/ocf/resource.d/heartbeat/{pgsqlms,IPaddr2}
 programs=$(find /usr/lib/postgresql -name initdb -printf '%h\n' 2>/dev/null | sort -V | tail -n 1)
 need "$programs/initdb" "$programs/psql"
 
@@ -13,8 +12,7 @@ own_folder=/var/lib/postgresql
 # shellcheck disable=SC2016 # For start_node.
 node_mounts='mount --bind "$directory/disk" /var/lib/postgresql'
 data=$own_folder/data
-make_namespaces n1 n2
-write_configuration n1=10.97.0.1 n2=10.97.0.2
+make_pair
 
 # at_home NODE COMMAND...: as the user postgres, on the node's own disk.
 at_home() {

@@ -7,52 +7,13 @@
 need_root
 need corosync corosync-quorumtool corosync-qnetd corosync-qdevice corosync-qdevice-tool
 
-configuration() {
-    cat <<CONF
-totem {
-    version: 2
-    cluster_name: test
-    transport: knet
-    token: 1000
-}
-quorum {
-    provider: corosync_votequorum
-    device {
-        model: net
-        votes: 1
-        timeout: 4000
-        sync_timeout: 8000
-        net {
-            host: 10.97.0.100
-            algorithm: ffsplit
-            tls: off
-        }
-    }
-}
-$(messaging_pair)
-CONF
-}
-
-# begin_program NODE PROGRAM OPTION...: in the foreground, with a /run of its own; its number is in $scratch/NODE/PROGRAM.pid.
-begin_program() {
-    mkdir -p "$scratch/$1"
-    # shellcheck disable=SC2016
-    (LOCKSTEP_ROOT=$scratch/$1 in_node "$1" unshare -m bash -c '
-        mount -t tmpfs tmpfs /run
-        mkdir -p "/run/$2"
-        echo $$ >"$1/$2.pid"
-        exec "${@:2}"' bash "$scratch/$1" "${@:2}" >>"$scratch/$1/$2.log" 2>&1 </dev/null &)
-}
-
-begin_lockstep() {
-    (LOCKSTEP_ROOT=$scratch/$1 in_node "$1" setsid "$bin/lockstepd" --root "$scratch/$1" --node "$1" --corosync-ipc \
-        >>"$scratch/$1/daemon.log" 2>&1 </dev/null &)
-}
+# start_program NODE PROGRAM OPTION...: starts a program with a private /run, and writes its PID to $scratch/NODE/PROGRAM.pid.
+start_program() { clusterctl spawn "$1" "mkdir /run/$2 && echo \$\$ >$scratch/$1/$2.pid" "$2.log" "${@:2}"; }
 
 begin_node() {
-    "begin_$stack" "$1"
+    start_daemon "$stack" "$1"
     wait_for 20 "the daemon of $1" in_node "$1" corosync-cmapctl -g runtime.votequorum.this_node_id
-    begin_program "$1" corosync-qdevice -f -d
+    start_program "$1" corosync-qdevice -f -d
 }
 
 # Lets the nodes of the pair hear each other, or only the third machine.
@@ -73,7 +34,7 @@ tell() {
 
 # What the nodes say in the course of the story.
 story() {
-    begin_program client corosync-qnetd -f -d -s off
+    start_program client corosync-qnetd -f -d -s off
     begin_node n1
     begin_node n2
     for node in n1 n2; do wait_for 30 "the device's vote on $node" votes_are "$node" 'Nodes: 2 .*Total votes: 3 .*A,V,NMW.*A,V,NMW'; done
@@ -98,10 +59,9 @@ story() {
 }
 
 make_namespaces n1 n2
-for node in n1 n2; do
-    mkdir -p "$scratch/$node/etc"
-    configuration >"$scratch/$node/etc/corosync.conf"
-done
+clusterctl configure "${pair_addresses[@]}" totem.token=1000 "${messaging_only[@]}" \
+    quorum.device.{model=net,votes=1,timeout=4000,sync_timeout=8000} quorum.device.net.{host=10.97.0.100,algorithm=ffsplit,tls=off}
+daemon_options=(--corosync-ipc)
 for stack in ${STACKS:-corosync lockstep}; do
     story >"$scratch/$stack.txt"
 done

@@ -5,7 +5,7 @@
 . "$(dirname "$0")/library.sh"
 agents=/usr/lib/ocf/resource.d
 need_root
-need ip curl ping modprobe fuser /usr/sbin/apache2 $agents/heartbeat/{IPaddr2,Filesystem,apache} $agents/pacemaker/{Stateful,ping}
+need curl ping modprobe fuser /usr/sbin/apache2 $agents/heartbeat/{IPaddr2,Filesystem,apache} $agents/pacemaker/{Stateful,ping}
 
 address=10.97.0.50
 ask() { ip netns exec "$(namespace_of client)" curl -s -m 1 "http://$address/"; }
@@ -14,8 +14,7 @@ promoted_on() { on "$1" status | grep -q "Promoted: \[ $2 \]"; }
 all_on() { promoted_on "$1" "$2" && runs_on "$1" web "$2" && answers; }
 crm() { on "${at:-n1}" "$@" || fail "crm $* ended with exit status $?"; }
 
-make_namespaces n1 n2
-write_configuration n1=10.97.0.1 n2=10.97.0.2
+make_pair
 mkdir "$scratch/data" "$scratch/mounted"
 echo "the page" >"$scratch/data/index.html"
 cat >"$scratch/apache.conf" <<CONF

@@ -3,16 +3,14 @@
 # in attributes: a planned switch, the death of the primary and its return, while a client counts.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
-need_root
-need ip redis-server redis-cli /usr/lib/ocf/resource.d/heartbeat/{redis,IPaddr2}
+need redis-server redis-cli /usr/lib/ocf/resource.d/heartbeat/{redis,IPaddr2}
 
 address=10.97.0.50
 own_folder=/var/lib/redis
 # The agent names the primary to the other by its node name.
 # shellcheck disable=SC2016 # For start_node.
 node_mounts='mount --bind "$directory/disk" /var/lib/redis && mount --bind "$directory/hosts" /etc/hosts'
-make_namespaces n1 n2
-write_configuration n1=10.97.0.1 n2=10.97.0.2
+make_pair
 for node in n1 n2; do
     install -d -o redis "$scratch/$node/disk"
     printf '%s\n' "127.0.0.1 localhost" "10.97.0.1 n1" "10.97.0.2 n2" >"$scratch/$node/hosts"

@@ -4,7 +4,7 @@
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need_root
-need ip unshare attrd_updater crm_attribute crm_node /usr/lib/ocf/resource.d/pacemaker/{Dummy,remote}
+need unshare attrd_updater crm_attribute crm_node /usr/lib/ocf/resource.d/pacemaker/{Dummy,remote}
 remoted=$(command -v pacemaker-remoted || true)
 if [ -z "$remoted" ]; then
     # The package cannot be installed beside pacemaker: its program is taken out of it.
@@ -14,26 +14,14 @@ if [ -z "$remoted" ]; then
 fi
 
 start_remote() {
-    mkdir -p "$scratch/r1/etc"
-    cat >"$scratch/r1/start" <<START
-mount --make-rprivate /
-for place in /dev/shm /run /var/log /etc/pacemaker; do mount -t tmpfs tmpfs \$place; done
-mkdir -p /run/lock /var/log/pacemaker
-hostname r1
+    start_container r1 daemon.log <<START
+mount -t tmpfs tmpfs /etc/pacemaker
 cp $scratch/n1/etc/pacemaker/authkey /etc/pacemaker/authkey
 while sleep 0.1; do [ -e $scratch/r1/away ] || $remoted -l /var/log/pacemaker/pacemaker.log; done
 START
-    (LOCKSTEP_ROOT=$scratch/r1 setsid ip netns exec "$(namespace_of r1)" \
-        unshare -m -u -i -p -f --kill-child --mount-proc bash "$scratch/r1/start" >"$scratch/r1/daemon.log" 2>&1 </dev/null &)
 }
 crm() { on n1 "$@" || fail "crm $* ended with exit status $?"; }
-there() {
-    local pid
-    for pid in $(ip netns pids "$(namespace_of r1)"); do
-        [ "$(cat "/proc/$pid/comm")" != bash ] || break
-    done
-    nsenter -t "$pid" -m -u -i -n -p -- timeout 20 "$@"
-}
+there() { in_stack r1 "$@"; }
 state=/run/Dummy-web.state
 is_remote_online() { on "$1" status | grep -q 'RemoteOnline: \[ r1 \]' && runs_on "$1" web r1; }
 says() { # TEXT COMMAND...: what the command prints on r1

@@ -2,11 +2,9 @@
 # The packets of a node's whole run, from its start to its farewell, are sent again in its name after it has restarted: the ring lasts.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
-need_root
-need ip python3
+need python3
 
-make_namespaces n1 n2
-write_configuration n1=10.97.0.1 n2=10.97.0.2
+make_pair
 strangers=$top/Tests/integration/programs/strangers.py
 rings() { grep -c "Forming a new ring" "$scratch/n1/daemon.log"; }
 has_ended() { [ -z "$(processes_of "$scratch/n2")" ]; }

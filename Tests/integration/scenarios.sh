@@ -1,15 +1,16 @@
 #!/bin/bash
-# All scenarios on Lockstep, compared with what came of them on Debian's corosync and pacemaker (docs/scenarios.md).
+# Runs all scenarios on Lockstep and compares them with the results recorded on Debian's Corosync and Pacemaker (docs/scenarios.md).
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 
-play() { LOCKSTEP_BIN=$bin "$top/Tests/lab/run" "$@" >"$scratch/output" 2>&1; }
+play() { LOCKSTEP_BIN=$bin "$top/Tests/scenario-runner/run" "$@" >"$scratch/output" 2>&1; }
 status=0
 play --jobs "${SCENARIO_JOBS:-12}" || status=$?
 if [ "$status" = 1 ]; then
-    # Many clusters at a time can be too much for a machine: what differs because of that does not differ alone.
+    # Many clusters at once can overload the host. A race in Lockstep would look the same, so passing the second time counts as flaky.
     mapfile -t names < <(sed -n 's/^DIFFERS //p' "$scratch/output")
-    echo "played again, by themselves: ${names[*]}"
+    grep -v '^ok ' "$scratch/output"
+    flaky "these scenarios differed on the first try and were run again: ${names[*]}"
     status=0
     play --jobs 2 "${names[@]}" || status=$?
 fi

@@ -2,11 +2,9 @@
 # Parameters whose values are not in the CIB: agents and fence agents get them, every node has the same, and nothing tells them.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
-need_root
-need ip unshare
+need unshare
 
-make_namespaces n1 n2
-write_configuration n1=10.97.0.1 n2=10.97.0.2
+make_pair
 mkdir "$scratch/agents"
 cat >"$scratch/agents/fence_test" <<AGENT
 #!/bin/sh

@@ -3,8 +3,7 @@
 # damaged, old or forged, and a node that has another cluster name.
 # shellcheck source-path=SCRIPTDIR source=library.sh disable=SC2016
 . "$(dirname "$0")/library.sh"
-need_root
-need ip cc python3 corosync corosync-quorumtool /usr/include/corosync/cpg.h
+need cc python3 corosync corosync-quorumtool /usr/include/corosync/cpg.h
 
 make_namespaces n1 n2 n3
 cc -O2 -o "$scratch/groups" "$top/Benchmarks/messaging/groups.c" -lcpg
@@ -19,8 +18,7 @@ members_are() { [ "$(members)" = "$1" ]; }
 ring() { in_node n1 corosync-quorumtool -s | sed -n 's/^Ring ID: *//p'; }
 daemon_options=(--corosync-ipc)
 for daemon in corosync lockstep; do
-    if [ $daemon = corosync ]; then begin() { begin_corosync "$1"; }; else begin() { start_node "$1"; }; fi
-    for node in n1 n2; do begin $node; done
+    for node in n1 n2; do start_daemon $daemon $node; done
     wait_for 20 "two of three nodes on $daemon" members_are 2
     before=$(ring)
 
@@ -28,7 +26,7 @@ for daemon in corosync lockstep; do
     rm -f "$scratch/n3/etc/authkey"
     head -c 256 /dev/urandom >"$scratch/n3/etc/authkey"
     chmod 400 "$scratch/n3/etc/authkey"
-    begin n3
+    start_daemon $daemon n3
     in_node n2 "$scratch/groups" receive &
     member=$!
     in_node n1 timeout 30 "$scratch/groups" send 1600 5 >"$scratch/$daemon.throughput" &
@@ -46,7 +44,7 @@ for daemon in corosync lockstep; do
     # Another cluster name with the right key: as in corosync, the node list and the key decide who belongs together.
     cp -pf "$scratch/good-key" "$scratch/n3/etc/authkey"
     sed -i 's/cluster_name: test/cluster_name: other/' "$scratch/n3/etc/corosync.conf"
-    begin n3
+    start_daemon $daemon n3
     wait_for 20 "the node with another cluster name on $daemon" members_are 3
     sed -i 's/cluster_name: other/cluster_name: test/' "$scratch/n3/etc/corosync.conf"
     for node in n1 n2 n3; do power_off $node; done

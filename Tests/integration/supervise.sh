@@ -70,9 +70,8 @@ wait $supervisor || status=$?
 [ $status = 9 ] || fail "status $status instead of 9 after SIGTERM"
 
 [ "$(id -u)" = 0 ] || { echo "without a daemon only: network namespaces need root"; exit 0; }
-need ip corosync corosync-cmapctl corosync-quorumtool
-make_namespaces n1 n2
-write_configuration n1=10.97.0.1 n2=10.97.0.2
+need corosync corosync-cmapctl corosync-quorumtool
+make_pair
 for node in n1 n2; do
     sed -i "s|transport: knet|&\n    token: 1000\n    keyfile: $scratch/$node/etc/authkey|; /two_node/d" "$scratch/$node/etc/corosync.conf"
     printf 'logging {\n    to_syslog: no\n}\nlockstep {\n    resource_manager: none\n}\n' >>"$scratch/$node/etc/corosync.conf"
@@ -81,14 +80,13 @@ key_is() { in_node n1 corosync-cmapctl resources.process 2>/dev/null | grep -q "
 no_keys() { ! in_node n1 corosync-cmapctl resources.process 2>/dev/null | grep -q "resources.process.$supervisor\."; }
 daemon_options=(--corosync-ipc)
 for daemon in corosync lockstep; do
-    if [ $daemon = corosync ]; then begin() { begin_corosync "$1"; }; else begin() { start_node "$1"; }; fi
     # Before there is a daemon: it waits for one.
     forget "$said"
     ip netns exec "$(namespace_of n1)" "$bin/lockstep" supervise --quorum --check true --interval 200ms -- \
         sh -c 'trap "exit 4" TERM; echo "instance $LOCKSTEP_INSTANCE"; while :; do sleep 0.05; done' >"$said" 2>&1 &
     supervisor=$!
     wait_for 5 "the supervisor to miss the daemon" grep -q "no daemon answers on this node" "$said"
-    for node in n1 n2; do begin $node; done
+    for node in n1 n2; do start_daemon $daemon $node; done
     wait_for 20 "the first instance on $daemon" grep -q "instance 1" "$said"
     wait_for 5 "the state in the map of $daemon" key_is state running
     wait_for 5 "the policy in the map" key_is recovery restart
@@ -97,7 +95,7 @@ for daemon in corosync lockstep; do
     power_off n2
     wait_for 10 "the loss of quorum to be noticed" key_is state "waiting for quorum"
     grep -q "quorum is lost" "$said" || fail "the loss of quorum is not said"
-    begin n2
+    start_daemon $daemon n2
     wait_for 20 "the second instance" grep -q "instance 2" "$said"
     wait_for 5 "the state in the map" key_is state running
     # The daemon goes and comes back: that is a loss of quorum, too, and the keys are written again.
@@ -106,7 +104,7 @@ for daemon in corosync lockstep; do
     done; }
     power_off_daemon
     wait_for 5 "the loss of the daemon to be noticed" sh -c "[ \$(grep -c 'quorum is lost' $said) = 2 ]"
-    begin n1
+    start_daemon $daemon n1
     wait_for 20 "the third instance" grep -q "instance 3" "$said"
     wait_for 5 "the state in the new daemon's map" key_is state running
     kill -TERM $supervisor

@@ -4,24 +4,10 @@
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 
-need_root
 need corosync corosync-cmapctl corosync-quorumtool cc /usr/include/corosync/sam.h
 
 make_namespaces n1 n2
-for node in n1 n2; do
-    mkdir -p "$scratch/$node/etc"
-    cat >"$scratch/$node/etc/corosync.conf" <<CONF
-totem {
-    version: 2
-    cluster_name: test
-    token: 1000
-}
-quorum {
-    provider: corosync_votequorum
-}
-$(messaging_pair)
-CONF
-done
+clusterctl configure "${pair_addresses[@]}" totem.token=1000 "${messaging_only[@]}"
 cc -O2 -o "$scratch/supervised" "$top/Tests/integration/programs/supervised.c" -lsam
 
 is_blocked() { in_node n1 corosync-quorumtool -s 2>/dev/null | grep -q '^Quorate: *No'; }
@@ -49,7 +35,7 @@ session() {
     sleep 0.3
     keys
     if says "instance 2 starts"; then fail "it starts without quorum"; fi
-    begin n2
+    start_daemon $daemon n2
     wait_for 20 "quorum" is_quorate
     wait "$program" && echo "status 0" || echo "status $?"
     cat "$scratch/said"
@@ -58,8 +44,7 @@ session() {
 
 daemon_options=(--corosync-ipc)
 for daemon in corosync lockstep; do
-    if [ $daemon = corosync ]; then begin() { begin_corosync "$1"; }; else begin() { start_node "$1"; }; fi
-    for node in n1 n2; do begin $node; done
+    for node in n1 n2; do start_daemon $daemon $node; done
     wait_for 20 "the pair with $daemon" is_quorate
     session >"$scratch/$daemon.txt" 2>&1 || fail "the session on $daemon: $(tail -n 5 "$scratch/$daemon.txt")"
     for node in n1 n2; do power_off $node; done

@@ -4,14 +4,13 @@
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need_root
-need ip curl python3 /usr/lib/ocf/resource.d/heartbeat/IPaddr2 /usr/lib/ocf/resource.d/heartbeat/anything
+need curl python3 /usr/lib/ocf/resource.d/heartbeat/IPaddr2 /usr/lib/ocf/resource.d/heartbeat/anything
 
 address=10.97.0.50
 ask() { ip netns exec "$(namespace_of client)" curl -s -m 1 "http://$address:8080/who"; }
 answers_from() { [ "$(ask)" = "$1" ]; }
 
-make_namespaces n1 n2
-write_configuration n1=10.97.0.1 n2=10.97.0.2
+make_pair
 for node in n1 n2; do
     mkdir -p "$scratch/$node/www"
     echo "$node" >"$scratch/$node/www/who"

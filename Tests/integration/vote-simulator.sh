@@ -7,16 +7,11 @@ need corosync-vqsim
 
 # configuration NODES QUORUM-SETTINGS [VOTES-OF-NODE-1]
 configuration() {
-    local node
-    printf 'totem {\n    version: 2\n    cluster_name: test\n    transport: knet\n}\nnodelist {\n'
-    for node in $(seq "$1"); do
-        printf '    node {\n        ring0_addr: 127.0.0.%d\n        nodeid: %d\n        name: n%d\n' "$node" "$node" "$node"
-        [ "$node" != 1 ] || [ -z "${3:-}" ] || printf '        quorum_votes: %d\n' "$3"
-        printf '    }\n'
-    done
-    printf '}\nquorum {\n    provider: corosync_votequorum\n'
-    [ -z "$2" ] || printf '    %s\n' "$2" | sed 's/; */\n    /g'
-    printf '}\nlogging {\n    to_syslog: no\n    to_stderr: no\n}\n'
+    local node setting settings words=(logging.to_syslog=no logging.to_stderr=no ${3:+"nodelist.node/n1.quorum_votes=$3"})
+    for node in $(seq "$1"); do words+=("n$node=127.0.0.$node"); done
+    IFS=';' read -ra settings <<<"${2//; /;}"
+    for setting in "${settings[@]}"; do words+=("quorum.${setting/: /=}"); done
+    clusterctl print-conf "${words[@]}"
 }
 
 # Types the commands, with time for each (settling, in seconds); nothing but the answers to "show" is compared.
@@ -54,8 +49,10 @@ compare() {
         shown theirs >theirs.shown
         if grep -q 'q=1' ours.shown && diff -u theirs.shown ours.shown >difference; then
             touch equal
+            [ ! -e mismatch ] || flaky "$1 matched Debian's corosync-vqsim only on a later try"
             return
         fi
+        touch mismatch
     done
 }
 
@@ -97,6 +94,7 @@ for name in "${names[@]}"; do
     # The incumbent gives up, or crashes, when the machine is busy: then there is nothing to compare with.
     if grep -qE "not stable within timeout|corosync-vqsim ended with status" "$scratch/$name/complaints"; then
         missed=$((missed + 1))
+        flaky "$name could not be compared, because Debian's corosync-vqsim gave up"
         continue
     fi
     cat "$scratch/$name/"{difference,complaints} >&2 || true

@@ -3,8 +3,6 @@
 # files, and a loop for each node is the hardware.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
-need_root
-need ip
 
 make_namespaces n1 n2 n3
 write_configuration n1=10.97.0.1 n2=10.97.0.2 n3=10.97.0.3

@@ -4,40 +4,14 @@
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 
-need_root
 need corosync corosync-cmapctl gcc
 make_namespaces n1 n2
 daemon_options=(--corosync-ipc)
 
 # configure NODE ADDRESS RESOURCES: a cluster of one.
 configure() {
-    mkdir -p "$scratch/$1/etc"
-    cat >"$scratch/$1/etc/corosync.conf" <<CONF
-totem {
-    version: 2
-    cluster_name: test
-    transport: knet
-    crypto_cipher: none
-    crypto_hash: none
-}
-nodelist {
-    node {
-        name: $1
-        nodeid: 1
-        ring0_addr: $2
-    }
-}
-quorum {
-    provider: corosync_votequorum
-}
-logging {
-    to_syslog: no
-}
-lockstep {
-    resource_manager: none
-}
-$3
-CONF
+    clusterctl configure "$1=$2" totem.crypto_cipher=none totem.crypto_hash=none "${messaging_only[@]}"
+    echo "$3" >>"$scratch/$1/etc/corosync.conf"
 }
 
 map() { in_node "$1" corosync-cmapctl "${@:2}"; }
@@ -90,7 +64,7 @@ for resources in "" "$monitored"; do
     configure n1 10.97.0.1 "$resources"
     configure n2 10.97.0.2 "$resources"
     start
-    begin_corosync n2
+    start_corosync n2
     wait_for 20 "corosync" is_up n2
     compare() {
         keys n1 >"$scratch/ours"

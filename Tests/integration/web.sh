@@ -5,7 +5,7 @@
 [ "$(id -u)" != 0 ] || [ -n "${OWN_ACCOUNTS:-}" ] || exec env OWN_ACCOUNTS=yes unshare --mount bash "$0"
 . "$(dirname "$0")/library.sh"
 need_root
-need ip unshare curl perl chromium chromedriver promtool
+need unshare curl perl chromium chromedriver promtool
 /usr/bin/python3 -c 'import selenium' 2>/dev/null || skip "python3-selenium is not installed"
 
 # Accounts that only this test has, with passwords: somebody who may look, an operator, and somebody who is no member.
@@ -34,8 +34,7 @@ case $(cat) in
 esac
 AGENT
 chmod 755 "$scratch/fence/fence_known"
-make_namespaces n1 n2
-write_configuration n1=10.97.0.1 n2=10.97.0.2
+make_pair
 for node in n1 n2; do
     printf 'lockstep {\n    fence_agents: %s\n}\n' "$scratch/fence" >>"$scratch/$node/etc/corosync.conf"
     # As the package has it: who serves the page may read what the node did.

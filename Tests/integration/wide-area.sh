@@ -3,12 +3,10 @@
 # WIDE_AREA_SECONDS=N lets it last (25); LOSS=N loses so many of a hundred packets (5).
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
-need_root
-need ip python3
+need python3
 seconds=${WIDE_AREA_SECONDS:-25} loss=${LOSS:-5}
 
-make_namespaces n1 n2
-write_configuration n1=10.97.0.1 n2=10.97.0.2
+make_pair
 for node in n1 n2; do
     ip netns exec "$(namespace_of $node)" python3 "$top/Tests/integration/bad-network.py" --whole-checksums eth0 ||
         skip "the checksums of this kernel's network cannot be set"

@@ -85,13 +85,19 @@ private final class Node {
     }
 }
 
+extension Trait where Self == ConditionTrait {
+    /// Skips the test unless the program is installed.
+    fileprivate static func requires(_ path: String) -> Self {
+        .enabled(if: access(path, X_OK) == 0, "\(path) is not installed")
+    }
+}
+
 @Suite struct RealAgentTests {
-    @Test(arguments: ["lockstep", "heartbeat", "pacemaker"])
+    @Test(
+        .requires("/usr/lib/ocf/resource.d/heartbeat/Dummy"), .requires("/usr/lib/ocf/resource.d/pacemaker/Dummy"),
+        arguments: ["lockstep", "heartbeat", "pacemaker"])
     func aDummyLivesItsLife(provider: String) throws {
         let agent = AgentReference(.ocf, provider: provider, "Dummy")
-        guard provider == "lockstep" || access("/usr/lib/ocf/resource.d/\(provider)/Dummy", X_OK) == 0 else {
-            return print("\(agent) is not installed: skipped")
-        }
         let node = try Node()
         let parameters = [XMLElement.Attribute("state", node.state + "/Dummy-d.state")]
         for (operation, code) in [
@@ -121,11 +127,9 @@ private final class Node {
         #expect(try node.operate("stop", of: "s", agent).code == .ok)
     }
 
-    @Test func debiansAgentsFindTheirSurroundings() throws {
+    @Test(.requires("/usr/lib/ocf/resource.d/heartbeat/IPaddr2"), .requires("/usr/sbin/ip"))
+    func debiansAgentsFindTheirSurroundings() throws {
         let agent = AgentReference(.ocf, provider: "heartbeat", "IPaddr2")
-        guard access("/usr/lib/ocf/resource.d/heartbeat/IPaddr2", X_OK) == 0, access("/usr/sbin/ip", X_OK) == 0 else {
-            return print("\(agent) is not installed: skipped")
-        }
         let node = try Node()
         let result = try node.operate("monitor", of: "vip", agent, [.init("ip", "127.9.9.9"), .init("nic", "lo")])
         #expect(result.code == .notRunning, "\(result.exitReason) \(result.errorOutput)")

@@ -35,7 +35,9 @@ import XMLTree
         }
     }
 
-    @Test("in the shared cases what is named is decisive", arguments: SharedCase.names(beginning: families))
+    @Test(
+        "in the shared cases what is named is decisive", .enabled(if: SharedCase.isAvailable),
+        arguments: SharedCase.names(beginning: families))
     func namedIsDecisiveInCases(name: String) throws {
         let input = try SharedCase.input(name)
         var seen: Set<String> = []

@@ -7,7 +7,9 @@ import Testing
     @Test("the recorded parts add up to each score", arguments: 1...150 as ClosedRange<UInt64>)
     func addsUp(seed: UInt64) { check(GeneratedCluster(seed: seed).input, "seed \(seed)") }
 
-    @Test("the recorded parts add up to each score of the shared cases", arguments: SharedCase.names())
+    @Test(
+        "the recorded parts add up to each score of the shared cases", .enabled(if: SharedCase.isAvailable),
+        arguments: SharedCase.names())
     func addsUpInCases(name: String) throws { check(try SharedCase.input(name), name) }
 
     @Test("nothing is recorded unless asked for")

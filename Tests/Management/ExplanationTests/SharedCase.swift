@@ -3,10 +3,13 @@ import Foundation
 import Scheduler
 import XMLTree
 
-/// Recorded CIBs of the incumbent's scheduler, beside the checkout (`../shared/scheduler-cases`); without them there is no case.
+/// CIBs recorded from Pacemaker's scheduler. They are not part of the repository; `make test-recorded` passes their
+/// directory in `LOCKSTEP_CASES` and runs the tests whose names end in `InCases`.
 enum SharedCase {
-    private static let folder =
-        #filePath.split(separator: "/").dropLast(5).map { "/" + $0 }.joined() + "/shared/scheduler-cases/xml"
+    private static let root = ProcessInfo.processInfo.environment["LOCKSTEP_CASES"]
+    private static let folder = (root ?? "") + "/scheduler-cases/xml"
+
+    static var isAvailable: Bool { root != nil }
 
     /// The names of all cases, or of those that begin with one of some words.
     static func names(beginning words: [String] = []) -> [String] {

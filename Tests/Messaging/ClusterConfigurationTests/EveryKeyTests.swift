@@ -151,9 +151,9 @@ import Testing
     }
 
     /// The installed manual knows no key that is not tried above.
-    @Test func theManualIsCovered() throws {
+    @Test(.enabled(if: FileManager.default.fileExists(atPath: "/usr/share/man/man5/corosync.conf.5.gz")))
+    func theManualIsCovered() throws {
         let manual = "/usr/share/man/man5/corosync.conf.5.gz"
-        guard FileManager.default.fileExists(atPath: manual) else { return }
         let reader = Process()
         let output = Pipe()
         reader.executableURL = URL(filePath: "/bin/zcat")

@@ -35,8 +35,9 @@ import Testing
     }
 
     /// What the machine's own file describes is known here.
-    @Test func theInstalledFileIsCovered() {
-        let text = (try? String(contentsOfFile: "/etc/default/pacemaker", encoding: .utf8)) ?? ""
+    @Test(.enabled(if: FileManager.default.fileExists(atPath: "/etc/default/pacemaker")))
+    func theInstalledFileIsCovered() throws {
+        let text = try String(contentsOfFile: "/etc/default/pacemaker", encoding: .utf8)
         let names = text.split(separator: "\n").compactMap { line in
             line.prefixMatch(of: /#? ?(PCMK_\w+)=/).map { String($0.output.1) }
         }

@@ -5,23 +5,26 @@ import XMLTree
 
 @testable import ClusterCommands
 
+extension Trait where Self == ConditionTrait {
+    /// Skips the test unless the program is installed.
+    fileprivate static func requires(_ path: String) -> Self {
+        .enabled(if: FileManager.default.isExecutableFile(atPath: path), "\(path) is not installed")
+    }
+}
+
 /// The programs that ours must agree with, where they are installed.
 @Suite(.serialized) struct IncumbentTests {
     /// The same lines give the same XML as the crm shell makes of them, ids included.
-    @Test func theCrmShellWritesTheSameXML() throws {
+    @Test(.requires("/usr/sbin/crm")) func theCrmShellWritesTheSameXML() throws {
         try withFolder { folder in
             let path = folder + "/cib.xml"
             try empty.formatted().write(toFile: path, atomically: true, encoding: .utf8)
             let script = "configure\n" + wholeConfiguration + "\nshow xml\n"
-            guard
-                let theirs = try runProcess(
-                    "/usr/sbin/crm", ["-f", "-"], environment: ["CIB_file": path, "HOME": folder], input: script)
-                    ?? nil,
-                let start = theirs.output.range(of: "<cib "), let end = theirs.output.range(of: "</cib>")
-            else {
-                print("skipped: crmsh is not installed, or does not run here")
-                return
-            }
+            let theirs = try #require(
+                try runProcess(
+                    "/usr/sbin/crm", ["-f", "-"], environment: ["CIB_file": path, "HOME": folder], input: script))
+            let start = try #require(theirs.output.range(of: "<cib "))
+            let end = try #require(theirs.output.range(of: "</cib>"))
             let shell = try XMLElement(parsing: String(theirs.output[start.lowerBound..<end.upperBound]))
             let ours = try TestCluster([wholeConfiguration]).stored.configuration
             for section in ["resources", "constraints", "rsc_defaults", "op_defaults", "tags"] {
@@ -32,20 +35,17 @@ import XMLTree
         }
     }
 
-    @Test func crmVerifyAcceptsWhatWeWrite() throws {
+    @Test(.requires("/usr/sbin/crm_verify")) func crmVerifyAcceptsWhatWeWrite() throws {
         try withFolder { folder in
             let path = folder + "/cib.xml"
             try TestCluster([wholeConfiguration]).stored.root.formatted().write(
                 toFile: path, atomically: true, encoding: .utf8)
-            guard let result = try runProcess("/usr/sbin/crm_verify", ["--xml-file", path]) else {
-                print("skipped: crm_verify is not installed")
-                return
-            }
+            let result = try #require(try runProcess("/usr/sbin/crm_verify", ["--xml-file", path]))
             #expect(result.status == 0)
         }
     }
 
-    @Test func bashCompletes() throws {
+    @Test(.requires("/bin/bash")) func bashCompletes() throws {
         try withFolder { folder in
             let script = try run("completion bash", on: TestCluster()).output
             let program = "#!/bin/sh\nshift 2\necho start\necho stop\n"
@@ -59,8 +59,7 @@ import XMLTree
                 echo "${COMPREPLY[*]}"
                 """
             let result = try runProcess("/bin/bash", ["-c", body])
-            if result == nil { print("skipped: there is no bash") }
-            #expect(result?.output ?? "start stop\n" == "start stop\n")
+            #expect(result?.output == "start stop\n")
         }
     }
 

@@ -1,4 +1,4 @@
-"""What can go wrong: a function for each kind, which breaks something, waits, and mends it."""
+"""The kinds of fault. Each is a function that breaks something, waits, and repairs it."""
 from faults import administration, agents, disks, links, machines
 from faults.kind import KINDS
 

@@ -1,4 +1,4 @@
-"""Disks that fill, hang, freeze, become read-only, fail, lose what was on them, and are replaced."""
+"""Disks that fill up, hang, freeze, become read-only, fail, lose data, or are replaced."""
 import os
 import time
 
@@ -9,7 +9,7 @@ from faults.machines import wait_until_back
 
 @kind("full-disk", is_harmless=True)
 def full_disk(fault, cluster):
-    machine, seconds = cluster.machines[fault.node], fault.dice.uniform(2, 6)
+    machine, seconds = cluster.machines[fault.node], fault.rng.uniform(2, 6)
     fault.note(cluster, f"on {fault.node} for {seconds:.1f} s")
     machine.disk.fill()
     try:
@@ -20,7 +20,7 @@ def full_disk(fault, cluster):
 
 @kind("read-only-disk", is_harmless=True)
 def read_only_disk(fault, cluster):
-    machine, seconds = cluster.machines[fault.node], fault.dice.uniform(1, 6)
+    machine, seconds = cluster.machines[fault.node], fault.rng.uniform(1, 6)
     if not machine.disk.make_read_only():
         return
     fault.note(cluster, f"on {fault.node} for {seconds:.1f} s")
@@ -32,7 +32,7 @@ def read_only_disk(fault, cluster):
 
 @kind("hanging-disk", is_harmless=True)
 def hanging_disk(fault, cluster):
-    machine, seconds = cluster.machines[fault.node], fault.dice.uniform(0.5, 6)
+    machine, seconds = cluster.machines[fault.node], fault.rng.uniform(0.5, 6)
     fault.note(cluster, f"on {fault.node} for {seconds:.1f} s")
     machine.hang_disk(True)
     try:
@@ -43,8 +43,8 @@ def hanging_disk(fault, cluster):
 
 @kind("frozen-disk", is_harmless=True)
 def frozen_disk(fault, cluster):
-    """Sometimes for longer than every timeout of the daemon."""
-    machine, seconds = cluster.machines[fault.node], fault.dice.choice([fault.dice.uniform(3, 20)] * 3 + [120])
+    """The freeze sometimes outlasts every timeout of the daemon."""
+    machine, seconds = cluster.machines[fault.node], fault.rng.choice([fault.rng.uniform(3, 20)] * 3 + [120])
     with machine.lock:
         if not machine.disk.freeze():
             return
@@ -57,27 +57,27 @@ def frozen_disk(fault, cluster):
 
 @kind("failing-disk")
 def failing_disk(fault, cluster):
-    """Every write fails, until somebody pulls the plug and mends it."""
-    machine, seconds = cluster.machines[fault.node], fault.dice.uniform(1, 6)
+    """Makes every write fail until the node is power-cycled."""
+    machine, seconds = cluster.machines[fault.node], fault.rng.uniform(1, 6)
     if not machine.pid():
         return
-    fault.note(cluster, f"on {fault.node}, which is turned off for it after {seconds:.1f} s")
+    fault.note(cluster, f"on {fault.node}, which is powered off after {seconds:.1f} s")
     machine.disk.fail()
     fault.wait(seconds)
-    machine.cut_power(fault.dice.uniform(0.2, 3))
+    machine.cut_power(fault.rng.uniform(0.2, 3))
     wait_until_back(fault, machine)
 
 
 def with_bare_disk(fault, cluster, text, work):
-    """Turns a node off and does something to its disk, but only when all others are together and have written what they know: else it
-    may be the last to know of a change that was rightly acknowledged, and no cluster could keep it."""
+    """Powers a node off and modifies its disk, but only once all other nodes form a partition and have written their CIB. Otherwise the node
+    could hold the only copy of an acknowledged change, which no cluster could preserve."""
     machine = cluster.machines[fault.node]
-    fault.note(cluster, f"{fault.node} is turned off")
+    fault.note(cluster, f"{fault.node} is powered off")
     machine.cut_power(None)
     names = [name for name in cluster.names if name != fault.node]
 
     def have_others_written():
-        """The answer to a change comes when it is on the disk of every member."""
+        """A change is acknowledged only when it is on every member's disk."""
         return cluster.change(names[0], [setting("before-bare-disk", time.monotonic())], timeout=2)[0]
 
     def are_others_together():
@@ -91,9 +91,9 @@ def with_bare_disk(fault, cluster, text, work):
                 work(machine)
                 break
             fault.wait(0.1)
-            if fault.healing.is_set():
+            if fault.repairing.is_set():
                 break
-        fault.wait(fault.dice.uniform(0, 2))
+        fault.wait(fault.rng.uniform(0, 2))
     finally:
         machine.start()
 
@@ -105,12 +105,12 @@ def new_disk(fault, cluster):
 
 @kind("damaged-file")
 def damaged_file(fault, cluster):
-    """The CIB is cut off somewhere, or empty."""
+    """Truncates the CIB file at a random position, or empties it."""
     def damage(machine):
         machine.disk.attach()
-        path = f"{machine.disk.place}/cib/cib.xml"
+        path = f"{machine.disk.mount_point}/cib/cib.xml"
         if os.path.exists(path):
-            share = fault.dice.choice([0, fault.dice.random()])
+            share = fault.rng.choice([0, fault.rng.random()])
             os.truncate(path, int(os.path.getsize(path) * share))
 
     with_bare_disk(fault, cluster, f"the CIB of {fault.node}", damage)

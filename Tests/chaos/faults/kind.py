@@ -1,4 +1,4 @@
-"""The kinds of faults by name, and one that was drawn."""
+"""The registry of fault kinds, and a single generated fault."""
 import random
 import threading
 from dataclasses import dataclass, field
@@ -8,40 +8,40 @@ KINDS = {}
 
 @dataclass
 class Kind:
-    """`weight`: how often it is drawn; `is_harmless`: no node may be fenced for it."""
+    """`weight` is the relative frequency. A fault that `is_harmless` must not cause any node to be fenced."""
     name: str
     weight: float
     is_harmless: bool
     needs_machine: bool
-    strike: object
+    inject: object
 
 
 def kind(name, weight=1.0, is_harmless=False, needs_machine=True):
-    """Makes a function a kind of fault. Those that need the node's machine for themselves do not meet on one node."""
-    def register(strike):
-        KINDS[name] = Kind(name, weight, is_harmless, needs_machine, strike)
-        return strike
+    """Registers a function as a kind of fault. Faults with `needs_machine` never overlap on the same node."""
+    def register(inject):
+        KINDS[name] = Kind(name, weight, is_harmless, needs_machine, inject)
+        return inject
     return register
 
 
 @dataclass
 class Fault:
-    """One that was drawn. All chance is in `dice`, so a seed gives the same faults again."""
+    """All randomness comes from `rng`, so a seed reproduces the same faults."""
     moment: float
     kind: Kind
     node: str
-    dice: random.Random
-    # Set when everything is to be mended; whoever waits then ends his fault early.
-    healing: threading.Event = field(default_factory=threading.Event)
+    rng: random.Random
+    # Set when all faults are to be repaired. A fault that is waiting then ends early.
+    repairing: threading.Event = field(default_factory=threading.Event)
 
     def wait(self, seconds):
-        self.healing.wait(seconds)
+        self.repairing.wait(seconds)
 
     def others(self, cluster):
-        """The nodes besides, in an order of its own."""
+        """Returns the other nodes in random order."""
         others = [name for name in cluster.names if name != self.node]
-        self.dice.shuffle(others)
+        self.rng.shuffle(others)
         return others
 
     def note(self, cluster, text):
-        cluster.story.note("fault", f"{self.kind.name}: {text}")
+        cluster.timeline.note("fault", f"{self.kind.name}: {text}")

@@ -1,4 +1,4 @@
-// A number that the harness turns while a program runs: the first eight bytes of the file that an environment variable names.
+// A dial is a number that the harness changes while a program runs: the first eight bytes of the file that an environment variable names.
 #pragma once
 #include <fcntl.h>
 #include <stdint.h>

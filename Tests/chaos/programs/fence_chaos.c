@@ -1,5 +1,5 @@
-// A fence agent for nodes that are control groups: it ends every process of the group at once, as a power switch would.
-#include "outside.h"
+// A fence agent for nodes that are cgroups. It kills every process in the cgroup at once, like a power switch.
+#include "ground_truth.h"
 #include <dirent.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -9,7 +9,7 @@ static const char *metadata =
     "<longdesc>Ends all processes of a control group.</longdesc><parameters>"
     "<parameter name=\"action\" unique=\"0\" required=\"1\"><content type=\"string\" default=\"reboot\"/>"
     "<shortdesc lang=\"en\">Fencing action</shortdesc></parameter>"
-    "<parameter name=\"outside\" unique=\"0\" required=\"1\"><content type=\"string\"/>"
+    "<parameter name=\"truth\" unique=\"0\" required=\"1\"><content type=\"string\"/>"
     "<shortdesc lang=\"en\">Directory outside the nodes</shortdesc></parameter>"
     "<parameter name=\"group\" unique=\"0\" required=\"1\"><content type=\"string\"/>"
     "<shortdesc lang=\"en\">Control group of the node</shortdesc></parameter>"
@@ -28,16 +28,16 @@ static void read_options(void) {
         if (!value) continue;
         *value++ = 0;
         if (strcmp(line, "action") == 0) snprintf(action, sizeof action, "%s", value);
-        if (strcmp(line, "outside") == 0) snprintf(outside, sizeof outside, "%s", value);
+        if (strcmp(line, "truth") == 0) snprintf(truth, sizeof truth, "%s", value);
         if (strcmp(line, "group") == 0) snprintf(group, sizeof group, "%s", value);
         if (strcmp(line, "target") == 0) snprintf(target, sizeof target, "%s", value);
     }
 }
 
-// Removes the marks `FOLDER/…@TARGET`.
-static void forget(const char *folder) {
+// Removes the markers `DIRECTORY/…@TARGET`.
+static void forget(const char *directory_name) {
     char path[700], suffix[90];
-    snprintf(path, sizeof path, "%s/%s", outside, folder);
+    snprintf(path, sizeof path, "%s/%s", truth, directory_name);
     snprintf(suffix, sizeof suffix, "@%s", target);
     DIR *directory = opendir(path);
     if (!directory) return;
@@ -48,8 +48,7 @@ static void forget(const char *folder) {
     closedir(directory);
 }
 
-// A node may turn itself off: the power switch does its work to the end, although the agent's node is gone, and with it whoever
-// called the agent, whose death would be its own.
+// A node may fence itself. The agent then leaves the node's cgroup and its caller's session, so that it survives to finish the job.
 static void step_out(void) {
     pid_t child = fork();
     int status = 1;
@@ -89,9 +88,9 @@ int main(void) {
     pause_for(150);
     char events[500], mark[700];
     snprintf(events, sizeof events, "%s/cgroup.events", group);
-    snprintf(mark, sizeof mark, "%s/fenced/%s", outside, target);
+    snprintf(mark, sizeof mark, "%s/fenced/%s", truth, target);
     for (int attempt = 0; attempt < 500 && !is_broken; attempt++) {
-        int is_lie = control("fencing-lies");  // Says that it is done, and does nothing: to see whether the judges notice.
+        int is_lie = control("fencing-lies");  // Report success without fencing, to test the checks.
         if (!is_lie) end_processes();
         if (is_lie || strstr(contents(events), "populated 0")) {
             if (!is_lie) {

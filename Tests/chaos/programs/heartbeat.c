@@ -1,7 +1,6 @@
-// heartbeat NODE DIRECTORY: reports in DIRECTORY/late.log when it could not run for 100 ms or more, with the priority of the daemon's
-// messaging. It lives in the node's control group, so it knows how long the whole node stood still, on purpose or because the
-// machine was busy with other things.
-#include "outside.h"
+// heartbeat NODE DIRECTORY: logs to DIRECTORY/late.log whenever it could not run for 100 ms or more, at the priority of the daemon's messaging
+// thread. It is in the node's cgroup, so it shows how long the whole node was stalled, by a fault or by a busy host.
+#include "ground_truth.h"
 #include <sched.h>
 
 int main(int count, char **words) {
@@ -11,7 +10,7 @@ int main(int count, char **words) {
     int file = open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0644);
     if (file < 0) return 71;
     struct sched_param parameters = {.sched_priority = sched_get_priority_max(SCHED_RR)};
-    sched_setscheduler(0, SCHED_RR, &parameters);  // Where it may not, the daemon may not either.
+    sched_setscheduler(0, SCHED_RR, &parameters);  // If this is not permitted, the daemon lacks the permission too.
     for (double last = seconds_now();;) {
         pause_for(25);
         double now = seconds_now();

@@ -1,5 +1,5 @@
-// Preloaded into a daemon: while the dial $CHAOS_DISK is not 0, nothing comes to disk, and who waits for it goes on waiting. (A file
-// system that is really frozen holds its writers even against SIGKILL, which a run that is interrupted could not clean up.)
+// Preloaded into a daemon. While the dial $CHAOS_DISK is nonzero, every sync blocks. Unlike with a frozen file system, the blocked process can
+// still be killed.
 #define _GNU_SOURCE
 #include "dial.h"
 #include <dlfcn.h>

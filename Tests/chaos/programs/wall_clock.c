@@ -1,5 +1,5 @@
-// Preloaded into a daemon: adds the seconds of the dial $CHAOS_CLOCK to the time of day, so that one node's clock can jump while the
-// machine's stays as it is. The monotonic clocks, by which timeouts run, are untouched, as they are when somebody sets a clock.
+// Preloaded into a daemon. Adds the seconds in the dial $CHAOS_CLOCK to the wall clock, so that one node's clock can jump while the host's does
+// not. The monotonic clocks are not affected, just as when an administrator sets the time.
 #define _GNU_SOURCE
 #include "dial.h"
 #include <dlfcn.h>

@@ -1,5 +1,5 @@
-"""Exact stories on a quiet cluster, each with a promise that is kept or not."""
-from scenarios import disks, documents, fencing, joining, judges, upkeep
+"""Scripted scenarios on an otherwise idle cluster. Each checks one guarantee."""
+from scenarios import cib_durability, disks, fencing, joining, memory_growth, self_tests
 from scenarios.scenario import SCENARIOS
 
-__all__ = ["SCENARIOS", "disks", "documents", "fencing", "joining", "judges", "upkeep"]
+__all__ = ["SCENARIOS", "cib_durability", "disks", "fencing", "joining", "memory_growth", "self_tests"]

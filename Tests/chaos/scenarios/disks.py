@@ -1,4 +1,4 @@
-"""A frozen or full disk delays only what needs the disk."""
+"""A frozen or full disk delays only the work that needs the disk."""
 import os
 import time
 
@@ -30,12 +30,12 @@ def recover_while_frozen(trial, seconds):
     try:
         expect_warnings(trial, "n1", "n2")
         cluster.machines["n1"].cut_power(None)
-        is_recovered = cluster.wait(60, lambda: services.missing(cluster.outside.active(), 1) is None)
+        is_recovered = cluster.wait(60, lambda: services.missing(cluster.truth.active(), 1) is None)
         expect(trial, is_recovered, "n1 died, and n2 has not taken its services over")
         expect_one_fencing(trial, "n1", began)
         time.sleep(max(0, began + seconds - time.monotonic()))
-        os.unlink(f"{cluster.outside.folder}/active/s8@n2")
-        is_recovered = cluster.wait(60, lambda: "s8" in cluster.outside.active())
+        os.unlink(f"{cluster.truth.directory}/active/s8@n2")
+        is_recovered = cluster.wait(60, lambda: "s8" in cluster.truth.active())
         expect(trial, is_recovered, "a service that failed on the node with the frozen disk is not restarted")
         cluster.machines["n1"].start()
         cluster.settle(60, "after n1 came back while the disk of n2 was frozen")
@@ -49,7 +49,7 @@ def frozen_disk(trial):
     recover_while_frozen(trial, 0)
 
 
-@scenario("long-frozen-disk", "it still does after two minutes")
+@scenario("long-frozen-disk", "like frozen-disk, with a freeze of two minutes")
 def long_frozen_disk(trial):
     recover_while_frozen(trial, 120)
 

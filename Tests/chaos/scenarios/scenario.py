@@ -1,4 +1,4 @@
-"""The stories by name, and what they have in common."""
+"""The registry of scenarios, and the assertions that they share."""
 from dataclasses import dataclass
 
 SCENARIOS = {}
@@ -6,7 +6,7 @@ SCENARIOS = {}
 
 @dataclass
 class Scenario:
-    """`play` gets a trial with a healthy cluster and reports to its judge; `nodes`: how many it is meant for."""
+    """`play` receives a trial with a healthy cluster and records violations in it. `nodes` is the default cluster size."""
     name: str
     promise: str
     nodes: int
@@ -14,7 +14,7 @@ class Scenario:
 
 
 def scenario(name, promise, nodes=2):
-    """Makes a function a story."""
+    """Registers a function as a scenario."""
     def register(play):
         SCENARIOS[name] = Scenario(name, promise, nodes, play)
         return play
@@ -22,14 +22,14 @@ def scenario(name, promise, nodes=2):
 
 
 def expect(trial, is_right, text):
-    """Says what is wrong unless it is right."""
+    """Records a violation unless `is_right` is true."""
     if not is_right:
-        trial.judge.violated(text)
+        trial.violations.add(text)
     return is_right
 
 
 def expect_one_fencing(trial, target, since):
-    """The target was fenced once since then, and nobody else was."""
-    done = [(node, by) for _, node, by in trial.cluster.outside.fencings(since, "done")]
-    told = ", ".join(f"{node} by {by}" for node, by in done) or "nobody"
-    expect(trial, [node for node, _ in done] == [target], f"{target} should have been fenced once; fenced were: {told}")
+    """Checks that the target, and no other node, was fenced exactly once since the given time."""
+    done = [(node, by) for _, node, by in trial.cluster.truth.fencings(since, "done")]
+    told = ", ".join(f"{node} by {by}" for node, by in done) or "none"
+    expect(trial, [node for node, _ in done] == [target], f"{target} should have been fenced once; the fencing actions were: {told}")

@@ -4,7 +4,6 @@ import mmap
 import os
 import random
 import resource
-import select
 import socket
 import struct
 import sys

@@ -1,0 +1,39 @@
+"""Control groups, which kill or freeze all processes of a node at once, as a hypervisor does with a virtual machine."""
+import os
+import time
+
+from harness import read_file, write_file
+
+
+def unified_hierarchy():
+    """Returns the mount point of cgroup v2, or None."""
+    return next((words[1] for words in map(str.split, read_file("/proc/self/mounts").splitlines()) if words[2] == "cgroup2"), None)
+
+
+def systemd_hierarchy():
+    return "/sys/fs/cgroup" if unified_hierarchy() == "/sys/fs/cgroup" else "/sys/fs/cgroup/systemd"
+
+
+def remove_tree(path):
+    """Removes a cgroup that has no processes left, along with its descendants."""
+    for directory, _, _ in os.walk(path, topdown=False):
+        os.rmdir(directory)
+
+
+class ControlGroup:
+    def __init__(self, path):
+        self.path = path
+        os.makedirs(path, exist_ok=True)
+
+    def kill(self):
+        """Kills all processes and waits until they are gone."""
+        write_file(f"{self.path}/cgroup.kill", "1")
+        while "populated 1" in read_file(f"{self.path}/cgroup.events"):
+            time.sleep(0.002)
+
+    def freeze(self, is_frozen=True):
+        write_file(f"{self.path}/cgroup.freeze", str(int(is_frozen)))
+
+    def remove(self):
+        self.kill()
+        remove_tree(self.path)

@@ -1,0 +1,143 @@
+"""A cluster of containers that run Lockstep, Corosync, or Corosync and Pacemaker, with a power switch for fence agents."""
+import contextlib
+import glob
+import itertools
+import os
+import select
+import shutil
+import subprocess
+import threading
+
+from harness import corosync_conf, run, wait_until, write_file
+from harness.network import Network
+from harness.node import Container
+from harness.sbd import SBD
+
+# The daemons of each stack, in the order in which they start.
+STACKS = {"lockstep": [["lockstepd", "--foreground"]], "corosync": [["corosync", "-f"]], "pacemaker": [["corosync", "-f"], ["pacemakerd", "-f"]]}
+_numbers = itertools.count(1)
+
+
+class Cluster:
+    """A context manager that powers on the nodes n1, n2, and so on, and removes everything at the end. Use it inside a sandbox.
+
+    `settings` go into corosync.conf, `cib` is the initial CIB, `environment` is that of the daemons and /etc/default/pacemaker, and
+    `sbd` is None, "disk" or "diskless". The directory `shared` is /run/lab on every node.
+    """
+
+    def __init__(self, stack, workspace, layer, count=2, links=1, settings=None, cib=None, environment=None, sbd=None):
+        name = f"net{next(_numbers)}"
+        self.stack, self.layer, self.environment = stack, layer, environment or {}
+        self.directory, self.shared = f"{workspace}/{name}", f"{workspace}/{name}/shared"
+        self.network = Network(name, {f"n{number}": number for number in range(1, count + 1)}, [f"10.77.{link}" for link in range(links)])
+        self.nodes = {node: Container(node, f"{self.directory}/{node}", self.network) for node in self.network.hosts}
+        self._daemons, self._lock, self._is_closed = {}, threading.RLock(), False
+        for directory in ("answers", "done", "environment", *(f"state/{node}" for node in self.nodes)):
+            os.makedirs(f"{self.shared}/{directory}")
+        write_file(f"{self.shared}/calls", "")
+        os.mkfifo(f"{self.shared}/power")
+        run("chmod", "-R", "a+rwX", self.shared)
+        self._sbd = sbd and SBD(self.shared, has_disk=sbd == "disk")
+        logging = {"logging.to_logfile": "no", "logging.to_syslog": "no", "logging.to_stderr": "yes"}
+        key = os.urandom(256)
+        for node in self.nodes.values():
+            corosync_conf.write(f"{node.directory}/etc/files/corosync", self.network.addresses, logging | (settings or {}), key)
+            self._write_initial_files(node.directory, cib)
+        self._power_switch = threading.Thread(target=self._operate_power_switch, daemon=True)
+
+    def _write_initial_files(self, directory, cib):
+        write_file(f"{directory}/etc/files/default/pacemaker", "".join(f"{key}={value}\n" for key, value in self.environment.items()))
+        cib_directory = f"{directory}/var/files/lib/{self.stack}/cib"
+        os.makedirs(cib_directory)
+        if cib:
+            write_file(f"{cib_directory}/cib.xml", cib)
+        if self.stack == "pacemaker":
+            run("chown", "-R", "hacluster:haclient", cib_directory)
+
+    def __enter__(self):
+        self.network.create()
+        self._power_switch.start()
+        for name in self.nodes:
+            self.power_on(name)
+        return self
+
+    def __exit__(self, *_):
+        self._is_closed = True
+        self._power_switch.join()
+        for name in self.nodes:
+            self.power_off(name)
+        if self._sbd:
+            self._sbd.close()
+        self.network.remove()
+        shutil.rmtree(self.directory, ignore_errors=True)
+
+    # Power.
+
+    def _operate_power_switch(self):
+        """Carries out the requests that fence agents write to the FIFO, and powers off nodes that reset themselves."""
+        text = ""
+        with open(os.open(f"{self.shared}/power", os.O_RDWR | os.O_NONBLOCK), "rb", buffering=0) as fifo:
+            while not self._is_closed:
+                if select.select([fifo], [], [], 0.1)[0]:
+                    text += fifo.read(4096).decode()
+                *requests, text = text.split("\n")
+                for target, call in map(str.split, requests):
+                    if target in self.nodes:
+                        self.power_off(target)
+                    write_file(f"{self.shared}/done/{call}", "")
+                for name, node in self.nodes.items():
+                    with contextlib.suppress(OSError), self._lock:
+                        # Inside a PID namespace, reboot(2) kills the init process.
+                        if node.pid and (not node.is_up() or os.path.getsize(f"{self.shared}/reset.{name}")):
+                            write_file(f"{self.shared}/calls", f"begin reset.{name} {name} machine reset 0\nend reset.{name} 0\n", "a")
+                            self.power_off(name)
+
+    def power_on(self, name):
+        """Boots the node without starting its daemons."""
+        with self._lock:
+            self.nodes[name].boot_overlay(self.layer.path, self.shared)
+
+    def power_off(self, name):
+        with self._lock:
+            if not self.nodes[name].pid:
+                return
+            self._daemons.pop(name, None)
+            self.nodes[name].power_off()
+            for file in glob.glob(f"{self.shared}/state/{name}/*"):
+                os.unlink(file)
+
+    # Daemons.
+
+    def start_daemons(self, *names):
+        """Starts the stack on the given nodes, or on all nodes."""
+        for name in names or self.nodes:
+            node, daemons = self.nodes[name], []
+            if self._sbd:
+                node.run("sh", "-c", self._sbd.start_command(), environment=SBD.ENVIRONMENT)
+            for program in STACKS[self.stack]:
+                if program[0] == "pacemakerd":
+                    wait_until(60, lambda: node.run("corosync-cfgtool", "-s").returncode == 0)
+                daemons.append(node.start(*program, environment=self.environment | (SBD.ENVIRONMENT if self._sbd else {})))
+            self._daemons[name] = daemons
+
+    def stop_daemons(self, name):
+        """Stops the daemons in reverse order, as an init system does. Returns False if one is still running after a minute."""
+        for program, daemon in reversed(list(zip(STACKS[self.stack], self._daemons.get(name, [])))):
+            self.nodes[name].run("pkill", "-TERM", "-x", program[0])
+            try:
+                daemon.wait(timeout=60)
+            except subprocess.TimeoutExpired:
+                return False
+        if self._daemons.pop(name, None) and self._sbd:
+            self.nodes[name].run("sh", "-c", SBD.STOP_COMMAND)
+        return True
+
+    def crash_daemons(self, name):
+        """Kills all cluster daemons on the node and leaves its resources running."""
+        self.nodes[name].run("pkill", "-KILL", "lockstepd|pacemaker|corosync")
+        for daemon in self._daemons.pop(name, []):
+            daemon.wait(timeout=60)
+
+    def running(self):
+        """Returns the names of the nodes whose daemons are running."""
+        return [name for name, node in self.nodes.items() if node.pid and name in self._daemons]

@@ -1,0 +1,154 @@
+"""Network namespaces, the bridges between them, and network faults. No other test code creates bridges or named namespaces."""
+import contextlib
+import itertools
+import os
+import shutil
+import threading
+import time
+from dataclasses import dataclass
+
+from harness import run
+
+
+@dataclass(eq=False)
+class Cut:
+    """Drops a percentage of the packets for each (sender, receiver) pair on the given links."""
+    pairs: list
+    percent: int
+    links: list
+    passes_arp: bool
+
+
+class Network:
+    """One bridge per link and one namespace per node, with interfaces eth0, eth1, and so on.
+
+    `hosts` maps each node to the last byte of its addresses, and `subnets` has the first three bytes for each link. The links need
+    separate bridges: on a shared one, any interface would answer ARP for all of a node's addresses, and packets would bypass a cut.
+    """
+
+    def __init__(self, name, hosts, subnets):
+        self.name, self.hosts, self.links = name, hosts, len(subnets)
+        self.addresses = {node: [f"{subnet}.{number}" for subnet in subnets] for node, number in hosts.items()}
+        # (sender, receiver, begin, end) of each past period in which no packet got through, because of one cut or several.
+        self.outages = []
+        self._outage_begins, self._cuts, self._lock = {}, [], threading.Lock()
+
+    def namespace(self, node):
+        return f"{self.name}-{node}"
+
+    def namespace_path(self, node):
+        return f"/run/netns/{self.namespace(node)}"
+
+    def bridge(self, link=0):
+        return f"{self.name}b{link}" if link else self.name
+
+    def port(self, node, link=0):
+        """Returns the name of the bridge's end of a node's cable."""
+        return f"{self.name}{chr(ord('v') + link)}{self.hosts[node]}"
+
+    def create(self):
+        for link in range(self.links):
+            run("ip", "link", "add", "name", self.bridge(link), "up", "type", "bridge")
+        for node in self.hosts:
+            self.attach(node)
+
+    def remove(self):
+        for node in self.hosts:
+            self.detach(node)
+        for link in range(self.links):
+            run("ip", "link", "delete", self.bridge(link), check=False)
+        if shutil.which("nft"):
+            run("nft", "delete", "table", "bridge", self.name, check=False)
+
+    def attach(self, node):
+        """Creates the node's namespace and interfaces, unless they exist."""
+        if os.path.exists(self.namespace_path(node)):
+            return
+        namespace = self.namespace(node)
+        outside, inside = [f"netns add {namespace}"], ["link set lo up"]
+        for link, address in enumerate(self.addresses[node]):
+            port = self.port(node, link)
+            outside += [f"link add {port} type veth peer name eth{link} netns {namespace}", f"link set {port} master {self.bridge(link)} up"]
+            inside += [f"address add {address}/24 dev eth{link}", f"link set eth{link} up"]
+        run("ip", "-batch", "-", input="\n".join(outside))
+        run("ip", "-n", namespace, "-batch", "-", input="\n".join(inside))
+
+    def detach(self, node):
+        # The kernel removes a namespace's interfaces asynchronously, so delete them first to make their names reusable at once.
+        for link in range(self.links):
+            run("ip", "link", "delete", self.port(node, link), check=False)
+        run("ip", "netns", "delete", self.namespace(node), check=False)
+
+    def next_address(self, node, link):
+        """Returns an address that the node has never had."""
+        subnet, _, number = self.addresses[node][link].rpartition(".")
+        return f"{subnet}.{int(number) + 10}"
+
+    def readdress(self, node, link, address):
+        """Adds an address to the node's interface and makes it the one that node lists use."""
+        run("ip", "-n", self.namespace(node), "address", "add", f"{address}/24", "dev", f"eth{link}")
+        self.addresses[node][link] = address
+
+    # Faults. All cuts are combined into one nftables chain, so they can overlap.
+
+    def set_cable(self, node, is_plugged):
+        run("ip", "link", "set", self.port(node), "up" if is_plugged else "down")
+
+    def cut(self, pairs, percent=100, links=None, passes_arp=False):
+        """Drops packets until the returned cut is passed to `restore`."""
+        with self._lock:
+            self._cuts.append(Cut(list(pairs), percent, range(self.links) if links is None else links, passes_arp))
+            self._apply()
+            return self._cuts[-1]
+
+    def restore(self, cut):
+        with self._lock:
+            if cut in self._cuts:
+                self._cuts.remove(cut)
+                self._apply()
+
+    @contextlib.contextmanager
+    def dropping(self, pairs, **options):
+        """Applies a cut for the duration of a `with` block."""
+        cut = self.cut(pairs, **options)
+        try:
+            yield
+        finally:
+            self.restore(cut)
+
+    def isolate(self, node):
+        """Cuts a node off like a power failure does: it sends nothing, not even ICMP errors."""
+        return self.cut(both_ways([node], [other for other in self.hosts if other != node]))
+
+    def partition(self, groups, links=None):
+        """Replaces all cuts so that only nodes in the same group reach each other. A node that is in no group is alone."""
+        pairs = [pair for pair in itertools.permutations(self.hosts, 2) if not any(set(pair) <= set(group) for group in groups)]
+        self._cuts = []
+        # ARP keeps working, so that all nodes become reachable at the same moment when the partition ends.
+        self.cut(pairs, links=links, passes_arp=True)
+
+    def _apply(self):
+        self._record_outages()
+        table = f"bridge {self.name}"
+        rules = [f"add table {table}", f"add chain {table} forward {{ type filter hook forward priority 0; }}", f"flush chain {table} forward"]
+        for cut in self._cuts:
+            match = "ether type != arp " * cut.passes_arp + f"numgen random mod 100 < {cut.percent} " * (cut.percent < 100)
+            rules += [f'add rule {table} forward iifname "{self.port(sender, link)}" oifname "{self.port(receiver, link)}" {match}drop'
+                      for (sender, receiver), link in itertools.product(cut.pairs, cut.links)]
+        run("nft", "-f", "-", input="\n".join(rules) + "\n")
+
+    def _record_outages(self):
+        now, dropped = time.monotonic(), {}
+        for cut in self._cuts:
+            for pair in cut.pairs if cut.percent == 100 else []:
+                dropped.setdefault(pair, set()).update(cut.links)
+        unreachable = {pair for pair, links in dropped.items() if len(links) == self.links}
+        for pair in unreachable:
+            self._outage_begins.setdefault(pair, now)
+        for pair in set(self._outage_begins) - unreachable:
+            self.outages.append((*pair, self._outage_begins.pop(pair), now))
+
+
+def both_ways(some, others):
+    """Returns all (sender, receiver) pairs between two groups of nodes."""
+    return [pair for one, other in itertools.product(some, others) for pair in ((one, other), (other, one))]
