@@ -1,4 +1,4 @@
-"""CIBs to schedule: first placements, a node lost, groups, clones, chains of colocations."""
+"""Generates CIBs to schedule: initial placements, a lost node, groups, clones, and colocation chains."""
 
 SIZES = [(8, 200), (16, 1000), (32, 2000), (64, 5000), (128, 10000)]
 DIGEST = "f2317cad3d54cec5d7d7aa7d0bf35cf8"
@@ -37,11 +37,8 @@ def history(name, node, is_active):
 def document(
     nodes, resources, constraints="", running=None, lost=None, probed=True, options="", capacity="", attributes=None, failed=None
 ):
-    """A CIB; `running` maps the names of primitives to their nodes.
-
-    As a cluster keeps it, the history holds a probe's result for every resource on every node where it does not run. With
-    `probed` false the cluster does without probes, and the history holds what was started only.
-    """
+    """Returns a CIB. `running` maps primitives to their nodes. As in a real cluster, the history has a probe result for every resource on every
+    node where it is not running. If `probed` is false, probes are disabled and the history has only the starts."""
     states = []
     for number in range(nodes):
         name = f"node{number}"
@@ -74,12 +71,12 @@ def one_lost(nodes, names, resources, probed):
 
 
 def cases():
-    """Names, and what makes the document when it is wanted."""
+    """Returns the name of each case, with a function that generates its CIB."""
     for nodes, count in SIZES:
         names = [f"r{i}" for i in range(count)]
         resources = "".join(map(primitive, names))
         yield f"place {nodes}x{count}", lambda n=nodes, r=resources: document(n, r)
-        # With 1.28 million probe results the largest would be 690 MB of XML: more than either program is meant to read.
+        # With 1.28 million probe results, the largest CIB would be 690 MB, which is more than either program is meant to read.
         probed = nodes * count < 1_000_000
         yield f"lost {nodes}x{count}", lambda n=nodes, r=resources, m=names, p=probed: one_lost(n, m, r, p)
     groups = "".join(
@@ -103,7 +100,7 @@ def cases():
 
 
 def unusual():
-    """Shapes that few clusters have, each a different place where a scan could be quadratic."""
+    """Unusual configurations, each of which exercises a different scan that could be quadratic."""
     groups = "".join(
         f'<group id="g{g}">' + "".join(primitive(f"g{g}m{m}") for m in range(10)) + "</group>" for g in range(500)
     )
@@ -148,7 +145,7 @@ def unusual():
 
 
 def failures(nodes, count, each):
-    """Everything runs; every resource failed on `each` other nodes some time ago, with its fail counts."""
+    """All resources are running, and each has old failures and fail counts on `each` other nodes."""
     names = [f"r{i}" for i in range(count)]
     failed = {node: [] for node in range(nodes)}
     counts = {node: [] for node in range(nodes)}

@@ -1,15 +1,15 @@
-"""Runs programs and takes their time and memory."""
+"""Runs programs and measures their time and memory."""
 import os
 import subprocess
 import time
 from collections import namedtuple
 
-# Seconds on the clock and of the processor, and the peak of memory in megabytes.
+# Elapsed seconds, CPU seconds, and peak memory in megabytes.
 Run = namedtuple("Run", "wall cpu memory")
 
 
 def run(command, limit):
-    """One run; `None` when it failed or did not end within `limit` seconds."""
+    """Runs the program once. Returns `None` if it fails or exceeds `limit` seconds."""
     begin = time.monotonic()
     process = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
     pause = 0.0005
@@ -29,7 +29,7 @@ def run(command, limit):
 
 
 def best(command, limit, repeat):
-    """The run of least processor time among `repeat`; long ones are not repeated."""
+    """Returns the run with the least CPU time out of `repeat`. Long runs are not repeated."""
     results = []
     for _ in range(repeat):
         result = run(command, limit)

@@ -1,18 +1,16 @@
-"""Every recorded case, ours and the incumbent's in turn: is any slower than the incumbent beyond the start of the process?"""
+"""Runs both schedulers on every recorded case, and finds cases where ours is slower than Pacemaker's, apart from process startup."""
 import os
 import sys
 
 from measuring import median, run
 
-# What two runs of the same program on the same case differ by without a reason, in seconds of processor time.
+# The noise between two identical runs, in CPU seconds.
 NOISE = 0.002
 
 
 def measure(programs, cases, graph, repeat):
-    """For each case and program the median processor time, and the names of the cases that a program fails on.
-
-    Where a program cannot carry its plan out on paper (Pacemaker 2.1.5 aborts on some), both only plan.
-    """
+    """Returns the median CPU time for each case and program, and the cases on which a program fails. If a program cannot simulate its transition
+    (Pacemaker 2.1.5 aborts on some), both only schedule."""
     rows = []
     failing = []
     for number, path in enumerate(cases):
@@ -36,12 +34,12 @@ def measure(programs, cases, graph, repeat):
 
 
 def start(program):
-    """The processor time of a start that does nothing."""
+    """Returns the CPU time of starting the program and doing nothing."""
     return median([run([program, "--version"], 30).cpu for _ in range(21)])
 
 
 def compare(ours, theirs, directory, graph, repeat, every=1):
-    """Prints totals and the ten worst ratios; the names of cases that are slower, measured again to be sure."""
+    """Prints the totals and the ten worst ratios. Returns the cases that are still slower when measured again."""
     cases = sorted(os.path.join(directory, name) for name in os.listdir(directory) if name.endswith(".xml"))[::every]
     programs = [ours, theirs]
     starts = [start(program) for program in programs]

@@ -3,7 +3,7 @@ import collections
 
 
 def of_round(statistics):
-    needless = f", {statistics['needless']} of them unnecessary" if statistics["unnecessary"] else ""
+    needless = f", {statistics['needless']} of them unnecessary" if statistics["needless"] else ""
     return (f"{sum(statistics['faults'].values())} faults in {statistics['seconds']:.0f} s, {statistics['fencings']} fencings{needless}, "
             f"{statistics['kept']} changes acknowledged; recovered after {statistics['recovery']:.1f} s")
 

@@ -1,5 +1,5 @@
 #!/bin/bash
-# cibadmin --user answers as the incumbent's does, whatever access rules there are.
+# `cibadmin --user` gives the same results as Pacemaker's under randomly generated ACLs.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need /usr/sbin/cibadmin python3

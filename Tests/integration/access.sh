@@ -1,5 +1,5 @@
 #!/bin/bash
-# Access rules on a running pair: what accounts without rights get from each tool and from the socket itself.
+# Checks ACLs on a running pair: what unprivileged accounts get from each tool and from the socket itself.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 [ "$(id -u)" != 0 ] || [ -n "${OWN_ACCOUNTS:-}" ] || exec env OWN_ACCOUNTS=yes unshare --mount bash "$0"
 . "$(dirname "$0")/library.sh"

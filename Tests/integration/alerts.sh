@@ -1,5 +1,5 @@
 #!/bin/bash
-# Pacemaker's sample agent for alerts writes the same lines on Lockstep as on Pacemaker, and an agent that hangs is ended.
+# Pacemaker's sample alert agent writes the same lines on Lockstep as on Pacemaker, and an agent that hangs is killed.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need_root

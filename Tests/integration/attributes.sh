@@ -1,5 +1,5 @@
 #!/bin/bash
-# Node attributes that the CIB does not, or not yet, tell of: our tools and Debian's give the same answers to the same commands.
+# Our tools and Debian's give the same answers about node attributes that are private or not yet written to the CIB.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need_root

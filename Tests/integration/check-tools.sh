@@ -1,6 +1,6 @@
 #!/bin/bash
-# iso8601, crm_error, crm_rule, crm_verify and the upgrade of old CIBs, beside the incumbent's programs on generated input; every name
-# that lockstep answers to, as it is installed.
+# Compares iso8601, crm_error, crm_rule, crm_verify and the upgrade of old CIBs with Pacemaker's tools on generated input, and tries every
+# command name under which lockstep is installed.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need awk bzip2 cibadmin crm_error crm_rule crm_simulate crm_verify iso8601

@@ -1,6 +1,6 @@
 #!/bin/bash
-# Programs linked with corosync's libraries run on lockstepd: every call of libcpg, libquorum and libvotequorum that they make, and
-# Debian's corosync-cpgtool. Then rubbish, clients that stop reading and many clients disturb nobody.
+# Clients of Corosync's libraries work on lockstepd: every call of libcpg, libquorum and libvotequorum that they make, and Debian's corosync-
+# cpgtool. Garbage input, clients that stop reading, and large numbers of clients do no harm.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need cc python3 /usr/include/corosync/cpg.h /usr/include/corosync/quorum.h /usr/include/corosync/votequorum.h

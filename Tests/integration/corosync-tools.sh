@@ -1,7 +1,6 @@
 #!/bin/bash
-# Debian's corosync-cmapctl, -cfgtool, -quorumtool and -cpgtool run unchanged on lockstepd, and say what they say on corosync:
-# the same pair of nodes is run with either, and outputs are compared. Those of lockstep run on both, and say what Debian's say.
-# Then a reload, with a good file and with a broken one.
+# Debian's corosync-cmapctl, -cfgtool, -quorumtool and -cpgtool print the same on lockstepd as on Corosync, and Lockstep's versions of them
+# print the same as Debian's on both daemons. Then the test reloads a valid and an invalid corosync.conf.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 

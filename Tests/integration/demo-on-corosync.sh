@@ -1,6 +1,6 @@
 #!/bin/bash
-# The demonstration with Debian's corosync for messaging runs to its end, unprivileged where user namespaces permit it, and leaves
-# nothing behind.
+# The demo completes with Debian's Corosync as the messaging layer and leaves nothing behind. It runs unprivileged if user namespaces allow
+# that.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need corosync unshare

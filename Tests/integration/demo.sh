@@ -1,5 +1,5 @@
 #!/bin/bash
-# The demonstration runs to its end, unprivileged, reports an outage, and leaves nothing behind.
+# The demo completes without privileges, reports the downtime, and leaves nothing behind.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 

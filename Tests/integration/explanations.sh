@@ -1,6 +1,6 @@
 #!/bin/bash
-# Every action of the recorded cases has a reason, and what `lockstep explain` names as decisive is: without it, the
-# decision is another. EXPLANATIONS=all tries the constraints of all cases, some minutes.
+# Every action in the recorded cases has a reason, and removing what `lockstep explain` calls decisive does change the decision.
+# EXPLANATIONS=all tries the constraints of all cases, which takes a few minutes.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need_cases scheduler-cases/xml

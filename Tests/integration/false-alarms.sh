@@ -1,7 +1,6 @@
 #!/bin/bash
-# What is no failure ends no ring: a daemon that is stopped or starved for less than the token timeout, a full disk, a sudden onset of
-# 20 % loss. (A network that always loses: wide-area.)
-# A link that works in one direction only is one: whatever ring follows, the nodes calm down.
+# The ring survives a daemon that is stopped or starved for less than the token timeout, a full disk, and a sudden 20 % packet loss (wide-area
+# covers constant loss). A one-way link is a real failure, after which the membership must settle.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need python3 taskset

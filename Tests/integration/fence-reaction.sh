@@ -1,5 +1,5 @@
 #!/bin/bash
-# A node that lives on after it was fenced resets its machine, if the configuration says so. Here the machine is a file.
+# A node that is still running after it was fenced resets itself, if it is configured to. A file stands in for the reset.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 

@@ -1,6 +1,6 @@
 #!/bin/bash
-# A new pair gets its fencing by one command, every node asks the other's device, and switching a node off and on proves it. A device that
-# switches another machine is found out.
+# One command sets up fencing for a new pair. Each node queries the other's fence device, and power-cycling a node verifies it. A device that
+# controls the wrong node is detected.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 

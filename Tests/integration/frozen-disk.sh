@@ -1,6 +1,6 @@
 #!/bin/bash
-# A pair of which one node's file system (its own, on a loop device) is frozen: fencing and recovery go on, changes succeed with a
-# warning, and the status names the node. `make chaos` also keeps it frozen for two minutes.
+# One node of a pair has a frozen file system (its own, on a loop device). Fencing and recovery continue, changes succeed with a warning, and
+# the status names the node. `make chaos` also keeps it frozen for two minutes.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 

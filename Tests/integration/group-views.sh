@@ -1,6 +1,6 @@
 #!/bin/bash
-# Members of a process group on three nodes are told the same, with the same reasons, on lockstepd as on corosync: who joins and leaves,
-# a process that dies, a partition and its end, a node that dies. features: G1, G3, G4, G8.
+# Members of a process group on three nodes get the same notifications and reasons on lockstepd as on Corosync: for joins and leaves, a killed
+# process, a network partition and its end, and a failed node. features: G1, G3, G4, G8.
 # shellcheck source-path=SCRIPTDIR source=library.sh disable=SC2016
 . "$(dirname "$0")/library.sh"
 need cc corosync corosync-quorumtool /usr/include/corosync/cpg.h

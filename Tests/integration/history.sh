@@ -1,5 +1,5 @@
 #!/bin/bash
-# What a node tells of the past: the outage that a death cost, as somebody outside saw it; who changed what, and back; a report of it all.
+# Checks a node's history: the downtime of a failover against an outside observer, who changed what and how to revert it, and the report.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 

@@ -1,5 +1,5 @@
 #!/bin/bash
-# The resource manager's thread hangs on n1 while its messaging stays in the ring: n2 says why it treats n1 as failed, fences it and
+# The resource manager's thread hangs on n1 while its messaging layer stays in the ring. n2 logs why it considers n1 failed, fences it and
 # recovers its resource, and n1's daemon exits by itself.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"

@@ -1,5 +1,5 @@
 #!/bin/bash
-# A lost terminal, Ctrl-C or an order to end during `crm resource restart` leaves nothing stopped, and the program still dies of the signal.
+# SIGHUP, SIGINT or SIGTERM during `crm resource restart` leaves no resource stopped, and the command still dies from the signal.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need python3 /usr/lib/ocf/resource.d/pacemaker/Dummy

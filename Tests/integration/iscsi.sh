@@ -1,6 +1,6 @@
 #!/bin/bash
-# A disk for other machines, as the guides build it: an iSCSI target with its unit on a shared file system, behind an address. It moves,
-# and comes back when its node dies, under a client that asks all the time.
+# An iSCSI target with a LUN on a shared file system and a virtual IP address, as in the public guides. It is moved, and recovers from a node
+# failure, while a client polls it.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need tgtd tgtadm iscsi-inq iscsi-readcapacity16 /usr/lib/ocf/resource.d/heartbeat/{iSCSITarget,iSCSILogicalUnit,Filesystem,IPaddr2}

@@ -1,5 +1,5 @@
 #!/bin/bash
-# The interactive shell at a real terminal: Tab, past lines, search, Ctrl-C, pasted lines, and the next session.
+# Tests the interactive shell on a real terminal: completion, history, search, Ctrl-C, pasted lines, and the next session.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need tmux /usr/lib/ocf/resource.d/heartbeat/IPaddr2

@@ -1,6 +1,6 @@
 #!/bin/bash
-# A running node changes: settings through the configuration map as on Debian's corosync, nodes that come and go by a reload and
-# the resource manager that learns of them, a new key under traffic, a node alone that knows its own address.
+# Changes a running cluster: settings through cmap (compared with Debian's Corosync), nodes added and removed by a reload, and a new key under
+# load. Also checks that a single node knows its own address.
 # shellcheck source-path=SCRIPTDIR source=library.sh disable=SC2016
 . "$(dirname "$0")/library.sh"
 need cc corosync corosync-cmapctl corosync-cfgtool corosync-quorumtool /usr/include/corosync/cpg.h

@@ -1,5 +1,5 @@
 #!/bin/bash
-# A local user without rights cannot keep a node from starting, use up its connections, or fill its log.
+# An unprivileged local user cannot keep a node from starting, use up its connections, or fill its log.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need python3 corosync-quorumtool cibadmin

@@ -1,6 +1,6 @@
 #!/bin/bash
-# A node whose second link has no address at its start joins over the first one, says so, and uses the second when it appears:
-# with our own kronosnet, and with libknet.
+# A node whose second link has no address at startup joins over the first, reports the problem, and uses the second link once the address
+# appears. Runs with our own Kronosnet implementation and with libknet.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 

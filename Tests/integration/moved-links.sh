@@ -1,6 +1,6 @@
 #!/bin/bash
-# Addresses, ports, links and keys change in corosync.conf, and the nodes read it one after the other, with seconds between them and in
-# changing order, or all at once: no ring ends, nobody is fenced, and a killed daemon is still noticed at once.
+# Addresses, ports, links and keys change in corosync.conf, and the nodes reload it seconds apart, in varying order or all at once. The ring
+# survives, no node is fenced, and a killed daemon is still detected at once.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Debian's corosync-notifyd says on lockstepd what it says on corosync: nodes that join and leave, quorum, programs that come and go.
+# Debian's corosync-notifyd reports the same on lockstepd as on Corosync: membership changes, quorum, and client connections.
 # shellcheck source-path=SCRIPTDIR source=library.sh disable=SC2016
 . "$(dirname "$0")/library.sh"
 need cc corosync corosync-notifyd corosync-quorumtool /usr/include/corosync/cpg.h

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Our resource manager on a ring of Debian's corosync: two nodes form, run a resource, one dies, the other recovers it.
+# Lockstep's resource manager runs on top of Debian's Corosync: two nodes run a resource, one fails, and the other recovers it.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need corosync /usr/lib/ocf/resource.d/heartbeat/Dummy

@@ -1,5 +1,5 @@
 #!/bin/bash
-# A CIB that Pacemaker wrote loads, and the incumbents' crm_mon, crm_verify and crm_simulate read ours through CIB_file.
+# A CIB that Pacemaker wrote loads, and Pacemaker's crm_mon, crm_verify and crm_simulate read ours through CIB_file.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need crm_mon crm_verify cibadmin crm_simulate

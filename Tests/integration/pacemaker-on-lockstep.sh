@@ -1,6 +1,6 @@
 #!/bin/bash
-# Debian's unmodified Pacemaker on two nodes of Lockstep's messaging: quorum, a DC, a resource that starts, moves, is recovered on
-# the same node, and comes back after its node died.
+# Debian's unmodified Pacemaker runs on Lockstep's messaging layer: it gets quorum, elects a DC, and starts, moves, restarts and fails over a
+# resource.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need unshare nsenter pacemakerd crm_mon crm_resource cibadmin crm_attribute /usr/lib/ocf/resource.d/pacemaker/Dummy

@@ -1,6 +1,5 @@
 #!/bin/bash
-# A session with Debian's own programs of Pacemaker on a Lockstep pair: what they ask, change, follow and order there. Then rubbish on
-# the sockets, and programs that stop reading, disturb nobody.
+# Debian's Pacemaker tools query, change and watch a Lockstep pair. Garbage on the sockets and clients that stop reading do no harm.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need_root
@@ -103,6 +102,6 @@ actions() { grep -o 'operation_key="[^"]*" on_node="[^"]*"' "$1" | sort; }
 grep -q new_start_0 "$scratch/graph" || fail "no start in the graph: $(cat "$scratch/graph")"
 diff <(actions "$scratch/expected") <(actions "$scratch/graph") || fail "the graph: crm_simulate's (<) and ours (>)"
 
-ip netns exec "$(namespace_of n1)" timeout 60 python3 "$top/Tests/integration/programs/pacemaker-strangers.py" || fail "rubbish on the sockets"
+ip netns exec "$(namespace_of n1)" timeout 60 python3 "$top/Tests/integration/programs/pacemaker-garbage.py" || fail "rubbish on the sockets"
 shows 'Online: \[ n1 n2 \]' crm_mon -1
 echo "passed"

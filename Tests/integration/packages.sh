@@ -1,14 +1,14 @@
 #!/bin/bash
-# Clean machines with a Debian and a systemd of their own. Two become a pair with a proven, fenced web server by the commands that the
-# README shows, which are counted; another one sees the life of the package: installed, upgraded beneath a running service, kept from going
-# while the service runs, removed, purged.
+# Tests the Debian packages on freshly installed containers that run systemd. Two of them become a pair with verified fencing and a web
+# server, using only the commands in the README. On a third, the package is installed, upgraded while a resource runs, protected from removal
+# while it runs, removed and purged.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 if [ -z "${LOCKSTEP_PACKAGES_MOUNTS:-}" ]; then exec env LOCKSTEP_PACKAGES_MOUNTS=own unshare --mount bash "$0"; fi
 . "$(dirname "$0")/library.sh"
 need_root
 need mmdebstrap dh lintian curl python3
 
-# In memory: dpkg waits for the disk at each file.
+# The disks are in memory, because dpkg syncs after every file.
 disks=$scratch/disks
 mkdir "$disks"
 mount -t tmpfs tmpfs "$disks"
@@ -24,7 +24,7 @@ machine_on() {
         mount -t overlay overlay "$disk/root" -o "lowerdir=$disks/new,upperdir=$disk/files,workdir=$disk/work"
     clusterctl boot-systemd "$1" "$disk/root"
 }
-# begin NAME: switches a machine on for the first time, and returns when its systemd has started all.
+# begin NAME: boots a node for the first time and waits until its systemd has finished starting.
 begin() {
     machine_on "$1"
     for _ in $(seq 150); do
@@ -36,9 +36,9 @@ begin() {
 machine_off() { clusterctl power-off "$1"; }
 is_off() { ! init "$1"; }
 enter() { nsenter --target "$(init "$1")" --mount --pid --ipc --uts --cgroup --wdns=/root "${@:2}"; }
-# at MACHINE COMMAND...: as its root.
+# at NODE COMMAND...: runs a command as root on the node.
 at() { enter "$1" --net -- env -i HOME=/root PATH=/usr/sbin:/usr/bin:/sbin:/bin "${@:2}"; }
-# apt_get MACHINE WORDS...: the network is the host's only for that.
+# apt_get NODE WORDS...: runs apt-get on the node, using the host's network.
 apt_get() { enter "$1" -- env DEBIAN_FRONTEND=noninteractive LC_ALL=C apt-get -y --no-install-recommends "${@:2}"; }
 finish() {
     [ -z "${supply:-}" ] || kill "$supply" 2>/dev/null || true
@@ -48,7 +48,7 @@ finish() {
 }
 trap finish EXIT
 
-# Packages, and meanwhile the disk of a new machine, with all packages of Debian's at hand that are wanted later.
+# Build the packages. In parallel, install a minimal Debian and download the packages that are needed later.
 mmdebstrap --quiet --variant=minbase --include=dbus,systemd,systemd-sysv,iproute2 --skip=cleanup/apt/lists bookworm "$disks/new" \
     >"$scratch/disk.log" 2>&1 &
 making=$!
@@ -67,7 +67,7 @@ dpkg-deb -Znone -b "$scratch/later" "$disks/new/packages/later.deb" >/dev/null
 chroot "$disks/new" sh -c 'cd /root && apt-get install -y --download-only ./lockstep*.deb apache2' \
     >"$scratch/download.log" 2>&1 || skip "no packages can be had here: $(tail -n 1 "$scratch/download.log")"
 
-# Nothing in it belongs to another package, so that it can be installed beside the incumbents, and before them.
+# No file may belong to another package, so that lockstep can be installed alongside Pacemaker and Corosync in any order.
 dpkg-deb --fsys-tarfile "$disks/new/packages/node.deb" | tar t | sed -n 's|^\.\(/.*[^/]\)$|\1|p' >"$scratch/files"
 taken=$(xargs dpkg-query -S <"$scratch/files" 2>/dev/null | grep -v '^lockstep:') || true
 [ -z "$taken" ] || fail "files of other packages: $taken"
@@ -98,7 +98,7 @@ class Board(Bmc):
 
 Board({"admin": "swordfish"}, address="::ffff:" + address).listen()
 END
-# What the boards switch; a machine that gets power starts.
+# Carries out the BMCs' power commands.
 supply() {
     trap - EXIT
     local name
@@ -125,7 +125,7 @@ done
 supply &
 supply=$!
 
-# type_there MACHINE COMMAND: as a person does at a terminal, who has these answers, and else takes what is offered.
+# type_there NODE COMMAND: runs a command on a terminal, giving these answers and accepting the defaults otherwise.
 type_there() {
     "$top/Tests/harness/answer-prompts" "continue? [Y/n]=" "Fence agent:=fence_ipmilan" "for alpha:=10.0.0.101" "for beta:=10.0.0.102" \
         "name:=admin" "passphrase:=swordfish" "(y/n)=y" -- \
@@ -138,7 +138,7 @@ while IFS= read -r line; do
     read -r command <<<"${line#*#}"
     count=$((count + 1))
     case $command in
-    "apt "*) # Nobody waits for one machine before he goes to the other.
+    "apt "*) # An administrator would install on both nodes in parallel.
         type_there "$machine" "$command" </dev/null &
         installing+=($!)
         continue
@@ -150,7 +150,7 @@ while IFS= read -r line; do
     type_there "$machine" "$command" </dev/null || status=$?
     screen=$scratch/$machine.screen
     { echo "$line" && cat "$screen"; } >>"${SCREENS:-/dev/null}"
-    # The last one switches off the machine at which it is typed.
+    # The last command powers off the node on which it runs.
     case $status/$command in 0/* | */"crm fencing setup") ;; *) fail "$line: status $status: $(cat "$screen")" ;; esac
     ! grep -q "crm cluster join" "$screen" || token=$(tr -d '\r' <"$screen" | sed -n 's/^crm cluster join //p')
 done < <(grep -E '^(alpha|beta)# ' "$top/README.md")
@@ -175,11 +175,11 @@ begin gamma
 inside() { at gamma "$@"; }
 install() { apt_get gamma "$@"; }
 files() { inside find / -xdev -path /packages -prune -o -path /root -prune -o -path /var/cache -prune -o -path /tmp -prune -o -print | sort; }
-# Libraries stay when a package goes.
+# Install the libraries first, because they stay when the package is removed.
 install install libknet1 libxml2 >"$scratch/install.log" 2>&1 || skip "no packages can be had here: $(tail -n 1 "$scratch/install.log")"
 files >"$scratch/before"
 
-# Installed, it waits for a configuration.
+# After installation, the daemon stays disabled until it is configured.
 install install /packages/node.deb /packages/names.deb >"$scratch/install.log" 2>&1 || fail "not installed: $(cat "$scratch/install.log")"
 [ "$(inside systemctl is-enabled lockstepd)" = disabled ] || fail "the daemon starts unasked"
 inside getent group haclient >/dev/null || fail "there is no group haclient"
@@ -189,7 +189,7 @@ removed=$(install --simulate install crmsh | sed -n 's/^Remv \([^ ]*\).*/\1/p')
 clusterctl print-conf gamma=10.0.0.3 >"$disks/gamma/root/etc/corosync/corosync.conf"
 inside corosync-keygen >/dev/null
 
-# By the name that people are used to.
+# The unit also answers to the name that Pacemaker users know.
 inside systemctl enable --now pacemaker 2>"$scratch/errors" || fail "not started: $(cat "$scratch/errors"; inside journalctl -u lockstepd)"
 [ "$(inside systemctl is-active lockstepd)" = active ] || fail "pacemaker is not lockstepd"
 inside systemctl show -P StatusText lockstepd | grep -q '^Ring' || fail "its status does not tell the ring"
@@ -198,7 +198,7 @@ inside systemctl show -P StatusText lockstepd | grep -q '^Ring' || fail "its sta
 inside crm configure primitive r1 ocf:pacemaker:remote params server=192.0.2.9 meta target-role=Stopped || fail "no remote nodes here"
 inside crm configure delete r1
 inside crm configure property stonith-enabled=false
-# What systemd starts as well is named; once it is the cluster's, a shutdown of the machine leaves its stop to the cluster.
+# A resource that systemd also starts causes a warning. Once the cluster manages the unit, a shutdown leaves stopping it to the cluster.
 printf '[Service]\nExecStart=/bin/sleep 2000000\n[Install]\nWantedBy=multi-user.target\n' | inside tee /etc/systemd/system/nap.service >/dev/null
 inside systemctl enable --quiet nap
 inside crm configure primitive nap systemd:nap 2>"$scratch/said"
@@ -235,7 +235,7 @@ inside crm web disable
 install install /packages/later.deb >"$scratch/upgrade.log" 2>&1 || fail "no upgrade: $(cat "$scratch/upgrade.log")"
 untouched "the upgrade"
 [ "$(daemon)" = "$first" ] || fail "the upgrade has restarted the daemon"
-# What it says is what one types.
+# The commands that the upgrade prints must work as they are.
 advice=$(tr -d '\r' <"$scratch/upgrade.log" | sed -n 's/^  \(lockstep maintenance on;.*\)/\1/p')
 [ -n "$advice" ] || fail "the upgrade does not say how to go on: $(cat "$scratch/upgrade.log")"
 inside sh -ec "$advice" >"$scratch/advice" 2>&1 || fail "\"$advice\" does not work: $(cat "$scratch/advice"; inside journalctl -n 30 -u lockstepd)"
@@ -243,7 +243,7 @@ inside sh -ec "$advice" >"$scratch/advice" 2>&1 || fail "\"$advice\" does not wo
 wait_for 20 "the new daemon to know the service" runs_web
 untouched "the restart"
 
-# A daemon that dies comes back, and finds its service.
+# A killed daemon is restarted and finds its resource still running.
 second=$(daemon)
 is_back() { [ "$(inside systemctl is-active lockstepd)" = active ] && [ "$(daemon)" != "$second" ]; }
 inside systemctl kill --kill-whom=main --signal=KILL lockstepd
@@ -262,8 +262,8 @@ files >"$scratch/after"
 left=$(comm -13 "$scratch/before" "$scratch/after" | grep -v '^/var/\(log/journal\|lib/apt\|lib/dpkg\|lib/systemd\)/\|^/etc/[a-z]*-$') || true
 [ -z "$left" ] || fail "left behind: $left"
 
-# 3. An sbd that was enabled for corosync begins and ends with the node, with the incumbents' names and without, and resets a machine
-# whose daemon has died. No watchdog is behind it here.
+# 3. An sbd that is enabled for Corosync starts and stops with lockstepd, with and without lockstep-compat, and resets a node whose daemon has
+# died. There is no real watchdog here.
 install install /packages/node.deb procps sbd >"$scratch/install.log" 2>&1 || fail "no sbd: $(cat "$scratch/install.log")"
 printf 'SBD_WATCHDOG_DEV=/dev/null\nSBD_MOVE_TO_ROOT_CGROUP=no\nSBD_OPTS=-R\n' | inside tee /etc/default/sbd >/dev/null
 inside lockstep cluster init --yes >"$scratch/init.log" 2>&1 || fail "no cluster beside sbd: $(cat "$scratch/init.log"; inside journalctl -n 30)"
@@ -280,7 +280,7 @@ for verb in start restart; do
 done
 is_watched() { inside journalctl "_SYSTEMD_INVOCATION_ID=$(inside systemctl show -P InvocationID sbd)" | grep -q 'Servant pcmk is healthy'; }
 wait_for 20 "sbd to find the node healthy" is_watched
-sleep 2 # it goes by what it has found once a second
+sleep 2 # sbd updates its state once a second
 inside systemctl kill --kill-whom=main --signal=KILL lockstepd
 wait_for 30 "sbd to reset the machine" is_off gamma
 

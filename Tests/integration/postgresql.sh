@@ -1,6 +1,6 @@
 #!/bin/bash
-# A replicating PostgreSQL as its guide builds it (PostgreSQL Automatic Failover), with Debian's packages as they are: a planned
-# switch, the death of the primary, and its return as a standby, while a client writes a row after the other.
+# Replicated PostgreSQL as in the PostgreSQL Automatic Failover guide, with Debian's unmodified packages: a switchover, a failure of the
+# primary, and its return as a standby, while a client keeps inserting rows.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need /usr/lib/ocf/resource.d/heartbeat/{pgsqlms,IPaddr2}

@@ -1,6 +1,6 @@
 #!/bin/bash
-# A pair with a quorum device: Debian's corosync-qdevice beside each daemon, and its corosync-qnetd on a third machine. The same
-# story on corosync and on lockstepd: who has quorum when the pair is cut, heals, loses a node, and loses the third machine, too.
+# A pair with Debian's corosync-qdevice, and corosync-qnetd on a third host. Corosync and lockstepd must report the same quorum after a
+# network partition, after it heals, after a node fails, and after the third host fails too.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 

@@ -1,6 +1,6 @@
 #!/bin/bash
-# A replicating Redis with Debian's agent, which keeps the name of the primary in a property set of its own and its promotion scores
-# in attributes: a planned switch, the death of the primary and its return, while a client counts.
+# Replicated Redis with Debian's agent, which stores the primary's name in its own property set and promotion scores in node attributes: a
+# switchover, a failure of the primary, and its return, while a client increments a counter.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need redis-server redis-cli /usr/lib/ocf/resource.d/heartbeat/{redis,IPaddr2}

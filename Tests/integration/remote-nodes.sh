@@ -1,6 +1,6 @@
 #!/bin/bash
-# Services on a machine that runs Debian's pacemaker-remoted: started, watched and stopped there, also when the member that has its
-# connection dies or the daemon there ends; and programs there that talk to the cluster.
+# Resources on a node that runs Debian's pacemaker-remoted are started, monitored and stopped, even if the node that hosts the connection or
+# the remote daemon fails. Tools on the remote node can reach the cluster.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need_root

@@ -1,11 +1,11 @@
 #!/bin/bash
-# The packets of a node's whole run, from its start to its farewell, are sent again in its name after it has restarted: the ring lasts.
+# All packets of a node's previous run, from startup to shutdown, are replayed with its address after it restarts. The ring must survive.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need python3
 
 make_pair
-strangers=$top/Tests/integration/programs/strangers.py
+strangers=$top/Tests/integration/programs/forge-packets.py
 rings() { grep -c "Forming a new ring" "$scratch/n1/daemon.log"; }
 has_ended() { [ -z "$(processes_of "$scratch/n2")" ]; }
 

@@ -1,5 +1,5 @@
 #!/bin/bash
-# The scheduler reproduces every recorded decision, summary, graph and score of the shared cases.
+# The scheduler reproduces every decision, summary, graph and score of the recorded cases.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need_cases bin/scheduler-conformance

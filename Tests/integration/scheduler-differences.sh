@@ -1,5 +1,5 @@
 #!/bin/bash
-# Generated CIBs are decided as Debian's crm_simulate 2.1.5 decides them, but for the differences that have a name.
+# For generated CIBs, the scheduler decides the same as Debian's crm_simulate 2.1.5, except for the known differences.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need crm_simulate "$bin/lockstep-cib-generator"

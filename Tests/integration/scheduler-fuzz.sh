@@ -1,5 +1,5 @@
 #!/bin/bash
-# Damaged and sensible CIBs: the scheduler returns, with a sound graph, and what it plans comes to an end.
+# For valid and damaged CIBs, the scheduler terminates, produces a valid graph, and converges.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need "$bin/lockstep-cib-generator"

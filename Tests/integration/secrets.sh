@@ -1,5 +1,5 @@
 #!/bin/bash
-# Parameters whose values are not in the CIB: agents and fence agents get them, every node has the same, and nothing tells them.
+# Secret parameters, whose values are not in the CIB, reach resource and fence agents, are the same on every node, and are never shown.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need unshare

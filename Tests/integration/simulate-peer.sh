@@ -1,5 +1,5 @@
 #!/bin/bash
-# crm_simulate with its options says and writes what the incumbent's does, on our own CIBs.
+# crm_simulate prints and writes the same as Pacemaker's for our own CIBs, with many combinations of options.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need crm_simulate python3

@@ -1,5 +1,5 @@
 #!/bin/bash
-# crm_mon with its options says what the incumbent's does, on our own CIBs.
+# crm_mon prints the same as Pacemaker's for our own CIBs, with many combinations of options.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need /usr/sbin/crm_mon python3 xmllint

@@ -1,6 +1,6 @@
 #!/bin/bash
-# `lockstep supervise` on real processes: exit statuses, health checks, restarts, signals, nothing left behind; and on a pair of
-# nodes, with lockstepd and with Debian's corosync: quorum, and the keys in the map, which are those that libsam writes.
+# Tests `lockstep supervise` on real processes: exit statuses, health checks, restarts, signals and cleanup. On a pair of lockstepd or
+# Corosync nodes, it also tests quorum, and that the cmap keys are those that libsam writes.
 # shellcheck source-path=SCRIPTDIR source=library.sh disable=SC2016
 . "$(dirname "$0")/library.sh"
 

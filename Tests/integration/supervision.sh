@@ -1,6 +1,5 @@
 #!/bin/bash
-# A program linked with libsam is supervised on lockstepd as on corosync, under every recovery policy: the same steps in the same
-# order, the same keys in the map.
+# A libsam client is supervised on lockstepd as on Corosync under every recovery policy, with the same steps and cmap keys.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 

@@ -1,6 +1,5 @@
 #!/bin/bash
-# The tutorial's session as typed, with Debian's own agents: a client reaches the service through the virtual address before
-# and after the node that serves it dies.
+# Runs the tutorial's session with Debian's agents. A client reaches the service at its virtual IP address before and after a failover.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need_root

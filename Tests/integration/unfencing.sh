@@ -1,5 +1,5 @@
 #!/bin/bash
-# Two devices that guard disks let each node in before a service runs there: both of them, called by the node itself, as reservations need.
+# Two fabric fence devices unfence each node before a resource starts there. The node itself calls both, as SCSI reservations require.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 

@@ -1,5 +1,5 @@
 #!/bin/bash
-# lockstep's corosync-vqsim and Debian's on the same configurations and commands: what the nodes have decided is equal, line by line.
+# Lockstep's corosync-vqsim and Debian's report the same quorum decisions for the same configurations and commands.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 

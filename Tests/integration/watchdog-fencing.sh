@@ -1,6 +1,6 @@
 #!/bin/bash
-# Three nodes without a fence device: the one that is cut off is reset by its watchdog before its service starts elsewhere. The watchdogs are
-# files, and a loop for each node is the hardware.
+# Three nodes without a fence device: an isolated node is reset by its watchdog before its resource starts elsewhere. The watchdogs are files,
+# and a shell loop per node stands in for the hardware.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 

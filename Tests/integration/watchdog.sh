@@ -1,6 +1,6 @@
 #!/bin/bash
-# The watchdog and the monitors of memory and load: the configuration map says what it says on corosync, the device is pinged while
-# all is in order and the daemon works, and disarmed when it ends in good order.
+# Tests the watchdog and the memory and load monitors. The cmap keys match Corosync's, the device is pinged only while the node is healthy,
+# and a clean shutdown disarms it.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 

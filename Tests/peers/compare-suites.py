@@ -1,7 +1,7 @@
-"""What two runs of Pacemaker's cts-cli printed, check by check: compare-suites.py ONE OTHER EXPECTED
+"""Compares the output of two runs of Pacemaker's cts-cli, check by check: compare-suites.py ONE OTHER EXPECTED
 
-A check is equal when it ended with the same status, left the same configuration, and printed the same; where it was to fail, in
-whatever words. Logs of Pacemaker's functions, and how often the configuration was written, do not count. Exit status 1 below 95 %.
+A check is equal when it has the same exit status, configuration and output. The wording of expected errors, Pacemaker's log lines and
+the CIB's version numbers are ignored. The exit status is 1 if fewer than 95 % of the checks are equal.
 """
 import difflib
 import filecmp
@@ -10,14 +10,14 @@ import re
 import sys
 
 LOGS = re.compile(r"[^\t\n]*\t ?(?:error|warning|notice|info|debug|trace):|element \w+: Relax|.*Schemas validity error|(?:INFO|DEBUG|WARNING): ")
-# What differs from run to run, or says the same in other characters.
+# Patterns for text that differs between runs, or only in its notation.
 SAME = [
     (r"/tmp/[\w./-]+", "FILE"), ("&apos;", "'"), (r' on_node="node\d"', ""), (r' (?:epoch|num_updates|admin_epoch)="\d+"', ""), (r"[ \t]+", " "),
     (" >", ">"), (r"\n+", "\n")]
 
 
 def checks(path):
-    """The text of each check by its name; a name that comes again gets a mark."""
+    """Returns the text of each check by name. Repeated names get a suffix."""
     with open(path, encoding="utf-8", errors="replace") as file:
         parts = re.split(r"(?m)^(?==#=#=#= Begin test: )", file.read())
     found = {}

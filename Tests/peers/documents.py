@@ -1,9 +1,9 @@
-"""What the scripts beside this one have in common: CIBs that Pacemaker 2.1.5 and we read alike."""
+"""Shared by the scripts in this directory: CIBs that Pacemaker 2.1.5 and Lockstep read the same way."""
 import os, re
 
 
 def renewed(path, scratch):
-    """The CIB as a present release writes it: before feature set 3.0.13 fail counts had other names, which only 2.1.5 reads."""
+    """Upgrades the CIB's fail count attributes, whose names before feature set 3.0.13 only 2.1.5 understands."""
     with open(path, errors="replace") as stream:
         text = stream.read()
     found = re.search(r'<cib\b[^>]*?\bcrm_feature_set="([0-9.]+)"', text)
@@ -20,7 +20,7 @@ def renewed(path, scratch):
 
 
 def names_in(path):
-    """A node, another node and a primitive of a CIB."""
+    """Returns two nodes and a primitive from a CIB."""
     with open(path, errors="replace") as stream:
         text = stream.read()
     nodes = re.findall(r'<node [^>]*\buname="([^"]+)"', text) or ["none"]

@@ -1,6 +1,6 @@
-"""Puts the tests of Pacemaker's cts-exec to the executor that runs on this node: executor-at-node.py SOURCE [PATTERN]
+"""Runs Pacemaker's cts-exec against the executor on this node: executor-at-node.py SOURCE [PATTERN]
 
-The suite starts a daemon alone for each test; here one serves them all. A line a test; exit status 1 when any failed.
+The suite starts a standalone daemon for each test; here one daemon serves them all. Prints one line per test, and exits 1 if any failed.
 """
 import contextlib
 import io
@@ -9,14 +9,14 @@ import subprocess
 import sys
 import types
 
-# What its build would fill in.
+# Values that Pacemaker's build would substitute.
 PLACES = {"@localstatedir@": "/var", "@CRM_RSCTMP_DIR@": "/run/resource-agents"}
-# It kills Pacemaker's fencer, so it is not for a cluster that runs.
+# This test kills Pacemaker's fencer, so it cannot run in a live cluster.
 LEFT_OUT = ["stonith_component_fail"]
 
 
 def load(source):
-    """The suite as a module that starts and ends no daemon."""
+    """Loads the suite as a module that neither starts nor stops daemons."""
     with open(f"{source}/cts/cts-exec.in", encoding="utf-8") as file:
         text = file.read()
     for word, place in PLACES.items():
@@ -26,7 +26,7 @@ def load(source):
     module.__file__ = f"{source}/cts/cts-exec.in"
     exec(compile(text, module.__file__, "exec"), module.__dict__)  # pylint: disable=exec-used
     module.Test.start_environment = module.Test.clean_environment = lambda _: None
-    # Those of the service manager need one that runs.
+    # Leave out the systemd tests, which need a running systemd.
     module.output_from_command = lambda _: ["ocf", "lsb", "service", "stonith", ""]
     return module
 
@@ -44,7 +44,7 @@ def main():
         failures += bool(test.result_exitcode)
         fault = " ".join(said.buffer.getvalue().decode().split())[:600]
         print(f"FAILED {test.name} {fault}" if test.result_exitcode else f"passed {test.name}", flush=True)
-        # The next one expects an executor that knows nothing.
+        # The next test expects an executor without registered resources.
         for name in {name for command in test.cmds for name in re.findall(r'-r "?(\w+)', command["args"])}:
             subprocess.run(["cts-exec-helper", "-c", "unregister_rsc", "-r", name], capture_output=True, check=False)
     print(f"{len(chosen) - failures} of {len(chosen)} tests of cts-exec pass")

@@ -1,9 +1,7 @@
-"""Puts the tests of one of Pacemaker's suites to the daemons that run on this node: suite-at-node.py SOURCE attrd|fencing [PATTERN]
-
-The suites start a daemon alone for each test. Here it runs with its cluster: other nodes than those that there are have the names of ours,
-and fence devices and levels are configured instead of registered, since both products read them there. What a test looks for in the
-daemon's log is left out. A line a test, with the calls of fence agents where it failed; exit status 1 when any did.
-"""
+"""Runs one of Pacemaker's suites against the daemons on this node: suite-at-node.py SOURCE attrd|fencing [PATTERN]. The suites normally start a
+standalone daemon for each test. Here the daemon is part of a cluster, so invented node names are replaced with real ones, and fence devices and
+levels are configured in the CIB instead of being registered. Checks of the daemon's log are left out. Prints one line per test, and exits 1 if
+any failed."""
 import importlib.machinery
 import importlib.util
 import re
@@ -18,12 +16,12 @@ BUILDERS = {
     "attrd": ["basic", "multiple_query", "regex", "utilization", "sync_point"],
     "fencing": ["standalone", "custom_timeout", "fence_merge", "fence_no_merge", "unfence", "unfence_on_target", "nodeid", "remap",
                 "query", "metadata", "validate"]}
-# Nodes that the suites invent, and where those of ours matter instead.
+# Node names that the suites invent, and the real nodes that replace them.
 NODES = {"cluster1": "n1", "cluster2": "n2"}
 
 
 def load(source, suite):
-    """The suite as a module, with what its build and its packages would give it."""
+    """Loads the suite as a module, with the values that Pacemaker's build would provide."""
     sys.dont_write_bytecode = True
     sys.path.insert(0, f"{source}/python")
     options = types.SimpleNamespace(SCHEMA_DIR="/usr/share/pacemaker", DAEMON_DIR="/usr/lib/pacemaker", _BUILD_DIR="/nowhere",
@@ -33,26 +31,26 @@ def load(source, suite):
     loader = importlib.machinery.SourceFileLoader("suite", f"{source}/cts/cts-{suite}.in")
     module = importlib.util.module_from_spec(importlib.util.spec_from_loader("suite", loader))
     loader.exec_module(module)
-    # The target of what a test does to "this node": one that is switched off cannot go on with the tests.
+    # Tests that act on "this node" get the other node as their target, because a fenced node could not continue the suite.
     module.localname = lambda: "n2"
     return module
 
 
 def call(*words):
-    """A command of ours, whose failure is told."""
+    """Runs a command and prints any failure."""
     answer = subprocess.run(words, capture_output=True, text=True, check=False)
     if answer.returncode:
         print(f"    {' '.join(words)[:200]}: {answer.returncode} {answer.stderr.strip()[:200]}")
 
 
 class Configuration:
-    """What `stonith_admin` would register, in the CIB."""
+    """Configures in the CIB what `stonith_admin` would register."""
 
     def __init__(self):
         self.levels = {}
 
     def take(self, words):
-        """Whether the command registers or removes something; it is done then."""
+        """Carries out a command that registers or removes a device or level, and returns False for any other command."""
         given = {letter: [words[index + 1] for index, word in enumerate(words) if word == letter] for letter in
                  ("-R", "-D", "-r", "-d", "-a", "-o", "-i", "-v")}
         if given["-R"]:
@@ -85,7 +83,7 @@ class Configuration:
                     f'devices="{",".join(self.levels[name])}"/></fencing-topology>')
 
     def clear(self):
-        """As it was before the first test."""
+        """Removes all devices, levels and fencing history."""
         self.levels = {}
         subprocess.run(["cibadmin", "-D", "--xpath", "//fencing-topology"], capture_output=True, check=False)
         call("cibadmin", "-R", "-o", "resources", "-X", "<resources/>")
@@ -93,13 +91,13 @@ class Configuration:
 
 
 def run(test, configuration):
-    """Whether the test passes, and what there is to say."""
+    """Returns a description of the failure, or an empty string if the test passes."""
     for command in test._cmds:  # pylint: disable=protected-access
         for part in ("args", "stdout_match"):
             for name, ours in NODES.items():
                 command[part] = command[part] and command[part].replace(name, ours)
         command["env"] = command["env"] and {key: NODES.get(value, value) for key, value in command["env"].items()}
-        # A document within a document is text to one program and a CDATA section to the other.
+        # One program escapes embedded XML, and the other uses a CDATA section.
         if "--metadata" in command["args"]:
             command["stdout_match"] = command["stdout_match"] and "(<|&lt;)" + command["stdout_match"][1:]
         if command["cmd"].startswith("fence_"):
@@ -115,7 +113,7 @@ def run(test, configuration):
 
 
 def forget_attributes(test):
-    """Each test expects a daemon that knows none."""
+    """Each test expects a daemon without attributes."""
     names = {name for command in test._cmds for name in re.findall(r"--name (\S+)", command["args"])}  # pylint: disable=protected-access
     for name in names:
         for node in NODES.values():
@@ -128,7 +126,7 @@ def main():
     tests = (module.AttributeTests if suite == "attrd" else module.FenceTests)(verbose=False, logdir="/tmp")
     for name in BUILDERS[suite]:
         getattr(tests, f"build_{name}_tests")()
-    # The same without a cluster is not for a daemon that has one. Who is switched off comes last.
+    # The standalone tests do not apply to a daemon in a cluster. The test that fences a node runs last.
     chosen = [test for test in tests._tests if re.search("".join(pattern), test.name)  # pylint: disable=protected-access
               and not test.name.startswith("standalone_")]
     chosen.sort(key=lambda test: test.name == "cpg_supply_nodeid")

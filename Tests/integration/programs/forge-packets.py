@@ -1,8 +1,8 @@
 """Keeps packets of a cluster, and sends a node rubbish, damaged and old ones, from this machine's address and from a forged one.
 
-strangers.py listen INTERFACE FILE SECONDS: what the nodes send.
-strangers.py send FILE VICTIM FORGED SECONDS: VICTIM gets packets that seem to come from FORGED, a node of the cluster.
-strangers.py replay FILE VICTIM FORGED SECONDS: the same with the packets as they were, in their order."""
+forge-packets.py listen INTERFACE FILE SECONDS: what the nodes send.
+forge-packets.py send FILE VICTIM FORGED SECONDS: VICTIM gets packets that seem to come from FORGED, a node of the cluster.
+forge-packets.py replay FILE VICTIM FORGED SECONDS: the same with the packets as they were, in their order."""
 import pickle
 import random
 import socket

@@ -1,6 +1,6 @@
 #!/bin/bash
-# Who does not belong to a cluster disturbs nobody, on lockstepd as on corosync: a node with another key, packets that are rubbish,
-# damaged, old or forged, and a node that has another cluster name.
+# Unauthenticated peers do no harm, on lockstepd as on Corosync: a node with the wrong key or cluster name, and packets that are garbage,
+# damaged, replayed or forged.
 # shellcheck source-path=SCRIPTDIR source=library.sh disable=SC2016
 . "$(dirname "$0")/library.sh"
 need cc python3 corosync corosync-quorumtool /usr/include/corosync/cpg.h
@@ -32,7 +32,7 @@ for daemon in corosync lockstep; do
     in_node n1 timeout 30 "$scratch/groups" send 1600 5 >"$scratch/$daemon.throughput" &
     sender=$!
     # Rubbish, meanwhile, from a machine that is no node, and in the name of the second node.
-    strangers=$top/Tests/integration/programs/strangers.py
+    strangers=$top/Tests/integration/programs/forge-packets.py
     python3 "$strangers" listen "${bridge}v1" "$scratch/packets" 1 || fail "no packet was heard on $daemon"
     in_node client python3 "$strangers" send "$scratch/packets" 10.97.0.1 10.97.0.2 2 >"$scratch/sent" || fail "no packet was sent"
     wait $sender || fail "the traffic ended on $daemon"

@@ -1,19 +1,19 @@
 #!/bin/bash
-# Types every command of docs/life.md, in its order, on three machines with a system of their own. A service runs through all of it: its
-# agent would notice a stop. Comments in the page say what happens between the commands.
+# Runs every command of docs/life.md in order on three container nodes. A resource must keep running throughout. HTML comments in that page
+# specify what happens between the commands.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need_root
 need ip unshare nsenter corosync pacemakerd /usr/sbin/crm /usr/lib/ocf/resource.d/heartbeat/Dummy
 
-# What the machines have on top of this one's system: Lockstep, and not what this one has of a cluster.
+# The nodes see the host's files with Lockstep on top, and without the host's own cluster configuration.
 plain=$scratch/plain layer=$scratch/named
 mkdir -p "$plain"/{usr/local/bin,etc/corosync,var/lib}
 LOCKSTEP_BIN=$bin DESTDIR=$plain "$top/packaging/install" node >/dev/null
 for path in etc/corosync/corosync.conf etc/corosync/authkey var/lib/lockstep; do
     [ ! -e "/$path" ] || mknod "$plain/$path" c 0 0
 done
-# Without systemd as first process: what the page asks of it.
+# The nodes do not run systemd, so this script handles the one systemctl command that the page uses.
 cat >"$plain/usr/local/bin/systemctl" <<'SYSTEMCTL'
 #!/bin/bash
 [ "$1 $2" = "disable --now" ] || exit 1
@@ -42,7 +42,7 @@ typed() { in_container "$1" env -u LOCKSTEP_ROOT HOME=/root PATH=/usr/local/sbin
 online() { typed "$1" "crm_mon -1" | grep -q "Online: \[ $2 \]"; }
 runs() { typed "$1" "crm_mon -1" | grep -q 'srv.*Started'; }
 state=/run/resource-agents/Dummy-srv.state
-# The agent keeps this file while the service runs; a later start would make it anew.
+# The agent keeps this file while the resource runs. A restart would recreate it with a new timestamp.
 mark() {
     local name
     home=""
@@ -53,8 +53,8 @@ mark() {
 }
 untouched() { [ -z "$home" ] || typed "$home" "test \$(date -r $state +%Y) = 2001" || fail "the service was touched by: $1"; }
 
-# The pair of somebody who comes from elsewhere: Debian's daemons, crmsh, and the service.
-begin_incumbent() {
+# Builds the cluster that a user would migrate from: Debian's daemons, crmsh, and the resource.
+start_pacemaker_pair() {
     local name
     for name in alpha beta gamma; do machine_off $name; rm -rf "${scratch:?}/$name"; done
     layer=$plain
@@ -78,7 +78,7 @@ add_service() {
     mark
 }
 
-# Between the commands.
+# Carries out an event that an HTML comment in the page specifies.
 happens() {
     case $1 in
     service)
@@ -95,8 +95,8 @@ happens() {
         wait_for 20 "the service" runs alpha
         ;;
     "service runs") wait_for 20 "the service on one of two" runs alpha ;;
-    "ten seconds") sleep 11 ;; # As the page has people do.
-    pacemaker) begin_incumbent ;;
+    "ten seconds") sleep 11 ;; # The page tells the reader to wait.
+    pacemaker) start_pacemaker_pair ;;
     *) fail "the page tells of '$1', which this test cannot do" ;;
     esac
 }
@@ -115,7 +115,7 @@ while IFS= read -r line; do
         [ "$block" = typed ] || continue
         name=${line%%#*} command=${line#*# }
         is_on "$name" || machine_on "$name"
-        # The token is the one that was printed last.
+        # Use the join token that was printed last.
         case $command in *"cluster join "*) command="crm cluster join $token" ;; esac
         [ -n "${home:-}" ] || ! runs alpha 2>/dev/null || mark
         typed "$name" "$command" >"$scratch/output" 2>"$scratch/said" </dev/null ||

@@ -1,6 +1,6 @@
 #!/bin/bash
-# Sessions with Debian's crmsh and pcs, as people type them: on Lockstep with our tools alone, and with our own crm shell, each
-# command ends as on Debian's Pacemaker, and the configuration is the same. Asked on one cluster, Debian's tools and ours answer alike.
+# Runs crmsh and pcs sessions on Lockstep's tools, and on our own crm shell. Each command must have the same exit status and resulting
+# configuration as on Debian's Pacemaker. Debian's tools and ours must also answer the same queries identically.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
 need_root

@@ -1,6 +1,6 @@
 #!/bin/bash
-# From nothing to a running pair by one command a machine, then a third node, a node that leaves, two that come at once, a machine
-# that died and its successor. A service runs through all of it. Whoever is not invited gets nothing.
+# Sets up a pair with one command per node, then adds a third node, removes one, adds two at once, and replaces a failed one. A resource keeps
+# running throughout. A node without an invitation is refused.
 # shellcheck source-path=SCRIPTDIR source=library.sh disable=SC2016
 . "$(dirname "$0")/library.sh"
 need unshare /usr/lib/ocf/resource.d/heartbeat/Dummy
