@@ -1,12 +1,10 @@
 #!/bin/bash
-# Parameters whose values are not in the CIB: agents and fence agents get them, every node has the same, and nothing tells them.
+# Secret parameters, whose values are not in the CIB, reach resource and fence agents, are the same on every node, and are never shown.
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
-need_root
-need ip unshare
+need unshare
 
-make_namespaces n1 n2
-write_configuration n1=10.97.0.1 n2=10.97.0.2
+make_pair
 mkdir "$scratch/agents"
 cat >"$scratch/agents/fence_test" <<AGENT
 #!/bin/sh

@@ -1,6 +1,6 @@
 internal import ClusterConfiguration
 package import ClusterSession
-package import CommandLineSupport
+internal import CommandLineSupport
 internal import Glibc
 internal import SystemAccess
 internal import ToolReports
