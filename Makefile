@@ -59,6 +59,7 @@ test-long: ## run for hours: 5,000 seeds, fuzzers, 5,000 resources, an upgrade, 
 	@$(MAKE) --no-print-directory build
 	@$(MAKE) --no-print-directory simulate SEEDS=5000 DEVICE_SEEDS=1000 WATCHDOG_SEEDS=500 MESSAGING_SEEDS=2000 DECODER_SEEDS=3000
 	@$(MAKE) --no-print-directory fuzz FUZZ_SECONDS=600
+	@Tests/reintroduced-bugs/run
 	@Tests/integration/run --group long
 	@$(MAKE) --no-print-directory chaos MINUTES=15
 	@Tests/chaos/run --minutes 5 --nodes 2 --resources 2000 --only power-cut,stop-node,kill-daemon
@@ -74,10 +75,12 @@ test-low-priority:
 	@$$(chrt --idle 0 echo chrt --idle 0 2>/dev/null) $(SWIFT) build --build-tests # some containers forbid chrt
 	@nice $(MAKE) --no-print-directory JOBS=1 unit simulate fuzz
 
-lint: ## check the format of the sources, and lint the shell and Python scripts
+lint: ## check the format of the sources, the shell and Python scripts, and the wording
 	@$(SWIFT) format lint --strict --recursive --parallel Package.swift Sources Tests
-	@shellcheck -x tools/packages packaging/build packaging/install packaging/*-generator packaging/debian/*.p* Tests/fuzz/run Tests/integration/run Tests/integration/*.sh Tests/harness/boot-* Tests/scenario-runner/agents/* Tests/peers/*-suites Tests/peers/executor-suite
+	@shellcheck -x tools/packages packaging/build packaging/install packaging/*-generator packaging/debian/*.p* Tests/fuzz/run Tests/reintroduced-bugs/run Tests/integration/run Tests/integration/*.sh Tests/harness/boot-* Tests/scenario-runner/agents/* Tests/peers/*-suites Tests/peers/executor-suite
 	@flake8 $(PYTHON_FILES)
+	@tools/prose --self-test && tools/prose
+	@Tests/reintroduced-bugs/run --check
 	@! grep -rnIE 'type[", ]+bridge|netns[", ]+add' Benchmarks Tests --exclude=network.py || { echo "Only Tests/harness/network.py may create bridges and namespaces."; exit 1; }
 
 unit: ## run the unit tests

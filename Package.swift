@@ -120,7 +120,7 @@ let package = Package(
                         "KronosnetTransport", "SystemAccess",
                     ]),
                 tests("LibknetTransport"),
-                library("CorosyncMessaging", ["CCorosync", "ClusterTypes", "EventLoop"]),
+                library("CorosyncMessaging", ["CCorosync", "ClusterTypes", "EventLoop", "SystemAccess"]),
                 tests("CorosyncMessaging", ["ClusterTypes"]),
                 library("CorosyncIPC", ["Accounts", "CLinux", "LocalIPC", "LocalServices"]),
                 library(
@@ -176,8 +176,8 @@ let package = Package(
                 library("AgentRunner", ["Agents", "CLinux", "ClusterTypes", "EventLoop", "SystemAccess"]),
                 tests(
                     "AgentRunner", ["Agents", "CLinux", "ClusterTypes", "EventLoop", "Executor", "Fencing", "XMLTree"]),
-                library("ClusterStore", ["Agents", "CIB", "CLinux", "ClusterTypes", "XMLTree"]),
-                tests("ClusterStore", ["Agents", "CIB", "ClusterTypes", "XMLTree"]),
+                library("ClusterStore", ["Agents", "CIB", "CLinux", "ClusterTypes", "SystemAccess", "XMLTree"]),
+                tests("ClusterStore", ["Agents", "CIB", "ClusterTypes", "SystemAccess", "XMLTree"]),
                 library("ClientRights", ["Accounts", "APIMessages", "CIB", "ResourceManager"]),
                 library(
                     "PacemakerServices",
@@ -211,7 +211,7 @@ let package = Package(
                         "XMLTree",
                     ]),
                 library("ClusterClient", ["Accounts", "APIMessages", "HTTPMessages", "JSONText"]),
-                tests("ClusterClient", ["ClusterTypes", "JSONText"]),
+                tests("ClusterClient", ["APIMessages", "CIB", "ClusterTypes", "JSONText", "XMLTree"]),
             ]),
         // One daemon out of both.
         wing(
@@ -225,13 +225,15 @@ let package = Package(
                         "CorosyncMessaging", "EventLoop", "Executor", "Fencing", "KronosnetTransport",
                         "LibknetTransport", "LocalAPI", "LocalIPC", "LocalServices", "Messaging", "NetworkAddresses",
                         "PacemakerIPC", "PacemakerServices", "RemoteExecution", "RemoteTransport", "Replication",
-                        "ResourceManager", "Scheduler", "SystemAccess", "TLSSessions", "Totem", "TransitionGraph", "XMLTree",
+                        "ResourceManager", "Scheduler", "SystemAccess", "TLSSessions", "Totem", "TransitionGraph",
+                        "XMLTree",
                     ]),
                 tests(
                     "NodeRuntime",
                     [
                         "Agents", "CLinux", "ClusterConfiguration", "ClusterStore", "ClusterTypes", "EventLoop",
-                        "LocalIPC", "Messaging", "ResourceManager", "SystemAccess", "Totem", "TransitionGraph", "XMLTree",
+                        "LocalIPC", "Messaging", "ResourceManager", "SystemAccess", "Totem", "TransitionGraph",
+                        "XMLTree",
                     ]),
                 .executableTarget(name: "lockstepd", dependencies: ["NodeRuntime"], swiftSettings: strict),
             ]),
@@ -272,15 +274,15 @@ let package = Package(
                     resources: ["html", "css", "js"].map { .embedInCode("Page/page.\($0)") }, swiftSettings: strict),
                 tests("WebServer", ["HTTPMessages", "JSONText"]),
                 .target(name: "CMicroHTTPD", dependencies: ["CLateLibraries"]),
-                library("CommandLineSupport", ["CIB", "ClusterTypes", "ToolReports"]),
+                library("CommandLineSupport", ["CIB", "ClusterTypes", "SystemAccess", "ToolReports"]),
                 library(
                     "ConfigurationLanguage", ["CIB", "ClusterTypes", "CommandLineSupport", "ToolReports", "XMLTree"]),
                 library(
                     "ClusterSession",
                     [
-                        "Agents", "APIMessages", "CIB", "CLinux", "ClusterClient", "ClusterConfiguration",
-                        "ClusterStore", "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage", "CorosyncClient",
-                        "CorosyncIPC", "Fencing", "JSONText", "LocalServices", "Scheduler", "Supervision",
+                        "Agents", "APIMessages", "CIB", "ClusterClient", "ClusterConfiguration", "ClusterStore",
+                        "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage", "CorosyncClient", "CorosyncIPC",
+                        "Fencing", "JSONText", "LocalServices", "Scheduler", "Supervision", "SystemAccess",
                         "ToolReports", "XMLTree",
                     ]),
                 library(
@@ -290,15 +292,15 @@ let package = Package(
                         "ClusterSession", "ClusterStore", "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage",
                         "CorosyncClient", "CorosyncIPC", "Explanation", "Fencing", "JSONText", "LocalServices",
                         "NetworkAddresses", "ProcessSupervision", "RegularExpressions", "Scheduler", "SimulateCommand",
-                        "Supervision", "ToolReports", "VoteSimulation", "XMLTree",
+                        "Supervision", "SystemAccess", "ToolReports", "VoteSimulation", "XMLTree",
                     ]),
                 tests(
                     "ClusterCommands",
                     [
                         "Agents", "APIMessages", "CIB", "ClusterClient", "ClusterConfiguration", "ClusterSession",
                         "ClusterSetup", "ClusterShell", "ClusterStore", "ClusterTypes", "CommandLineSupport",
-                        "ConfigurationLanguage", "JSONText", "NetworkAddresses", "PacemakerTools", "Scheduler",
-                        "Supervision", "ToolReports", "WebConsole", "XMLTree",
+                        "ConfigurationLanguage", "Fencing", "JSONText", "NetworkAddresses", "PacemakerTools",
+                        "Scheduler", "Supervision", "ToolReports", "WebConsole", "XMLTree",
                     ],
                     resources: ["Golden"]),
                 library(
@@ -306,7 +308,8 @@ let package = Package(
                     [
                         "Accounts", "Agents", "APIMessages", "BZip2", "CIB", "ClusterClient", "ClusterCommands",
                         "ClusterConfiguration", "ClusterSession", "ClusterStore", "ClusterTypes", "CommandLineSupport",
-                        "ConfigurationLanguage", "Fencing", "RegularExpressions", "Scheduler", "ToolReports", "XMLTree",
+                        "ConfigurationLanguage", "Fencing", "RegularExpressions", "Scheduler", "SystemAccess",
+                        "ToolReports", "XMLTree",
                     ]),
                 tests("PacemakerTools"),
                 library(
@@ -314,16 +317,16 @@ let package = Package(
                     [
                         "Agents", "APIMessages", "CIB", "CLinux", "ClusterCommands", "ClusterConfiguration",
                         "ClusterSession", "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage", "Fencing",
-                        "JSONText", "LocalServices", "NetworkAddresses", "PacemakerTools", "Scheduler", "TLSSessions",
-                        "ToolReports", "XMLTree",
+                        "JSONText", "LocalServices", "NetworkAddresses", "PacemakerTools", "Scheduler", "SystemAccess",
+                        "TLSSessions", "ToolReports", "XMLTree",
                     ]),
                 library(
                     "WebConsole",
                     [
                         "Accounts", "Agents", "APIMessages", "CIB", "CLinux", "ClusterClient", "ClusterCommands",
                         "ClusterConfiguration", "ClusterSession", "ClusterSetup", "ClusterTypes", "CommandLineSupport",
-                        "ConfigurationLanguage", "EventLoop", "Explanation", "HTTPMessages", "JSONText", "LocalIPC",
-                        "NetworkAddresses", "PasswordChecking", "Scheduler", "TLSSessions", "ToolReports", "WebServer",
+                        "ConfigurationLanguage", "Explanation", "JSONText", "LocalIPC", "NetworkAddresses",
+                        "PasswordChecking", "Scheduler", "SystemAccess", "TLSSessions", "ToolReports", "WebServer",
                         "XMLTree",
                     ]),
                 library(
@@ -338,7 +341,10 @@ let package = Package(
                 tests("ConfigurationConversion", ["ClusterConfiguration", "ClusterTypes"]),
                 library(
                     "Demonstration",
-                    ["AgentRunner", "APIMessages", "ClusterClient", "ClusterConfiguration", "ClusterTypes", "JSONText"]),
+                    [
+                        "AgentRunner", "APIMessages", "ClusterClient", "ClusterConfiguration", "ClusterTypes",
+                        "JSONText", "SystemAccess",
+                    ]),
                 tests("Demonstration", ["ClusterClient", "JSONText"]),
                 .executableTarget(
                     name: "lockstep",
@@ -358,7 +364,8 @@ let package = Package(
                     [
                         "Agents", "APIMessages", "CIB", "ClusterConfiguration", "ClusterTypes", "CorosyncClient",
                         "Executor", "Fencing", "Kronosnet", "LocalServices", "Messaging", "PacketCryptography",
-                        "RemoteExecution", "Replication", "ResourceManager", "Scheduler", "SystemAccess", "Totem", "TransitionGraph",
+                        "RemoteExecution", "Replication", "ResourceManager", "Scheduler", "SystemAccess", "Totem",
+                        "TransitionGraph",
                         "XMLTree",
                     ]),
                 tests("Simulation", ["ClusterTypes"]),

@@ -10,6 +10,9 @@ import Testing
         var writableVariables = 0
     }
 
+    /// Plain records with one field for each documented option. Splitting them would only hide where an option is kept.
+    static let records: Set<String> = ["TotemSettings", "SimulateOptions"]
+
     /// Measures the top-level types in formatted source code. Comments and blank lines are not counted.
     static func typeSizes(in files: [[Substring]]) -> [String: TypeSize] {
         let opening = /^(?:@\w+ )?(?:package |final |indirect )*(struct|class|enum|actor|extension) ([\w.]+).*\{$/
@@ -49,7 +52,9 @@ import Testing
         for (wing, files) in Dictionary(grouping: checked, by: \.wing) {
             for (name, size) in Self.typeSizes(in: files.map(\.lines)) {
                 #expect(size.lines <= 1_000, "\(name) in \(wing) is too long; compose it from smaller types")
-                #expect(size.writableVariables <= 20, "\(name) in \(wing) has too much state that is not private")
+                #expect(
+                    size.writableVariables <= 20 || Self.records.contains(name),
+                    "\(name) in \(wing) has too much state that is not private")
             }
         }
     }

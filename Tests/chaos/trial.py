@@ -3,6 +3,7 @@ import collections
 import time
 
 import fault_injection
+import services
 from cluster import Cluster
 from fencings import fencings
 from violations import ViolationLog
@@ -12,6 +13,8 @@ from host_load import HostLoad
 
 # How many seconds faults are injected for, and how many seconds the cluster may take to become healthy after the repair.
 FAULT_SECONDS, RECOVERY = 45, 30
+# Additional seconds per resource: after a total outage, each one is probed on every node, started and monitored.
+RECOVERY_PER_RESOURCE = 0.03
 
 
 class Trial:
@@ -44,7 +47,8 @@ class Trial:
         if cluster.wait(RECOVERY, cluster.is_whole):
             if not cluster.wait(healed + RECOVERY - time.monotonic(), lambda: fault_injection.tidy(cluster)):
                 self.violations.add(f"operator commands still fail {RECOVERY} s after all faults were repaired", is_timing=True)
-            if cluster.settle(max(1, healed + RECOVERY - time.monotonic()), "after all faults were repaired"):
+            limit = RECOVERY + RECOVERY_PER_RESOURCE * len(services.SINGLE)
+            if cluster.settle(max(1, healed + limit - time.monotonic()), "after all faults were repaired"):
                 self._check_cibs()
         else:
             states = {name: (cluster.status(name) or {}).get("phase", "silent") for name in cluster.names}

@@ -14,7 +14,8 @@ package struct AgentDirectories: Sendable, Equatable {
     /// - Parameter ownDirectory: Lockstep's `resource-agents` directory, if it is not installed under `ocfRoot`. It
     ///   contains OCF agents in `lockstep/` and fence agents in `fence/`, and is searched first.
     package init(
-        ownDirectory: String? = nil, ocfRoot: String = "/usr/lib/ocf", fenceDirectories: [String] = ["/usr/sbin", "/sbin"],
+        ownDirectory: String? = nil, ocfRoot: String = "/usr/lib/ocf",
+        fenceDirectories: [String] = ["/usr/sbin", "/sbin"],
         serviceStandard: AgentStandard = .systemd
     ) {
         self.ocfRoot = ocfRoot

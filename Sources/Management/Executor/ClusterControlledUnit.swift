@@ -10,24 +10,24 @@
 enum ClusterControlledUnit {
     static let start =
         find + """
-            if [ ! -e "$folder/50-lockstep.conf" ]; then
-                mkdir -p "$folder" && printf '%s\\n' '# Present while the cluster manages this unit.' '[Unit]' 'Before=lockstepd.service' \\
-                    '[Service]' 'Restart=no' >"$folder/50-lockstep.conf" && "$program" daemon-reload
+            if [ ! -e "$directory/50-lockstep.conf" ]; then
+                mkdir -p "$directory" && printf '%s\\n' '# Present while the cluster manages this unit.' '[Unit]' 'Before=lockstepd.service' \\
+                    '[Service]' 'Restart=no' >"$directory/50-lockstep.conf" && "$program" daemon-reload
             fi
             exec "$program" --no-pager start "$0"
             """
 
     static let stop =
         find + """
-            if [ -e "$folder/50-lockstep.conf" ]; then
-                rm -f "$folder/50-lockstep.conf"; rmdir "$folder" 2>/dev/null; "$program" daemon-reload
+            if [ -e "$directory/50-lockstep.conf" ]; then
+                rm -f "$directory/50-lockstep.conf"; rmdir "$directory" 2>/dev/null; "$program" daemon-reload
             fi
             exec "$program" --no-pager stop "$0"
             """
 
     /// Locates systemctl. If it is missing, exits with the status that systemctl uses for a unit that is not installed.
     private static let find = """
-        folder=/run/systemd/system/$0.d
+        directory=/run/systemd/system/$0.d
         for program; do [ ! -x "$program" ] || break; done
         [ -x "$program" ] || { echo "systemctl not found" >&2; exit 5; }
 

@@ -29,7 +29,9 @@ struct DeviceRunner: Sendable {
     // MARK: - Requests
 
     /// - Parameter isPatient: See `DeviceTask.isPatient`.
-    mutating func fence(_ step: FencingStep, isPatient: Bool, _ world: World, _ numbers: inout AgentRunIDAllocator) -> [Effect] {
+    mutating func fence(_ step: FencingStep, isPatient: Bool, _ world: World, _ numbers: inout AgentRunIDAllocator)
+        -> [Effect]
+    {
         guard world.configuration.device(step.device) != nil else {
             return [.reportStep(step.id, .unable(reason: "fence device \(step.device) does not exist"))]
         }
@@ -181,7 +183,8 @@ struct DeviceRunner: Sendable {
     }
 
     private mutating func check(
-        _ index: Int, _ options: DeviceOptions, _ action: String, _ target: String?, _ numbers: inout AgentRunIDAllocator
+        _ index: Int, _ options: DeviceOptions, _ action: String, _ target: String?,
+        _ numbers: inout AgentRunIDAllocator
     ) -> [Effect] {
         let call = FenceAgentCall(settings: settings).invocation(
             options, action: action, target: target, timeout: options.timeout(action) ?? .seconds(20))

@@ -11,7 +11,8 @@ struct DeviceTask: Sendable {
 
     enum Kind: Sendable {
         /// Fences a node on behalf of one or more identical steps.
-        case fence(target: String, life: TargetIncarnation, action: FencingAction, steps: [FencingStep.ID], delay: Duration?)
+        case fence(
+            target: String, life: TargetIncarnation, action: FencingAction, steps: [FencingStep.ID], delay: Duration?)
         /// Checks on behalf of the executor that the device works.
         case monitor(asker: AgentRunID, isStart: Bool)
         /// Queries a node's power status on behalf of a user.

@@ -57,7 +57,8 @@ struct FenceAgentCall {
             environment.append(variable)
         }
         return AgentInvocation(
-            executables: settings.directories.fenceDirectories.map { "\($0)/\(program.name)" }, environment: environment,
+            executables: settings.directories.fenceDirectories.map { "\($0)/\(program.name)" },
+            environment: environment,
             standardInput: input, timeout: timeout, outputLimit: outputLimit)
     }
 

@@ -128,7 +128,9 @@ struct FencingCoordinator: Sendable {
             return (outcome, [])
         }
         let operation = operations.remove(at: index)
-        if outcome.result == .succeeded, outcome.action != .on, operation.isForKnownIncarnation { ended.insert(outcome.target) }
+        if outcome.result == .succeeded, outcome.action != .on, operation.isForKnownIncarnation {
+            ended.insert(outcome.target)
+        }
         var complete = outcome
         complete.requests += operation.requests.filter { !outcome.requests.contains($0) }
         complete.lackedDevice = operation.lackedDevice

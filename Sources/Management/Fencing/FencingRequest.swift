@@ -54,7 +54,8 @@ package struct FencingRequest: Sendable, Equatable {
     package var client: String
 
     package init(
-        id: ID, target: String, life: TargetIncarnation = TargetIncarnation(), purpose: Purpose = .safety, action: FencingAction,
+        id: ID, target: String, life: TargetIncarnation = TargetIncarnation(), purpose: Purpose = .safety,
+        action: FencingAction,
         timeout: Duration = .seconds(60), delay: Duration? = .zero, origin: String, client: String
     ) {
         self.id = id
@@ -117,7 +118,8 @@ package struct FencingOutcome: Sendable, Equatable {
     package var isSuccessfulTest: Bool { isTrial && result == .succeeded && wasTargetGone }
 
     package init(
-        requests: [FencingRequest.ID], target: String, life: TargetIncarnation = TargetIncarnation(), action: FencingAction,
+        requests: [FencingRequest.ID], target: String, life: TargetIncarnation = TargetIncarnation(),
+        action: FencingAction,
         result: Result, executor: String?, devices: [String], origin: String, client: String, completed: WallTime
     ) {
         self.requests = requests

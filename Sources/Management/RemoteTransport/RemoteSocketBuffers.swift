@@ -21,7 +21,9 @@ struct RemoteSocketBuffers {
         message.write(to: &text, indentation: nil)
         waiting += RemoteFrame.records(of: text, number: messages)
         size += text.count
-        guard size <= Self.limit else { throw RemoteSocketError("the remote daemon has stopped reading from the connection") }
+        guard size <= Self.limit else {
+            throw RemoteSocketError("the remote daemon has stopped reading from the connection")
+        }
     }
 
     /// Sends the queued records, and returns the socket readiness to wait for if it cannot finish.

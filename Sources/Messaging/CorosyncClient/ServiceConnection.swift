@@ -47,7 +47,8 @@ package final class ServiceConnection: ServiceChannel {
 
     deinit { close(descriptor) }
 
-    private static func open(_ service: LocalServiceKind, _ place: ServiceSocketLocation) throws(ServiceError) -> Int32 {
+    private static func open(_ service: LocalServiceKind, _ place: ServiceSocketLocation) throws(ServiceError) -> Int32
+    {
         guard var address = place.socket(of: service).address else { throw .nameTooLong }
         let descriptor = socket(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
         if descriptor < 0 { throw ServiceError(systemError: errno) }

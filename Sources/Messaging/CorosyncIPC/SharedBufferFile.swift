@@ -48,7 +48,8 @@ final class SharedBufferFile {
     init?(path: [UInt8], size: UInt64, user: UInt32, ticket: UInt64) {
         guard let name = String(validating: path, as: UTF8.self), let count = Int(exactly: size),
             count >= Self.headerSize + Self.requestSize,
-            let directory = Self.directories.first(where: { name.hasPrefix($0) }), !name.dropFirst(directory.count).contains("/")
+            let directory = Self.directories.first(where: { name.hasPrefix($0) }),
+            !name.dropFirst(directory.count).contains("/")
         else { return nil }
         let descriptor = open(name, O_RDWR | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK)
         if descriptor < 0 { return nil }

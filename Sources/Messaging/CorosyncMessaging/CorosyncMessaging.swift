@@ -89,7 +89,8 @@ package final class CorosyncMessaging {
         do throws(CorosyncFailure) {
             let connection = try CorosyncConnection()
             self.connection = connection
-            alignment = CorosyncEventOrdering(group: settings.group, votes: settings.votes, hasQuorum: connection.hasQuorum)
+            alignment = CorosyncEventOrdering(
+                group: settings.group, votes: settings.votes, hasQuorum: connection.hasQuorum)
             try begin(connection)
             pollPacemaker()
             sendRequests()

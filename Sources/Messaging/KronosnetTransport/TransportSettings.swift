@@ -183,7 +183,8 @@ extension TransportSettings {
                     local: try SocketAddress.resolve(here.address, port: link.port, family: family),
                     remote: try SocketAddress.resolve(there.address, port: link.port, family: family),
                     priority: link.priority,
-                    pingInterval: link.pingInterval ?? DefaultPingInterval.interval(token: token, pongCount: link.pongCount),
+                    pingInterval: link.pingInterval
+                        ?? DefaultPingInterval.interval(token: token, pongCount: link.pongCount),
                     pingTimeout: link.effectivePingTimeout(token: token),
                     pingPrecision: link.pingPrecision, pongCount: link.pongCount, protocolName: link.protocolName))
         }

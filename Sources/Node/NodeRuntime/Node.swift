@@ -1,5 +1,5 @@
-internal import Agents
 internal import APIMessages
+internal import Agents
 internal import CIB
 internal import ClusterConfiguration
 internal import ClusterStore
@@ -292,7 +292,8 @@ final class Node {
                 log.error("this node was fenced by \(peer) but is still running: resetting it now")
                 let reset = EmergencyReset(
                     trigger: settings.directory.machineReset,
-                    action: settings.cluster.lockstep.panicAction ?? PacemakerEnvironment.present.panicAction ?? .reboot,
+                    action: settings.cluster.lockstep.panicAction ?? PacemakerEnvironment.present.panicAction
+                        ?? .reboot,
                     ownsMachine: settings.directory.root == nil)
                 log.error("cannot reset this node: \(reset.perform())")
             }

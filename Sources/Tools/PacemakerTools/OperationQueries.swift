@@ -55,7 +55,8 @@ private func element(
         "operation",
         [
             "op": operation["operation_key"] ?? operation.id, "node": node, "call": operation["call-id"],
-            "rc": operation["rc-code"], "status": OperationEvaluation(recorded: operation).status.description, "rsc": id,
+            "rc": operation["rc-code"], "status": OperationEvaluation(recorded: operation).status.description,
+            "rsc": id,
             "agent": name, "last-rc-change": time, "exec-time": time == nil ? nil : operation["exec-time"] ?? "0",
         ])
 }

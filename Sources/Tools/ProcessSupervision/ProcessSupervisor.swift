@@ -39,7 +39,8 @@ package final class ProcessSupervisor {
     ///   - complain: receives messages for the user.
     /// - Returns: the command's exit status, as a shell would report it.
     package static func run(
-        _ command: [String], _ settings: SupervisionSettings, environment: [String: String], place: ServiceSocketLocation,
+        _ command: [String], _ settings: SupervisionSettings, environment: [String: String],
+        place: ServiceSocketLocation,
         complain: @escaping (String) -> Void
     ) -> Int32 {
         do {

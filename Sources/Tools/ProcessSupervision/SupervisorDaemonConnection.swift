@@ -42,7 +42,8 @@ final class SupervisorDaemonConnection {
     private var hasComplained = false
 
     init(
-        place: ServiceSocketLocation, settings: SupervisionSettings, loop: EventLoop, tell: @escaping @Sendable (Notice) -> Void
+        place: ServiceSocketLocation, settings: SupervisionSettings, loop: EventLoop,
+        tell: @escaping @Sendable (Notice) -> Void
     ) {
         self.place = place
         self.settings = settings

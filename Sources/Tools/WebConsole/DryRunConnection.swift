@@ -68,5 +68,6 @@ final class DryRunConnection: ClusterConnection {
 
     func followEvents(_ receive: (String) -> Bool) throws(CommandFailure) { throw Self.unsupportedInDryRun }
 
-    private static let unsupportedInDryRun = CommandFailure(.unavailable, "this operation is not supported in a dry run")
+    private static let unsupportedInDryRun = CommandFailure(
+        .unavailable, "this operation is not supported in a dry run")
 }

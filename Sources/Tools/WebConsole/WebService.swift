@@ -25,7 +25,8 @@ func serveWeb(_ session: Session, _ arguments: Arguments) throws {
     setpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0, 10)
     try dropPrivileges(root: session.root)
     let desk = ClusterWebBackend(
-        root: session.root, programName: session.programName, dispatcher: session.dispatcher, errands: directory.errands,
+        root: session.root, programName: session.programName, dispatcher: session.dispatcher,
+        errands: directory.errands,
         metricsToken: word)
     let site = WebRouter(desk)
     do throws(WebServerError) {

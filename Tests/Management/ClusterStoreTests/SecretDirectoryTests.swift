@@ -73,6 +73,8 @@ import Testing
     @Test(arguments: [("..", "a"), ("a", "../b"), ("a", ""), ("a", "b.sign"), ("a/b", "c")])
     func whatIsNoNameReachesNoFile(resource: String, parameter: String) {
         let secret = Secret(resource: resource, parameter: parameter, value: "x", changed: WallTime(seconds: 1))
-        #expect(throws: SystemCallFailure.self) { try SecretDirectory(path: "/nonexistent").store(secret, isCopy: false) }
+        #expect(throws: SystemCallFailure.self) {
+            try SecretDirectory(path: "/nonexistent").store(secret, isCopy: false)
+        }
     }
 }

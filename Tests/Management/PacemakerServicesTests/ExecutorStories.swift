@@ -1,3 +1,4 @@
+import APIMessages
 import Agents
 import CIB
 import Fencing

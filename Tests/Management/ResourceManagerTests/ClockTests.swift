@@ -1,3 +1,4 @@
+import APIMessages
 import ClusterTypes
 import ResourceManager
 import Testing

@@ -1,3 +1,4 @@
+import APIMessages
 import CIB
 import ClusterTypes
 import ResourceManager

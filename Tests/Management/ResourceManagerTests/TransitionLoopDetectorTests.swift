@@ -14,7 +14,8 @@ import TransitionGraph
             member: GroupMember(node: NodeID(1), processID: 1), nodeName: "n1",
             nodes: [NamedNode(id: NodeID(1), name: "n1")]),
         document: CIBDocument(), options: ClusterOptions(), dependencies: ResourceDependencies(),
-        inFlight: InFlightActions(), pace: FencingBackoff(), now: .origin, wallTime: WallTime(seconds: 0), isSettled: true,
+        inFlight: InFlightActions(), pace: FencingBackoff(), now: .origin, wallTime: WallTime(seconds: 0),
+        isSettled: true,
         awaitsChanges: false)
 
     /// A plan that the controller carries out by itself, and that is therefore complete at once.

@@ -46,7 +46,8 @@ import Testing
     }
 
     @Test(
-        "a path that is narrower than the interface is found, lost probes or not", arguments: [CryptoOverhead.plain, sealed])
+        "a path that is narrower than the interface is found, lost probes or not",
+        arguments: [CryptoOverhead.plain, sealed])
     func narrow(envelope: CryptoOverhead) {
         for width in [600, 1280, 1400, 1492, 8999] {
             let expected = envelope.contentLength(inDatagram: width - 28)

@@ -42,7 +42,9 @@ struct NodeFilesTests {
     func numbering() throws {
         let directory = try TemporaryDirectory()
         #expect(SchedulerInputArchive(directory: directory.path).lastNumber == nil)
-        let inputs: [(UInt64, SchedulerInputSeries)] = [(3, .ordinary), (9, .ordinary), (10, .warning), (11, .ordinary)]
+        let inputs: [(UInt64, SchedulerInputSeries)] = [
+            (3, .ordinary), (9, .ordinary), (10, .warning), (11, .ordinary),
+        ]
         for (number, series) in inputs {
             // Another process each time, as after a crash.
             var archive = SchedulerInputArchive(directory: directory.path)

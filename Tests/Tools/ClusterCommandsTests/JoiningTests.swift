@@ -51,7 +51,8 @@ import ToolReports
     }
 
     private func settings(_ text: String? = nil) throws -> ClusterSettings {
-        let text = text ?? InitialCorosyncConfiguration(clusterName: "c", nodeName: "alpha", addresses: ["10.0.0.1"]).text
+        let text =
+            text ?? InitialCorosyncConfiguration(clusterName: "c", nodeName: "alpha", addresses: ["10.0.0.1"]).text
         let (settings, warnings) = try ClusterSettings.parse(text, file: "c")
         #expect(warnings.isEmpty)
         return settings
@@ -63,7 +64,8 @@ import ToolReports
         InterfaceAddress(interface: "eth2", address: "10.1.255.2", prefixLength: 16),
     ]
 
-    private func request(_ name: String, _ addresses: [InterfaceAddress] = home, isChosen: Bool = false) -> JoinRequest {
+    private func request(_ name: String, _ addresses: [InterfaceAddress] = home, isChosen: Bool = false) -> JoinRequest
+    {
         JoinRequest(name: name, addresses: addresses, isChosen: isChosen)
     }
 
@@ -88,7 +90,9 @@ import ToolReports
     }
 
     @Test func everyLinkFindsItsAddress() throws {
-        let text = InitialCorosyncConfiguration(clusterName: "c", nodeName: "alpha", addresses: ["10.0.0.1", "10.1.0.1"]).text
+        let text = InitialCorosyncConfiguration(
+            clusterName: "c", nodeName: "alpha", addresses: ["10.0.0.1", "10.1.0.1"]
+        ).text
         let settings = try settings(text)
         func addresses(_ request: JoinRequest) throws -> [String]? {
             guard case .new(let change) = try Admission(of: request, to: settings, online: ["alpha"]),
@@ -132,10 +136,14 @@ import ToolReports
         #expect(try AddressSelection().chosen(from: Self.home, usual: nil).map(\.address) == ["10.0.0.2"])
         let wish = AddressSelection(interfaces: ["eth2", "eth0"])
         #expect(try wish.chosen(from: Self.home, usual: nil).map(\.address) == ["10.1.255.2", "192.0.2.2"])
-        #expect(throws: CommandFailure.self) { try AddressSelection(interfaces: ["x"]).chosen(from: Self.home, usual: nil) }
+        #expect(throws: CommandFailure.self) {
+            try AddressSelection(interfaces: ["x"]).chosen(from: Self.home, usual: nil)
+        }
         #expect(throws: CommandFailure.self) {
             try AddressSelection(addresses: ["1.2.3.4"]).chosen(from: Self.home, usual: nil)
         }
-        #expect(throws: CommandFailure.self) { try AddressSelection(wantsIPv6: true).chosen(from: Self.home, usual: nil) }
+        #expect(throws: CommandFailure.self) {
+            try AddressSelection(wantsIPv6: true).chosen(from: Self.home, usual: nil)
+        }
     }
 }

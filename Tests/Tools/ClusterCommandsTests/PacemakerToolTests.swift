@@ -1,5 +1,5 @@
-import Agents
 import APIMessages
+import Agents
 import CIB
 import ClusterTypes
 import Testing

@@ -41,7 +41,8 @@ import XMLTree
             """
         let input = SchedulerInput(
             cib: try XMLElement(parsing: Array(document.utf8)), now: WallTime(seconds: 1_700_000_000))
-        let trial = FailureSimulation(ClusterSnapshot(input)) { _, _ in Votes(isQuorate: keepsQuorum, isMajority: keepsQuorum)
+        let trial = FailureSimulation(ClusterSnapshot(input)) { _, _ in
+            Votes(isQuorate: keepsQuorum, isMajority: keepsQuorum)
         }
         return trial.survival(of: .node("n1"))
     }

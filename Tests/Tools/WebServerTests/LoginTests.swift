@@ -77,7 +77,9 @@ import Testing
             return WebLogin(user: user)
         }
         func admits(_ login: WebLogin) -> Bool { !isLocked.withLock { $0 } }
-        func answer(_ request: WebRequest, for user: String) -> WebResponse { WebResponse(.string(user + request.path)) }
+        func answer(_ request: WebRequest, for user: String) -> WebResponse {
+            WebResponse(.string(user + request.path))
+        }
         func metrics(for request: WebRequest) -> WebResponse { .failure(401, "no") }
     }
 

@@ -67,7 +67,8 @@ struct UnsupportedSetting: Sendable {
             isMeta(of: ["op", "op_defaults"], set, owner) && pair["name"] == "requires"
                 && !["start", "promote"].contains(owner?["name"])
         },
-        UnsupportedSetting(effect: "it applies only to remote nodes; cluster nodes are always probed") { pair, _, owner in
+        UnsupportedSetting(effect: "it applies only to remote nodes; cluster nodes are always probed") {
+            pair, _, owner in
             let isMember = owner?.name == "node" && owner?["type"] != "remote"
             return isMember && pair["name"] == "resource-discovery-enabled"
                 && Bool(flagText: pair["value"] ?? "") == false

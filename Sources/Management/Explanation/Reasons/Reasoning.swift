@@ -24,7 +24,8 @@ struct Reasoning {
         let promotion = outcome == .promotes || outcome == .demotes ? [] : promotionReasons()
         return SubjectExplanation(
             name: resource.id, agent: resource.agent, outcome: outcome, headline: headline(outcome),
-            place: place + promotion, actions: actions, besides: requiredActionReasons(), brief: brief(outcome, place, actions),
+            place: place + promotion, actions: actions, besides: requiredActionReasons(),
+            brief: brief(outcome, place, actions),
             candidates: candidates(), follows: follows)
     }
 

@@ -1,5 +1,5 @@
-import Agents
 internal import APIMessages
+import Agents
 import CIB
 import ClusterTypes
 import Executor

@@ -214,7 +214,8 @@ struct ClusterFencing: Sendable {
         guard outcome.isSuccessfulTest else { return [] }
         let devices = FencingConfiguration(
             configuration: registered.added(to: cluster.configuration.plain.configuration))
-        let proof = FencingTestRecord(time: cluster.wallTime.seconds, devices: devices.devicesDigest(of: outcome.target))
+        let proof = FencingTestRecord(
+            time: cluster.wallTime.seconds, devices: devices.devicesDigest(of: outcome.target))
         let attribute = NodeAttributeChange(
             node: outcome.target, name: FencingTestRecord.attribute, value: proof.text, lifetime: .forever)
         return [.change([NodeAttributeEdits(document: cluster.document).permanent(attribute, id: node.description)])]

@@ -122,7 +122,8 @@ extension Planner {
     }
 
     /// Schedules the deletion of a resource's history between its stop and start.
-    private mutating func planCleanup(_ index: ResourceIndex, on node: NodeIndex, because reason: RequiredActionReason) {
+    private mutating func planCleanup(_ index: ResourceIndex, on node: NodeIndex, because reason: RequiredActionReason)
+    {
         let flags = placement[node].flags
         if placement[index].flags.contains(.failed) || flags.contains(.unclean) || !flags.contains(.online) {
             return

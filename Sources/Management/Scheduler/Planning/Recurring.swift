@@ -164,7 +164,8 @@ extension Planner {
     }
 
     private mutating func cancelAction(
-        _ index: ResourceIndex, _ task: Task, _ interval: UInt32, on node: NodeIndex, because reason: RequiredActionReason
+        _ index: ResourceIndex, _ task: Task, _ interval: UInt32, on node: NodeIndex,
+        because reason: RequiredActionReason
     ) -> ActionIndex {
         let cancel = action(index, ActionKey(task, interval: interval), .cancel, on: node, optional: false)
         plan.actions[cancel].task = .cancel

@@ -105,7 +105,8 @@ package struct AdministrationService: LocalService {
         case .timerFired(.shutdownVote):
             vote?.timedOut()
             decide(into: &effects)
-        case .votingBegan, .quorumChanged, .flowControlChanged, .groupEvent, .groupMessages, .groupFragment, .bufferRead,
+        case .votingBegan, .quorumChanged, .flowControlChanged, .groupEvent, .groupMessages, .groupFragment,
+            .bufferRead,
             .configurationVersion,
             .timerFired:
             break

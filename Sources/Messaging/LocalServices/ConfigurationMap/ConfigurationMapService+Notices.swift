@@ -24,7 +24,8 @@ extension ConfigurationMapService {
             if statisticsTracking.isEmpty { break }
             gatherStatistics(into: &effects)
             effects.append(.arm(.statisticsTracking, after: Self.trackingInterval))
-        case .votingBegan, .flowControlChanged, .groupEvent, .groupMessages, .groupFragment, .bufferRead, .administration,
+        case .votingBegan, .flowControlChanged, .groupEvent, .groupMessages, .groupFragment, .bufferRead,
+            .administration,
             .timerFired:
             break
         }

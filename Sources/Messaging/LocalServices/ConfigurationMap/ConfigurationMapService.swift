@@ -116,7 +116,8 @@ package struct ConfigurationMapService: LocalService {
             if chosen == .configuration { updateTraffic(of: node, for: key) }
             let value = entries(of: chosen)[key]
             response =
-                value.map { MapResponse.get($0, room: room) } ?? ResponseHeader.status(MapRequest.Function.get, .notExist)
+                value.map { MapResponse.get($0, room: room) }
+                ?? ResponseHeader.status(MapRequest.Function.get, .notExist)
         case (.iterate(let prefix), let chosen):
             if chosen == .configuration { updateTraffic(of: node, for: prefix) }
             response = iterate(prefix, chosen, client)

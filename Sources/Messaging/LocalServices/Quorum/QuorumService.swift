@@ -127,7 +127,8 @@ package struct QuorumService: LocalService {
             for client in trackers where isNews {
                 tell(client, isQuorate: view.isQuorate, ring: view.ring, members: view.members, &effects)
             }
-        case .votingBegan, .flowControlChanged, .groupEvent, .groupMessages, .groupFragment, .bufferRead, .administration,
+        case .votingBegan, .flowControlChanged, .groupEvent, .groupMessages, .groupFragment, .bufferRead,
+            .administration,
             .configurationVersion,
             .statisticsGathered, .timerFired:
             break

@@ -141,7 +141,8 @@ package struct VoteQuorumService: LocalService {
                     effects.append(.sendEvent(event, to: tracker.client))
                 }
             }
-        case .synchronised, .flowControlChanged, .groupEvent, .groupMessages, .groupFragment, .bufferRead, .administration,
+        case .synchronised, .flowControlChanged, .groupEvent, .groupMessages, .groupFragment, .bufferRead,
+            .administration,
             .configurationVersion,
             .statisticsGathered, .timerFired:
             break

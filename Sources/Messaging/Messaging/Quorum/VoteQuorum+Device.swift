@@ -57,10 +57,14 @@ extension VoteQuorum {
             if before.contains(.isRegistered) { return [] }
             device.name = name
             device.word = .isRegistered
-            return [.multicast(.deviceRegistration(isOn: true, name: name)), .multicast(deviceInfo), announceDeviceStatus()]
+            return [
+                .multicast(.deviceRegistration(isOn: true, name: name)), .multicast(deviceInfo), announceDeviceStatus(),
+            ]
         case .unregister(let name):
             device.word = []
-            return [announceDeviceStatus(), .multicast(.deviceRegistration(isOn: false, name: name)), .cancelDeviceTimeout]
+            return [
+                announceDeviceStatus(), .multicast(.deviceRegistration(isOn: false, name: name)), .cancelDeviceTimeout,
+            ]
                 + endWaiting()
         case .rename(let name, let next): return [.multicast(.deviceRenaming(name, to: next))]
         case .poll(_, let castsVote, _):

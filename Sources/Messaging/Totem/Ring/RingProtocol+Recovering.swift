@@ -86,7 +86,9 @@ extension RingProtocol {
             kind: .regular, ring: currentRing, members: ringMembers.nodes, left: [],
             joined: ringMembers.subtracting(transitional).nodes)
         effects.append(.configurationChanged(regular))
-        if !regular.joined.isEmpty { queues.restartFragmentedMessages(prefix: framePrefix(.agreed, payloadCapacity: 64)) }
+        if !regular.joined.isEmpty {
+            queues.restartFragmentedMessages(prefix: framePrefix(.agreed, payloadCapacity: 64))
+        }
         let departures = causes(of: left)
         becomeOperational(with: recovery.log)
         leftGracefully = NodeSet()

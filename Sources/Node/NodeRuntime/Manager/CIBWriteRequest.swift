@@ -12,7 +12,8 @@ struct CIBWriteRequest: Sendable {
 
     /// Makes `station` store each request that it receives and report the result to the resource manager.
     static func serve(
-        _ station: LoopWorker<CIBWriteRequest>, in store: CIBFileStore, answering manager: Mailbox<ManagerDriver.Message>
+        _ station: LoopWorker<CIBWriteRequest>, in store: CIBFileStore,
+        answering manager: Mailbox<ManagerDriver.Message>
     ) {
         var store = store
         station.settle { request in

@@ -192,7 +192,8 @@ final class ManagerDriver {
             outlets.agents.post(.run(run, invocation))
         case .terminateAgent(let run): outlets.agents.post(.terminate(run))
         case .remoteLine(let request): outlets.remoteLine(request)
-        case .remoteClientMessage(let message, let remote): outlets.remoteProgram(.remoteClientSent(message, of: remote))
+        case .remoteClientMessage(let message, let remote):
+            outlets.remoteProgram(.remoteClientSent(message, of: remote))
         case .remoteClientsDisconnected(let remote): outlets.remoteProgram(.remoteLeft(remote))
         case .computeSchedule(let id, let snapshot, let now): scheduler.compute(id, document: snapshot, now: now)
         case .storeSecret(let secret, let isCopy, let request):

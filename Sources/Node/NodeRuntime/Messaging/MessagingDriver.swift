@@ -113,7 +113,8 @@ final class MessagingDriver {
     }
 
     init(
-        _ settings: ClusterSettings, map: ConfigurationMap, localNode: NodeID, stored: RingStateStore.Stored, roles: Roles,
+        _ settings: ClusterSettings, map: ConfigurationMap, localNode: NodeID, stored: RingStateStore.Stored,
+        roles: Roles,
         loop: EventLoop, log: Log, outlets: Outlets
     ) {
         self.loop = loop

@@ -41,7 +41,9 @@ struct SchedulerInputArchive {
 
     /// - Parameter limit: how many inputs of the series to keep, including this one. A negative value keeps all,
     ///   regardless of size.
-    mutating func keep(_ document: XMLElement, number: UInt64, series: SchedulerInputSeries, limit: Int, at now: WallTime) {
+    mutating func keep(
+        _ document: XMLElement, number: UInt64, series: SchedulerInputSeries, limit: Int, at now: WallTime
+    ) {
         var entries = kept[series] ?? []
         let path = SchedulerInputName.path(in: directory, series: series, number: number)
         if limit != 0, let size = write(document, to: path, at: now) {

@@ -7,7 +7,8 @@ enum AgentSearchPaths {
     /// Returns the agent directories. Lockstep's own agents are in the build tree or under the installation prefix.
     static func directories(_ settings: LockstepSettings) -> AgentDirectories {
         var directories = AgentDirectories(
-            ownDirectory: buildTreeDirectory, ocfRoot: settings.ocfRoot, fenceDirectories: settings.fenceAgentDirectories,
+            ownDirectory: buildTreeDirectory, ocfRoot: settings.ocfRoot,
+            fenceDirectories: settings.fenceAgentDirectories,
             // When systemd is running, it also has a unit for every init script.
             serviceStandard: access("/run/systemd/system", F_OK) == 0 ? .systemd : .lsb)
         for directory in ancestors.prefix(2).dropFirst() {

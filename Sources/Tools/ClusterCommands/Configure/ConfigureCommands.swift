@@ -240,7 +240,9 @@ extension Session {
         var statement = try parseStatement(words)
         try resolveAgent(&statement)
         try requireAgent(of: statement.element)
-        for text in competingUnitWarnings(AgentReference(of: statement.element)?.competingUnits ?? []) { console.warning(text) }
+        for text in competingUnitWarnings(AgentReference(of: statement.element)?.competingUnits ?? []) {
+            console.warning(text)
+        }
         let finished = statement
         if words.first == "ms" || words.first == "master" {
             let rest = words.dropFirst().joined(separator: " ")

@@ -39,7 +39,7 @@ private func showExplanation(_ session: Session, _ arguments: Arguments) throws 
     var obstacles: [String] = []
     var isQuorumExplained = false
     if isOfRunningCluster(session, arguments), let activity = try session.connection().activity() {
-        obstacles = session.obstacles(among: readClusterStatus(input).nodes, activity)
+        obstacles = StatusWarnings(session).obstacles(among: readClusterStatus(input).nodes, activity)
         isQuorumExplained = activity.isWaitingForAll || !activity.unreadableNodes.isEmpty
     }
     guard let name = arguments.word(0) else {

@@ -39,7 +39,7 @@ package let messagingCommand = Command(
             console.write(MessagingText(snapshot: snapshot, width: width) { console.styled($0, $1) }.render())
             // Below corosync's services nobody tells; where a resource manager runs, it has heard.
             if let activity = try? session.connection().activity() {
-                for other in session.otherKeys(activity) { console.warning(other) }
+                for other in StatusWarnings(session).otherKeys(activity) { console.warning(other) }
             }
             return
         }

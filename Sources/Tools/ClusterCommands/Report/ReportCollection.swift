@@ -58,7 +58,9 @@ final class ReportCollection {
         // Of a node whose daemon is down, the last copy on its disk.
         let live = try? session.connection().root()
         for number in store.copies { if let copy = store.copy(number) { redaction.learn(from: copy.root) } }
-        if let key = (try? LocalCorosyncConfiguration(session))?.settings.totem.crypto.key { redaction.learn(value: key) }
+        if let key = (try? LocalCorosyncConfiguration(session))?.settings.totem.crypto.key {
+            redaction.learn(value: key)
+        }
         if var root = live ?? store.copies.last.flatMap({ store.copy($0) })?.root {
             redaction.learn(from: root)
             redaction.hide(in: &root)

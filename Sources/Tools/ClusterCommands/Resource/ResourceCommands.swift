@@ -164,7 +164,8 @@ private func requireRunning(_ ids: [String], _ session: Session) throws(CommandF
     where !status.resources(named: id).contains(where: \.isPartlyActive) {
         let explanation = try? explain(ExplanationRequest(id, searchLimit: 0), session.schedulerInput(document))
         let reasons =
-            try session.obstacles(status, session.connection().activity()) + (explanation?.remarks ?? [])
+            try StatusWarnings(session).obstacles(status, session.connection().activity())
+            + (explanation?.remarks ?? [])
             + (explanation?.subjects.first?.brief ?? [])
         throw CommandFailure(
             .failure, "\(id) was not started" + (reasons.first.map { ": \($0)" } ?? ""),

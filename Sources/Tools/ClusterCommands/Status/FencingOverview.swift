@@ -43,7 +43,7 @@ package func showFencing(_ session: Session, _ arguments: Arguments) throws {
             say("  last: " + FencingReport([last], view, .local).line(last))
         }
     }
-    if let advice = try session.advice(on: fencing, status) { console.note(advice) }
+    if let advice = try StatusWarnings(session).advice(on: fencing, status) { console.note(advice) }
 }
 
 private func device(_ fencing: FencingConfiguration, _ id: String, _ status: ClusterStatus) -> String {
@@ -71,42 +71,6 @@ extension FencingConfiguration.Standing {
     func isProven(by event: FencingEvent) -> Bool {
         guard case .proven(let time) = self, event.state == .succeeded, let end = event.completed else { return false }
         return abs(end - time) <= 5
-    }
-}
-
-extension Session {
-    /// What is known to go wrong when a node must be fenced, and what mends it; `nil` when nothing is, or there is no fencing at all.
-    package func danger(in fencing: FencingConfiguration, _ status: ClusterStatus) -> String? {
-        guard status.summary.options.isFencingEnabled, status.summary.options.hasFencing else { return nil }
-        let nodes = status.nodes.filter { $0.kind == .member }.map(\.name)
-        if let node = nodes.first(where: { fencing.failedFencingTest(of: $0) != nil }) {
-            let devices = fencing.ways(toFence: node).joined().uniqued.joined(separator: " ")
-            return
-                "\(node) kept running during a fencing test: the device may have powered off a different host, and "
-                + "resources could run twice. To check the device's address and plug, run: \(programName) configure edit \(devices)"
-        }
-        let bare = nodes.filter { fencing.standing(of: $0) == .impossible }
-        guard !bare.isEmpty else { return nil }
-        return "No fence device can fence \(list(bare, last: "or")). If "
-            + "\(bare.count == 1 ? "that node" : "one of them") fails, its resources will stay down. "
-            + "To set up fencing, run: \(programName) fencing setup"
-    }
-
-    /// What is still to be done before one can rely on fencing; `nil` when it is proven, or switched off.
-    package func advice(on fencing: FencingConfiguration, _ status: ClusterStatus) throws(CommandFailure) -> String? {
-        let activity = try connection().activity()
-        // Whoever is being switched off may be on trial right now.
-        guard status.summary.options.isFencingEnabled, status.summary.options.hasFencing,
-            activity?.fencing.isEmpty != false
-        else { return nil }
-        if let danger = danger(in: fencing, status) { return danger }
-        let nodes = status.nodes.filter { $0.kind == .member }.map(\.name)
-        let unproven = nodes.filter { !fencing.standing(of: $0).isGood }
-        guard let first = unproven.first, nodes.count > 1 else { return nil }
-        // Who switches off the machine at which this is typed sees no end of it.
-        let other = unproven.first { $0 != activity?.node }
-        return "Fencing of \(list(unproven, last: "and")) has not been tested with the current devices. To test it, "
-            + "run: \(programName) fencing test --for-real \(other ?? first)"
     }
 }
 

@@ -48,11 +48,13 @@ package struct StatusRequest {
         let activity = try session.connection().activity()
         let speaksPlainly = format == .text && view.wording == .exact
         var obstacles: [String] = []
-        if speaksPlainly || format == .json, let activity { obstacles = try session.attention(present, activity) }
+        if speaksPlainly || format == .json, let activity {
+            obstacles = try StatusWarnings(session).attention(present, activity)
+        }
         if format == .json { return json(status, activity, obstacles, now.seconds) }
         // Programs have these as fields.
         if speaksPlainly, let activity, !activity.isJoining(status.nodes) {
-            obstacles = activity.fencing.map(\.text) + obstacles + session.failureLines(status)
+            obstacles = activity.fencing.map(\.text) + obstacles + StatusWarnings(session).failureLines(status)
         }
         let form: ToolOutput.Form =
             switch format {

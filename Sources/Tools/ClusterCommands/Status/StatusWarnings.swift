@@ -11,22 +11,29 @@ package import Scheduler
 internal import SystemAccess
 internal import ToolReports
 
-extension Session {
+/// Builds the warnings that `crm status` prints above the status: what is blocking the cluster, and what to run.
+package struct StatusWarnings {
+    private let session: Session
+    private var programName: String { session.programName }
+    private var nodeDirectory: NodeDirectory { NodeDirectory(root: session.root) }
+
+    package init(_ session: Session) { self.session = session }
+
     /// All that a status says above the rest: what is wrong now, else what will be on a bad day; and what people may have forgotten.
     func attention(_ present: ClusterSnapshot, _ activity: NodeStatus) throws(CommandFailure) -> [String] {
         var lines = obstacles(present.status, activity)
         if lines.isEmpty {
             if let advice = try advice(on: present.fencing(), present.status) { lines.append(advice) }
-            if activity.isSettled { lines += survivalWarnings(present) }
+            if activity.isSettled { lines += session.survivalWarnings(present) }
         }
         lines += activity.diskFailures.map { disk in
             "\(disk.node) cannot write the CIB to disk (\(disk.reason)). Recovery continues, but configuration changes may be "
-                + "lost if the nodes restart. On \(disk.node), check the disk: df \(NodeDirectory(root: root).cib)"
+                + "lost if the nodes restart. On \(disk.node), check the disk: df \(nodeDirectory.cib)"
         }
-        lines += linkWarnings(activity)
+        lines += session.linkWarnings(activity)
         if let clocks = clockWarning(activity) { lines.append(clocks) }
-        if let rollbackReminder { lines.append(rollbackReminder) }
-        return lines + longMaintenanceWarnings(present)
+        if let reminder = session.rollbackReminder { lines.append(reminder) }
+        return lines + session.longMaintenanceWarnings(present)
     }
 
     /// The last failure of each resource, in its agent's words; of the three that failed last.
@@ -54,7 +61,8 @@ extension Session {
         guard options.isFencingEnabled, !options.hasFencing, !isJoining else {
             let separations = obstacles(among: status.nodes, activity)
             if isJoining { return separations }
-            return (separations.isEmpty ? lostQuorum(status, activity) : separations) + failedFencingWarnings(status.nodes)
+            return (separations.isEmpty ? lostQuorum(status, activity) : separations)
+                + failedFencingWarnings(status.nodes)
         }
         return [
             "Resources cannot be started or stopped because no fence device is configured. To set up fencing, "
@@ -75,8 +83,8 @@ extension Session {
         if activity.isWaitingForAll, !missing.isEmpty {
             let commands = missing.map { "\(programName) node clearstate \($0)" }.joined(separator: "; ")
             // The wait begins with the daemon, as its socket does.
-            let time = File.modificationTime(of: NodeDirectory(root: root).socket).map {
-                "; waiting for \(roughly(facilities.now().seconds - Int64($0))) so far"
+            let time = File.modificationTime(of: nodeDirectory.socket).map {
+                "; waiting for \(roughly(session.facilities.now().seconds - Int64($0))) so far"
             }
             obstacles.append(
                 "\(list(activity.members, last: "and")) will not start resources until \(list(missing, last: "and")) "
@@ -123,8 +131,8 @@ extension Session {
     /// Who is lost, and not certainly off because no device could do it: what ran there stands still.
     private func failedFencingWarnings(_ nodes: [NodeCondition]) -> [String] {
         let lost = nodes.filter { $0.kind == .member && $0.isUnclean && !$0.isOnline }
-        guard !lost.isEmpty, let events = try? connection().fencing(),
-            let fencing = try? clusterSnapshot(of: connection().document()).fencing()
+        guard !lost.isEmpty, let events = try? session.connection().fencing(),
+            let fencing = try? session.clusterSnapshot(of: session.connection().document()).fencing()
         else { return [] }
         var obstacles: [String] = []
         for name in lost.map(\.name) {
@@ -143,10 +151,44 @@ extension Session {
         return obstacles
     }
 
+    /// What is known to go wrong when a node must be fenced, and what mends it; `nil` when nothing is, or there is no fencing at all.
+    package func danger(in fencing: FencingConfiguration, _ status: ClusterStatus) -> String? {
+        guard status.summary.options.isFencingEnabled, status.summary.options.hasFencing else { return nil }
+        let nodes = status.nodes.filter { $0.kind == .member }.map(\.name)
+        if let node = nodes.first(where: { fencing.failedFencingTest(of: $0) != nil }) {
+            let devices = fencing.ways(toFence: node).joined().uniqued.joined(separator: " ")
+            return
+                "\(node) kept running during a fencing test: the device may have powered off a different host, and "
+                + "resources could run twice. To check the device's address and plug, run: \(programName) configure edit \(devices)"
+        }
+        let bare = nodes.filter { fencing.standing(of: $0) == .impossible }
+        guard !bare.isEmpty else { return nil }
+        return "No fence device can fence \(list(bare, last: "or")). If "
+            + "\(bare.count == 1 ? "that node" : "one of them") fails, its resources will stay down. "
+            + "To set up fencing, run: \(programName) fencing setup"
+    }
+
+    /// What is still to be done before one can rely on fencing; `nil` when it is proven, or switched off.
+    package func advice(on fencing: FencingConfiguration, _ status: ClusterStatus) throws(CommandFailure) -> String? {
+        let activity = try session.connection().activity()
+        // Whoever is being switched off may be on trial right now.
+        guard status.summary.options.isFencingEnabled, status.summary.options.hasFencing,
+            activity?.fencing.isEmpty != false
+        else { return nil }
+        if let danger = danger(in: fencing, status) { return danger }
+        let nodes = status.nodes.filter { $0.kind == .member }.map(\.name)
+        let unproven = nodes.filter { !fencing.standing(of: $0).isGood }
+        guard let first = unproven.first, nodes.count > 1 else { return nil }
+        // Who switches off the machine at which this is typed sees no end of it.
+        let other = unproven.first { $0 != activity?.node }
+        return "Fencing of \(list(unproven, last: "and")) has not been tested with the current devices. To test it, "
+            + "run: \(programName) fencing test --for-real \(other ?? first)"
+    }
+
     /// Who cannot be understood, and what mends that.
     func otherKeys(_ activity: NodeStatus) -> [String] {
         activity.unreadableNodes.map { name in
-            "\(name) is using a different cluster key. \(NodeDirectory(root: root).authKey) must be identical on "
+            "\(name) is using a different cluster key. \(nodeDirectory.authKey) must be identical on "
                 + "all nodes. Copy it from one node to the others, then run on those: \(programName) corosync reload"
         }
     }

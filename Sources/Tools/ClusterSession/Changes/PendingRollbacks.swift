@@ -66,7 +66,9 @@ extension Session {
         hasUnconfirmedChange = true
         let place = root.map { ["--root", $0] } ?? []
         let words =
-            ["lockstep"] + place + [PendingRollbacks.revertCommandName, "\(version.adminEpoch)", "\(version.epoch)", "\(limit)"]
+            ["lockstep"] + place + [
+                PendingRollbacks.revertCommandName, "\(version.adminEpoch)", "\(version.epoch)", "\(limit)",
+            ]
         _ = try BackgroundProcess.start(words)
         console.note(
             "this change will be rolled back at \(TimeText.local.local(end)) unless you run: \(programName) history confirm"

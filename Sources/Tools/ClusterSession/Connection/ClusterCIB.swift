@@ -13,7 +13,8 @@ package func readClusterCIB(_ environment: [String: String]) throws(CommandFailu
     case .cluster: break
     case .file(let path): return try readFile(path)
     case .shadow(let name):
-        return try readFile(ShadowCIBStore(ShadowDirectory(system: directory.shadows) { environment[$0] }).file(of: name))
+        return try readFile(
+            ShadowCIBStore(ShadowDirectory(system: directory.shadows) { environment[$0] }).file(of: name))
     }
     let client = NodeClient(socketPath: directory.socket, clientName: "lockstep")
     do { return try client.xml() } catch {

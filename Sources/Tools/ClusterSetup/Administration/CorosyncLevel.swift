@@ -88,7 +88,8 @@ package let corosyncLevel = CommandLevel(
         ) {
             session, arguments in
             let members =
-                try arguments.words.isEmpty ? LocalCorosyncConfiguration(session).settings.nodes.map(\.name) : arguments.words
+                try arguments.words.isEmpty
+                ? LocalCorosyncConfiguration(session).settings.nodes.map(\.name) : arguments.words
             let (differences, silent) = session.comparedConfigurations(members)
             for difference in differences { session.console.print(difference) }
             if !silent.isEmpty {

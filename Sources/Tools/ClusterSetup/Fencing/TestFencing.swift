@@ -25,7 +25,9 @@ func testFencing(_ session: Session, _ arguments: Arguments) throws {
             try session.requireConsent(warning, isGiven: arguments.has("yes"))
         }
         let now = try session.clusterSnapshot(of: session.connection().document())
-        if let advice = try session.advice(on: now.fencing(), now.status) { session.console.note(advice) }
+        if let advice = try StatusWarnings(session).advice(on: now.fencing(), now.status) {
+            session.console.note(advice)
+        }
         return
     }
     guard let activity = try session.connection().activity() else { return }
@@ -38,7 +40,7 @@ func testFencing(_ session: Session, _ arguments: Arguments) throws {
             .failure, problems == 1 ? "a fence device check failed" : "several fence device checks failed",
             advice: "Until this is fixed, the resources of a failed node may stay down.")
     }
-    if let advice = try session.advice(on: fencing, status) { session.console.note(advice) }
+    if let advice = try StatusWarnings(session).advice(on: fencing, status) { session.console.note(advice) }
 }
 
 /// How long a machine may take to come back, in seconds.

@@ -75,7 +75,8 @@ private func beginCluster(_ session: Session, _ arguments: Arguments) throws(Com
     for address in addresses { try requireFreePort(UInt16(LinkSettings.defaultPort), at: address.address) }
     session.warnOfFirewalls()
     let directory = NodeDirectory(root: session.root)
-    let text = InitialCorosyncConfiguration(clusterName: cluster, nodeName: name, addresses: addresses.map(\.address)).text
+    let text = InitialCorosyncConfiguration(clusterName: cluster, nodeName: name, addresses: addresses.map(\.address))
+        .text
     let key = fileExists(directory.authKey) ? nil : newClusterKey()
     let files = NodeFiles(configuration: text, key: key)
     do throws(CommandFailure) {

@@ -30,7 +30,8 @@ let inviteCommand = Command(
 ) { session, arguments in
     if let place = BackgroundProcess.secret(session.environment) {
         let invitations = InvitationStore(path: place)
-        return arguments.word(0) == joinHandlerArgument ? serveJoiningHost(invitations, session) : runInvitationListener(invitations, session)
+        return arguments.word(0) == joinHandlerArgument
+            ? serveJoiningHost(invitations, session) : runInvitationListener(invitations, session)
     }
     guard arguments.has("withdraw") else { return try invite(session, arguments) }
     withdrawInvitations(session)

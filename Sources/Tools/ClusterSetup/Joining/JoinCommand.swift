@@ -175,9 +175,9 @@ private func begin(_ session: Session, _ name: String, isQuiet: Bool) throws(Com
     session.console.note("\(activity.node) has joined the cluster with \(list(others, last: "and"))")
     // What is still to be done before anything starts; a moment later the status says the same.
     if let status = try? session.status() {
-        for obstacle in session.obstacles(status, activity) { session.console.note(obstacle) }
+        for obstacle in StatusWarnings(session).obstacles(status, activity) { session.console.note(obstacle) }
     }
-    if let clocks = session.clockWarning(activity) { session.console.note(clocks) }
+    if let clocks = StatusWarnings(session).clockWarning(activity) { session.console.note(clocks) }
 }
 
 // MARK: - By ssh

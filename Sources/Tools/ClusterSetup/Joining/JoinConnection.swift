@@ -51,9 +51,13 @@ final class JoinConnection {
             if let end = received.firstIndex(of: UInt8(ascii: "\n")) {
                 let line = Array(received[..<end])
                 received.removeSubrange(...end)
-                do { return try JSON(parsing: line) } catch { throw JoinConnectionError("received invalid JSON: \(error)") }
+                do { return try JSON(parsing: line) } catch {
+                    throw JoinConnectionError("received invalid JSON: \(error)")
+                }
             }
-            do { received += try session.receive(within: patience.rest) } catch { throw JoinConnectionError(error.description) }
+            do { received += try session.receive(within: patience.rest) } catch {
+                throw JoinConnectionError(error.description)
+            }
             guard received.count <= Self.limit else { throw JoinConnectionError("the received message is too large") }
         }
     }

@@ -29,7 +29,9 @@ let removeCommand = Command(
     for name in names { try remove(name, session, isQuiet: arguments.has("quiet")) }
 }
 
-private let unsupportedOptions = [UnsupportedOption("qdevice", nil, "Remove the \"device\" section from corosync.conf.")]
+private let unsupportedOptions = [
+    UnsupportedOption("qdevice", nil, "Remove the \"device\" section from corosync.conf.")
+]
 
 private func remove(_ name: String, _ session: Session, isQuiet: Bool) throws(CommandFailure) {
     let program = session.programName

@@ -15,7 +15,9 @@ package func runRuleTool(_ words: [String], _ console: ToolConsole) -> Int32 {
     switch RuleTool.description.start(words, console) {
     case .done(let code): return code
     case .arguments(let arguments):
-        guard let output = ToolOutputWriter("crm_rule", words, arguments, console) else { return ExitCode.failure.rawValue }
+        guard let output = ToolOutputWriter("crm_rule", words, arguments, console) else {
+            return ExitCode.failure.rawValue
+        }
         var tool = RuleTool(arguments: arguments, console: console, answer: output)
         return tool.run()
     }

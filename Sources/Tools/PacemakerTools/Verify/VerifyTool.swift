@@ -18,7 +18,9 @@ package func runVerifyTool(_ words: [String], _ console: ToolConsole) -> Int32 {
     switch VerifyTool.description.start(words, console) {
     case .done(let code): return code
     case .arguments(let arguments):
-        guard var output = ToolOutputWriter("crm_verify", words, arguments, console) else { return ExitCode.failure.rawValue }
+        guard var output = ToolOutputWriter("crm_verify", words, arguments, console) else {
+            return ExitCode.failure.rawValue
+        }
         let code = VerifyTool(arguments: arguments, console: console).run()
         return output.finish(code)
     }

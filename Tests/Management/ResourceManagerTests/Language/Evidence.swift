@@ -31,7 +31,9 @@ enum Evidence {
     private static let directory = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Documents")
 
     private static func document(_ name: String) -> XMLElement? {
-        (try? Data(contentsOf: directory.appending(path: name + ".xml"))).flatMap { try? XMLElement(parsing: Array($0)) }
+        (try? Data(contentsOf: directory.appending(path: name + ".xml"))).flatMap {
+            try? XMLElement(parsing: Array($0))
+        }
     }
 
     /// Whether a document shows that the item does something: with one of its values, or left out, the cluster does something else.

@@ -1,5 +1,5 @@
-import Agents
 import APIMessages
+import Agents
 import CIB
 import ClusterClient
 import ClusterTypes
@@ -122,7 +122,8 @@ extension NodeStatus {
     /// The status of a quorate, idle member, unless the arguments say otherwise.
     init(
         node: String, members: [String] = [], isQuorate: Bool = true, isWaitingForAll: Bool = false,
-        unreadableNodes: [String] = [], controller: String? = nil, phase: Phase = .member, work: ControllerActivity = .idle,
+        unreadableNodes: [String] = [], controller: String? = nil, phase: Phase = .member,
+        work: ControllerActivity = .idle,
         pendingActions: [PendingAction] = [], fencing: [FencingProgress] = []
     ) {
         func named(_ name: String) -> NamedNode { NamedNode(id: NodeID(UInt32(name.dropFirst()) ?? 1), name: name) }
