@@ -1,12 +1,12 @@
-package import APIMessages
 internal import Agents
+package import APIMessages
 internal import ClusterClient
 internal import ClusterConfiguration
-internal import ClusterSession
+package import ClusterSession
 internal import ClusterStore
 internal import ClusterTypes
-internal import CommandLineSupport
-internal import Fencing
+package import CommandLineSupport
+package import Fencing
 package import Scheduler
 internal import SystemAccess
 internal import ToolReports

@@ -107,7 +107,7 @@ private func showHealth(_ session: Session, _: Arguments) throws {
     let present = try session.clusterSnapshot(of: draft.base)
     let (status, activity) = (present.status, try session.connection().activity())
     var problems = StatusWarnings(session).obstacles(status, activity)
-    if let clocks = activity.flatMap(session.clockWarning) { problems.append(clocks) }
+    if let clocks = activity.flatMap(StatusWarnings(session).clockWarning) { problems.append(clocks) }
     if let danger = StatusWarnings(session).danger(in: present.fencing(), status) { problems.append(danger) }
     problems += status.nodes.filter { !$0.isOnline || $0.isUnclean }.map { "\($0.name): \($0.statusWords)" }
     problems += status.failures.map { "\($0.key) on \($0.node) failed" + ($0.exitReason.map { ": \($0)" } ?? "") }
