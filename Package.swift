@@ -115,7 +115,7 @@ let package = Package(
                     "LibknetTransport",
                     [
                         "CKronosnet", "CLinux", "ClusterConfiguration", "ClusterTypes", "EventLoop",
-                        "KronosnetTransport", "SystemAccess",
+                        "KronosnetTransport",
                     ]),
                 tests("LibknetTransport"),
                 library("CorosyncMessaging", ["CCorosync", "ClusterTypes", "EventLoop", "LibraryLoading"]),

@@ -1,7 +1,7 @@
 package import ClusterTypes
 package import EventLoop
 internal import Glibc
-internal import SystemAccess
+package import SystemAccess
 
 /// The IPC server for local clients. It accepts connections, passes on requests in order, and delivers responses and
 /// events. It knows nothing about the individual services.

@@ -1,5 +1,4 @@
 internal import Glibc
-internal import SystemAccess
 
 // What plain datagrams need beyond kronosnet's: fragments made by IP, and addresses that several nodes share.
 extension DatagramSocket {

@@ -1,7 +1,6 @@
 internal import CLinux
 internal import Glibc
 internal import Kronosnet
-internal import SystemAccess
 
 /// A UDP socket at one of this node's addresses: the fragments of a packet leave with one system call, and arrive with one.
 ///

@@ -2,7 +2,6 @@ package import CLinux
 package import ClusterConfiguration
 internal import Glibc
 internal import Kronosnet
-internal import SystemAccess
 
 /// An IP address with a port, as the bytes of its `sockaddr`.
 package struct SocketAddress: Sendable, Hashable, CustomStringConvertible {

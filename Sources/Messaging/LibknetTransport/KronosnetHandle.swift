@@ -3,7 +3,6 @@ internal import ClusterConfiguration
 internal import ClusterTypes
 internal import Glibc
 internal import KronosnetTransport
-internal import SystemAccess
 
 /// Owns a libknet handle: every call that configures kronosnet is here, in the order in which corosync makes them.
 ///

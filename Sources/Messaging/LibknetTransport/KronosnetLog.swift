@@ -2,7 +2,6 @@ internal import CKronosnet
 internal import ClusterTypes
 internal import Glibc
 internal import KronosnetTransport
-internal import SystemAccess
 
 /// The pipe through which kronosnet reports: a stream of `struct knet_log_msg`, each written atomically.
 final class KronosnetLog {

@@ -11,6 +11,8 @@ internal import SimulateCommand
 internal import ToolReports
 
 signal(SIGPIPE, SIG_IGN)
+// If the parent ignored SIGCHLD, the exit status of child processes would be lost.
+signal(SIGCHLD, SIG_DFL)
 var environment: [String: String] = [:]
 var entry = environ
 while let text = entry.pointee {

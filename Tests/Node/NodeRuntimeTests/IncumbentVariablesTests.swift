@@ -26,7 +26,7 @@ import Testing
     @Test(arguments: known.keys.sorted()) func isObeyedOrNamed(name: String) {
         let read = variables([name: Self.known[name] ?? ""])
         #expect(read != variables([:]))
-        #expect(read.remarks.allSatisfy { $0.hasPrefix("\(name) has no effect: ") && !$0.contains("nobody") })
+        #expect(read.remarks.allSatisfy { $0.hasPrefix("\(name) has no effect: ") && !$0.contains("unknown variable") })
     }
 
     @Test func othersOfTheFileAreForAgents() {
