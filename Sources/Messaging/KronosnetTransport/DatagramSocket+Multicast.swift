@@ -1,5 +1,4 @@
 internal import Glibc
-internal import SystemAccess
 
 // Socket features that only the udp and udpu transports need: IP fragmentation, multicast and broadcast.
 extension DatagramSocket {

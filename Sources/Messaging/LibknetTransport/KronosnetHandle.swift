@@ -3,7 +3,6 @@ internal import ClusterConfiguration
 internal import ClusterTypes
 internal import Glibc
 internal import KronosnetTransport
-internal import SystemAccess
 
 /// Owns a libknet handle and makes all the calls that configure it, in the same order as Corosync.
 ///
