@@ -97,6 +97,7 @@ printf %65537s x >"$scratch/large"
 expect 413 /api/login "${json[@]}" -H 'Expect: 100-continue' -d "@$scratch/large"
 expect 413 /api/login "${json[@]}" -H 'Transfer-Encoding: chunked' -d "@$scratch/large"
 expect 400 / -H 'Content-Length: 0' -H 'content-length: 1'
+expect 400 / -H 'Content-Length : 1'
 
 expect 401 /api/who
 expect 401 /api/do "${json[@]}" -d '{"action":"stop","object":"shop"}'
@@ -149,6 +150,8 @@ while read -r order words <&"${browser[0]}"; do
     esac
 done
 wait "$browser_process" || fail "in the browser: $story"
+is_unsubscribed() { [ "$(in_node n2 grep -c 'lockstep.sock$' /proc/net/unix)" = 1 ]; }
+wait_for 30 "the event streams of the closed browser to end" is_unsubscribed
 
 # Figures: only for who has the word, and as Prometheus likes them.
 expect 401 /metrics

@@ -73,6 +73,9 @@ final class RequestHandler: Sendable {
         if !request.target.utf8.allSatisfy({ 0x21...0x7E ~= $0 }) {
             return .failure(400, "the URL contains characters that must be percent-encoded")
         }
+        if request.fields.contains(where: { $0.name.utf8.contains { !(0x21...0x7E ~= $0) } }) {
+            return .failure(400, "a header name contains whitespace or a control character")
+        }
         if request.fields.contains(where: { CombiningMarks.areExcessive(in: $0.value) }) {
             return .failure(400, CombiningMarks.complaint)
         }
