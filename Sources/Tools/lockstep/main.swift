@@ -20,7 +20,7 @@ while let text = entry.pointee {
     }
     entry += 1
 }
-/// The name as it was typed when the executable was called by it, else the name of the command.
+/// Returns the name as typed if the executable was invoked under `name`, and otherwise `name` itself.
 @Sendable func programName(_ name: String) -> String {
     let typed = CommandLine.arguments.first ?? name
     return typed == name || typed.hasSuffix("/" + name) ? typed : name
@@ -36,7 +36,7 @@ var console = ToolConsole.ofThisMachine { [environment] in
         }
 }
 console.program = CommandLine.arguments.first ?? ""
-/// Asked when a program runs: `--root` sets it.
+/// Read when a hosted program runs, because `--root` sets the variable.
 @Sendable func root() -> String? { getenv("LOCKSTEP_ROOT").map { String(cString: $0) } }
 @Sendable func place() -> ServicePlace { root().map { .folder(NodeDirectory(root: $0).run) } ?? .machine }
 let hosted = [

@@ -4,7 +4,7 @@ internal import ToolReports
 internal import XMLTree
 
 extension Session {
-    /// Configuration text that this machine reads again as it was, and others with the same agents.
+    /// Returns a renderer whose output parses back to the same configuration on any node with the same agents.
     func configurationText(
         of configuration: XMLElement, style: ConfigurationStyle = .plain, breaksLines: Bool = true
     ) -> ConfigurationText {
@@ -14,9 +14,10 @@ extension Session {
         }
     }
 
-    /// Completes `IPaddr2` or `ocf:IPaddr2` from the agents of this machine: `heartbeat` first, then `pacemaker`, then ours.
+    /// Expands `IPaddr2` or `ocf:IPaddr2` using the installed agents, preferring the providers `heartbeat`, `pacemaker`
+    /// and `lockstep` in that order.
     ///
-    /// - Throws: `.noSuchObject` when no provider has it, unless forced: `ocf:heartbeat` is then meant.
+    /// - Throws: `.noSuchObject` if no provider has the agent. With `--force`, `ocf:heartbeat` is assumed instead.
     func resolveAgent(_ statement: inout ConfigurationStatement) throws(CommandFailure) {
         guard let typed = statement.unresolvedAgent else { return }
         let type = typed.hasPrefix("ocf:") ? String(typed.dropFirst(4)) : typed
@@ -42,9 +43,9 @@ extension Session {
         statement.unresolvedAgent = nil
     }
 
-    /// Refuses a resource whose agent is not here when a person defines it: mostly the name is mistyped.
+    /// Rejects a new resource whose agent is not installed, which usually means that the name is mistyped.
     ///
-    /// - Throws: `.notInstalled`, unless forced: other nodes may have it.
+    /// - Throws: `.notInstalled`, unless forced, because the agent may be installed on other nodes.
     func requireAgent(of element: XMLElement) throws(CommandFailure) {
         guard !options.forces, ["primitive", "template"].contains(element.name),
             let agent = AgentReference(of: element),
@@ -60,9 +61,9 @@ extension Session {
             ].compactMap { $0 }.joined(separator: " "))
     }
 
-    /// What is wrong with new or changed primitives in the eyes of their agents: unknown and missing parameters.
+    /// Returns the unknown and missing parameters of new or changed primitives, according to agent metadata.
     ///
-    /// An agent that is not on this machine may be on others, so its absence is no error.
+    /// An agent that is not installed on this node only causes a warning, because other nodes may have it.
     func agentProblems(of draft: ConfigurationDraft) -> [String] {
         var problems: [String] = []
         for alert in draft.configuration.child("alerts")?.children("alert") ?? [] {
@@ -77,7 +78,7 @@ extension Session {
             let before = draft.base.configuration.child("resources")?.firstDescendant(id: id)
             guard before != element else { return }
             let template = element["template"].flatMap(draft.resource)
-            // Units and init scripts have no parameters and nothing to ask.
+            // systemd units and init scripts have no parameters to check.
             guard let agent = AgentReference(of: template ?? element),
                 agent.standard == .ocf || agent.standard == .stonith
             else { return }
@@ -87,7 +88,7 @@ extension Session {
                     console.warning)
                 return
             }
-            // What was wrong before is not the fault of this change.
+            // Report only the problems that this change introduces.
             var known: [String] = []
             if let before, before["template"] == element["template"], before["type"] == element["type"] {
                 known = metadata.problems(of: before, id: id, agent, template)
@@ -114,7 +115,7 @@ extension AgentReference {
 }
 
 extension ConfigurationDraft {
-    /// The agent of a primitive, which its template may name.
+    /// Returns the agent of a primitive, or of its template.
     func agent(of primitive: XMLElement) -> AgentReference? {
         AgentReference(of: primitive)
             ?? primitive["template"].flatMap { id in
@@ -124,7 +125,8 @@ extension ConfigurationDraft {
 }
 
 extension ConfigurationDraft {
-    /// Values that another resource of the same agent has, though the agent wants each only once: an address, a mount point.
+    /// Returns a warning for each unique parameter (such as an address or mount point) whose value another resource of
+    /// the same agent also uses.
     fileprivate func sharedValues(
         of element: XMLElement, _ agent: AgentReference, _ metadata: AgentMetadata
     ) -> [String] {
@@ -153,7 +155,7 @@ extension AgentMetadata {
     ) -> [String] {
         let inherited = template?.children("instance_attributes") ?? []
         let sets = element.children("instance_attributes")
-        // Values by reference or rule cannot be judged here.
+        // Values set by reference or by rule cannot be checked here.
         guard (sets + inherited).allSatisfy({ $0["id-ref"] == nil && $0.child("rule") == nil }) else { return [] }
         let given = sets.flatMap { $0.children("nvpair").compactMap { $0["name"] } }
         let all = given + inherited.flatMap { $0.children("nvpair").compactMap { $0["name"] } }
@@ -164,12 +166,12 @@ extension AgentMetadata {
             let near = suggestion(for: name, among: known).map { ". " + $0 } ?? ""
             problems.append("\(id): \(agent) has no parameter \"\(name)\"\(near)")
         }
-        // What a template lacks its resources may have.
+        // A template may omit required parameters, because its resources can supply them.
         guard element.name == "primitive" else { return problems }
-        // The cluster itself gives fence agents their action and target.
+        // The cluster supplies the action and target to fence agents.
         let supplied: Set<String> = isFence ? ["action", "option", "port", "plug", "nodename"] : []
         for parameter in parameters where parameter.isRequired && (parameter.defaultValue ?? "").isEmpty {
-            // Fence agents require the old name of a parameter as well, and take either.
+            // Fence agents mark both the old and the new name of a parameter as required, but accept either.
             let isGiven = all.contains(parameter.name) || parameter.obsoletes.map(all.contains) == true
             if !isGiven, !parameter.isDeprecated, !supplied.contains(parameter.name) {
                 problems.append("\(id): parameter \"\(parameter.name)\" is required by \(agent) but is not set")

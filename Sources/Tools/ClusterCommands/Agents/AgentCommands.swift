@@ -4,7 +4,7 @@ internal import ClusterTypes
 internal import ToolReports
 internal import XMLTree
 
-/// `ra …`: which agents there are, and what they say about themselves.
+/// `ra …`: lists the installed agents and shows their metadata.
 let agentLevel = CommandLevel(
     "ra", ["resource-agents"], "List and describe resource agents",
     [
@@ -57,7 +57,7 @@ let agentLevel = CommandLevel(
         },
     ])
 
-/// Reads `ocf:heartbeat:IPaddr2`, `systemd:nginx` or `IPaddr2`.
+/// Parses an agent name such as `ocf:heartbeat:IPaddr2`, `systemd:nginx` or `IPaddr2`.
 func findAgent(_ words: [String], _ session: Session) throws(CommandFailure) -> AgentReference {
     guard let first = words.first else { throw .usage("ra info: no agent specified") }
     var parts = first.split(separator: ":", maxSplits: 2).map(String.init)
@@ -112,13 +112,13 @@ private func show(_ metadata: AgentMetadata, of name: String, _ console: Console
 }
 
 extension String {
-    /// The text with spaces behind it up to a width.
+    /// Returns the string padded with trailing spaces to `width`.
     func padded(to width: Int) -> String {
         count >= width ? self : self + String(repeating: " ", count: width - count)
     }
 }
 
-/// Prints names in columns on a terminal, and a name a line elsewhere.
+/// Prints names in columns on a terminal, and one per line otherwise.
 func printColumns(_ names: [String], _ console: Console) {
     let width = (names.map(\.count).max() ?? 0) + 2
     let columns = console.isTerminal ? max(1, console.width / max(1, width)) : 1

@@ -1,28 +1,28 @@
 package import Agents
 
-/// Where agents are looked up: the machine's folders, or a list in tests.
+/// Looks up and runs agents: the installed ones, or a fixed list in tests.
 package protocol AgentSource: AnyObject {
-    /// The agents of this machine.
+    /// The available agents.
     var catalogue: AgentCatalogue { get }
-    /// What the agent says about itself, `nil` when it is not here or does not answer.
+    /// Returns the agent's parsed metadata, or `nil` if it is not installed or does not respond.
     func metadata(of agent: AgentReference) -> AgentMetadata?
-    /// The same in its own words.
+    /// Returns the agent's metadata as raw XML.
     func metadataText(of agent: AgentReference) -> String?
-    /// Whether the agent obeys `trace_ra`; `nil` when it is not here.
+    /// Returns whether the agent supports `trace_ra`, or `nil` if it is not installed.
     func writesTraces(_ agent: AgentReference) -> Bool?
-    /// Runs an agent of class ocf or stonith here, for an action that changes nothing: `validate-all`, or `monitor` of a fence device.
+    /// Runs a read-only action of an OCF or fence agent locally: `validate-all`, or `monitor` for a fence device.
     ///
-    /// - Returns: what it prints, also as errors; `nil` when it is not here or does not end in time.
+    /// - Returns: The combined standard output and error, or `nil` if the agent is not installed or times out.
     func ask(_ agent: AgentReference, _ action: String, parameters: [(name: String, value: String)]) -> ProgramOutput?
-    /// Has a service do something here and now, past any cluster; `nil` when its agent is not here, or does not end in time.
+    /// Runs an operation locally, bypassing the cluster. Returns `nil` if the agent is not installed or times out.
     ///
-    /// - Parameter variables: what its environment has besides what every agent gets; `OCF_RESKEY_CRM_meta_timeout` holds.
+    /// - Parameter variables: Additional environment variables. `OCF_RESKEY_CRM_meta_timeout` sets the time limit.
     func operate(
         _ agent: AgentReference, _ operation: String, variables: [(name: String, value: String)]
     ) -> ProgramOutput?
 }
 
-/// What a program that was run has printed, and its exit status.
+/// The output and exit status of a finished program.
 package struct ProgramOutput: Sendable {
     package var status: Int32
     package var text: [UInt8]
@@ -32,14 +32,14 @@ package struct ProgramOutput: Sendable {
         self.text = text
     }
 
-    /// The reason that an agent has given in it; `nil` for none.
+    /// The exit reason that an agent printed, if any.
     var exitReason: String? {
         let reason = AgentOutcome(.exited(status), errorOutput: String(decoding: text, as: UTF8.self)).exitReason
         return reason.isEmpty ? nil : reason
     }
 }
 
-/// The text without white space at its ends.
+/// Returns the text without leading and trailing whitespace.
 func trimmed(_ text: String) -> String {
     var slice = Substring(text)
     while slice.first?.isWhitespace == true { slice.removeFirst() }

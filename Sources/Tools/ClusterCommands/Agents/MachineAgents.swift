@@ -3,19 +3,19 @@ internal import CLinux
 internal import ClusterConfiguration
 internal import Glibc
 
-/// The agents in this machine's folders, asked for their meta-data by running them.
+/// The agents installed on this node. Their metadata is obtained by running them.
 package final class MachineAgents: AgentSource {
     private let directories: AgentDirectories
     private var known: [AgentReference: AgentMetadata?] = [:]
-    /// Read at first use: most commands need no agent.
+    /// Loaded lazily, because most commands need no agents.
     package private(set) lazy var catalogue = readCatalogue()
 
     package init(directories: AgentDirectories) { self.directories = directories }
 
-    /// The agents of the system, or where corosync.conf says that they are, and those that came with this program: in the tree that
-    /// it was built in, or under the prefix where it is installed.
+    /// Returns the agents in the system directories (or those set in corosync.conf), plus the agents shipped with this
+    /// program in its build tree or installation prefix.
     ///
-    /// - Parameter root: the node's directory, `nil` for the system's places.
+    /// - Parameter root: The node's root directory, or `nil` for the system paths.
     package static func ofThisMachine(root: String?) -> MachineAgents {
         let folders = foldersAboveProgram()
         let own = folders.map { $0 + "/resource-agents" }.first { fileExists($0 + "/lockstep") }
@@ -63,14 +63,14 @@ package final class MachineAgents: AgentSource {
             units: units)
     }
 
-    /// Those of cluster-glue: programs, and libraries that the program `stonith` calls.
+    /// The cluster-glue fence plugins: external programs, and libraries loaded by the `stonith` program.
     private var fencePlugins: [String] {
         var names: [String] = []
         for folder in ["/usr/lib/stonith/plugins", "/usr/lib64/stonith/plugins"] {
             names += programs(in: folder + "/external").map { "external/" + $0 }
             for file in folderEntries(folder + "/stonith2") where file.hasSuffix(".so") {
                 let name = String(file.dropLast(3))
-                // These only lead to others.
+                // These two are only wrappers for other plugins.
                 if !["external", "rhcs"].contains(name) { names.append(name) }
             }
         }
@@ -98,13 +98,13 @@ package final class MachineAgents: AgentSource {
         _ agent: AgentReference, _ action: String, parameters: [(name: String, value: String)]
     ) -> ProgramOutput? {
         guard agent.standard == .stonith else {
-            // Agents want the name of a resource, though there may be none yet.
+            // Agents require a resource name, even if no resource exists yet.
             let name = [(name: "OCF_RESOURCE_INSTANCE", value: "test")]
             return operate(
                 agent, action, variables: name + parameters.map { (name: "OCF_RESKEY_" + $0.name, value: $0.value) })
         }
         guard let path = path(of: agent) else { return nil }
-        // Fence agents read their options, a line each; those of the cluster itself are not theirs.
+        // Fence agents read one option per line. The `pcmk_` options are for the cluster, not the agent.
         let plugin = agent.fenceProgram?.plugin.map { [(name: "plugin", value: $0)] } ?? []
         let options = [(name: "action", value: action)] + plugin + parameters.filter { !$0.name.hasPrefix("pcmk_") }
         let lines = options.map { "\($0.name)=\($0.value)\n" }.joined()
@@ -118,7 +118,7 @@ package final class MachineAgents: AgentSource {
     ) -> ProgramOutput? {
         let timeout = variables.first { $0.name == "OCF_RESKEY_CRM_meta_timeout" }.flatMap { Int64($0.value) }
         let values = variables.map { "\($0.name)=\($0.value)" }
-        // Init scripts and units know no monitors.
+        // Init scripts and systemd units call the monitor action "status".
         let verb = operation == "monitor" ? "status" : operation
         let command: (path: String, words: [String])
         switch agent.standard {
@@ -137,12 +137,12 @@ package final class MachineAgents: AgentSource {
     package func writesTraces(_ agent: AgentReference) -> Bool? {
         guard agent.standard == .ocf else { return false }
         guard let path = path(of: agent), let program = try? readFile(path) else { return nil }
-        // The functions that most agents share do it for them.
+        // Most agents get tracing from the shared OCF shell functions.
         let text = String(decoding: program, as: UTF8.self)
         return ["ocf-shellfuncs", "OCF_FUNCTIONS", "trace_ra"].contains { text.contains($0) }
     }
 
-    /// The program of an agent with parameters; `nil` when it is not here.
+    /// Returns the path of an OCF or fence agent, or `nil` if it is not installed.
     private func path(of agent: AgentReference) -> String? {
         let fence = agent.fenceProgram
         guard agent.isWellFormed || fence != nil else { return nil }

@@ -3,9 +3,9 @@ internal import ClusterTypes
 internal import XMLTree
 
 extension AgentMetadata {
-    /// Operations of a resource that do something else than who wrote them will think.
+    /// Returns warnings about operations that will not behave as their author probably expects.
     ///
-    /// - Parameter id: that of the resource.
+    /// - Parameter id: The resource ID.
     func operationWarnings(of element: XMLElement, id: String, _ agent: AgentReference) -> [String] {
         let operations = (element.child("operations")?.children("op") ?? []).filter { $0["enabled"] != "false" }
         func interval(_ operation: XMLElement) -> Duration {

@@ -1,10 +1,10 @@
 internal import Agents
 
 extension AgentReference {
-    /// What stands for the connection to a remote node. The cluster itself makes that, so there need be no program of this name.
+    /// The pseudo-agent for a remote node connection. The cluster implements it, so no such program needs to exist.
     static let remoteConnection = AgentReference(.ocf, provider: "pacemaker", "remote")
 
-    /// Debian's package with most agents of this kind; `nil` where they come from anywhere.
+    /// The Debian package that provides most agents of this kind, or `nil` if there is no single package.
     var package: String? {
         switch (standard, provider) {
         case (.stonith, _): "fence-agents"
@@ -15,9 +15,9 @@ extension AgentReference {
     }
 }
 
-/// What that agent says about itself.
+/// The metadata of `ocf:pacemaker:remote`.
 ///
-/// - Source: Pacemaker Remote, "Remote Nodes"; the names, defaults and times of Pacemaker 2.1.5.
+/// - Source: Pacemaker Remote, "Remote Nodes"; names, defaults and timeouts of Pacemaker 2.1.5.
 let remoteConnectionMetadata = """
     <resource-agent name="remote"><version>1.0</version>
     <shortdesc lang="en">Connection to a Pacemaker Remote node</shortdesc>

@@ -1,21 +1,21 @@
 internal import CIB
 internal import XMLTree
 
-/// A CIB marked with what a user may do in it, as `cibadmin --show-access` prints it.
+/// A CIB annotated with a user's ACL permissions, as printed by `cibadmin --show-access`.
 ///
-/// - Source: cibadmin(8); what it prints is as Pacemaker 2.1.5 prints it.
+/// - Source: cibadmin(8); the output matches Pacemaker 2.1.5.
 struct AccessPicture {
     enum Form: String {
-        /// Elements get a prefix where access changes.
+        /// Adds a namespace prefix to each element where the access level changes.
         case namespace
-        /// A line stands before them.
+        /// Prints a marker line before each element where the access level changes.
         case text
-        /// Every element has a colour.
+        /// Colours every element by its access level.
         case colour = "color"
     }
 
     private let form: Form
-    /// The first in a document names the spaces of its prefixes.
+    /// The namespace declarations, which are written once, on the root element.
     private var spaces: XMLElement?
     private(set) var text = ""
 
@@ -60,7 +60,7 @@ struct AccessPicture {
 }
 
 extension AccessTree {
-    /// Whether access changes to that level somewhere here or below.
+    /// Returns whether access changes to `level` at this element or any descendant.
     fileprivate func marks(_ level: AccessLevel, around: AccessLevel?) -> Bool {
         self.level == level && around != level || children.contains { $0.marks(level, around: self.level) }
     }

@@ -2,7 +2,7 @@ internal import CIB
 internal import ToolReports
 internal import XMLTree
 
-/// `cib …`: the document itself, as XML.
+/// `cib …`: queries and changes the CIB as XML, and manages shadow CIBs.
 let cibLevel = CommandLevel(
     "cib", [], "Query or change the CIB as XML, and manage shadow CIBs",
     shadowCommands + [
@@ -97,7 +97,7 @@ private func queryCIB(_ session: Session, _ arguments: Arguments) throws {
     session.console.write(element.formatted())
 }
 
-/// The element given as text, as file, or on standard input.
+/// Parses the XML given as text, as a file, or on standard input.
 private func givenElement(_ arguments: Arguments) throws(CommandFailure) -> XMLElement {
     let bytes: [UInt8]
     let source: String
@@ -123,7 +123,8 @@ private func replace(_ session: Session, _ arguments: Arguments) throws {
         try session.store(
             .replace(element, in: scope(arguments), allowsCreation: arguments.has("allow-create")))
     } catch {
-        // A whole CIB that is older than the present one is refused; what people want back is nearly always its configuration.
+        // Replacing the CIB with an older version is refused. The user almost always wants only its configuration
+        // section.
         guard scope(arguments) == .document, element.name == "cib", let present = try? session.connection().document(),
             let given = try? CIBDocument(element), given.version < present.version
         else { throw error }
@@ -166,6 +167,6 @@ private func patchCIB(_ session: Session, _ arguments: Arguments) throws {
     let element = try givenElement(arguments)
     let patch: CIBPatch
     do { patch = try CIBPatch(element) } catch { throw CommandFailure(error) }
-    // Who writes a patch into a pipe is a front end, which has said already what it thinks of the document.
+    // A patch on standard input comes from a front end, which has already shown its own warnings.
     try session.store(.patch(patch), namesWithoutEffect: arguments.value("xml-file") != "-")
 }

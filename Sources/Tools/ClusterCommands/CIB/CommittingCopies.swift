@@ -3,18 +3,18 @@ internal import ClusterClient
 internal import ToolReports
 internal import XMLTree
 
-/// A copy of the configuration beside that of the cluster, which others may have changed since.
+/// The changes in a shadow CIB, compared with the live CIB, which may have changed since the shadow was created.
 struct ReturningCopy {
     let name: String
-    /// The cluster's document as it is now.
+    /// The current live CIB.
     let present: CIBDocument
-    /// What is left to be done to it, so that it has the changes of the copy.
+    /// The patch that applies the shadow's remaining changes to the live CIB.
     private(set) var patch: CIBPatch
-    /// The elements that were changed here and there in different ways.
+    /// The elements that the shadow and the live CIB changed in conflicting ways.
     private(set) var conflicts: [String] = []
-    /// Whether the cluster's configuration is another one than when the copy was made.
+    /// Whether the live configuration has changed since the shadow was created.
     private(set) var hasMovedOn = false
-    /// Whether it is known what the copy was made from.
+    /// Whether the CIB that the shadow was created from is known.
     let isTraceable: Bool
 
     init(_ name: String, _ copy: CIBDocument, origin: CIBDocument?, present: CIBDocument) {
@@ -24,7 +24,8 @@ struct ReturningCopy {
         let present = present.withoutStatus
         guard let origin else {
             patch = CIBPatch(from: present, to: copy.withoutStatus).configurationOnly
-            // Each change raises the epoch, of the copy as well, so a higher one says that the cluster's had others.
+            // Every change increments the epoch, in the shadow too, so a higher live epoch means that the live CIB has
+            // other changes.
             hasMovedOn = present.version.epoch > copy.version.epoch && !patch.changes.isEmpty
             return
         }
@@ -40,7 +41,7 @@ struct ReturningCopy {
             }.uniqued
     }
 
-    /// The cluster's configuration with the changes of the copy.
+    /// Returns the live configuration with the shadow's changes applied.
     func merged() throws(CIBFailure) -> XMLElement {
         var document = present
         let origin = CIBOrigin(node: "", client: "", user: "", seconds: 0)
@@ -55,9 +56,9 @@ extension Session {
             name, try shadows.read(name), origin: shadows.origin(of: name), present: try clusterDocument())
     }
 
-    /// Brings the changes made on a copy to the cluster, and leaves alone what was changed there meanwhile.
+    /// Applies a shadow CIB's changes to the cluster, keeping changes made to the live CIB in the meantime.
     ///
-    /// - Throws: `.outdated` when both changed the same; when forced, the copy takes the place of everything.
+    /// - Throws: `.outdated` on a conflict. With `--force`, the shadow replaces the whole configuration instead.
     func commitCopy(_ name: String) throws(CommandFailure) {
         let copy = try returningCopy(name)
         options.place = .cluster
@@ -82,7 +83,7 @@ extension Session {
             }
         }
         try commit(draft, consequences: .asked)
-        // The copy has now what others changed, too: a second commit must not take it back.
+        // Reset the shadow to include the live changes, so that a second commit does not revert them.
         try makeShadow(name, replacing: true)
     }
 

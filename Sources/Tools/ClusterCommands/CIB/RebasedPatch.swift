@@ -2,7 +2,8 @@ internal import CIB
 internal import XMLTree
 
 extension CIBPatch {
-    /// What changes the configuration, free of versions: it fits every document that has these places.
+    /// The patch restricted to the configuration section and without versions, so that it applies to any CIB with the
+    /// same elements.
     var configurationOnly: CIBPatch {
         var patch = self
         (patch.source, patch.target) = (nil, nil)
@@ -10,11 +11,11 @@ extension CIBPatch {
         return patch
     }
 
-    /// The rest of this patch when another one, made for the same document, was applied first.
+    /// Rebases this patch onto another patch for the same CIB that was applied first. Changes that both make are
+    /// dropped.
     ///
-    /// What both do is left out.
-    ///
-    /// - Returns: the rest, which is good for nothing when there are conflicts: places that the two want to be different.
+    /// - Returns: The remaining patch and the paths that the two patches change differently. The patch is unusable if
+    ///   there are any conflicts.
     func rebased(onto other: CIBPatch) -> (rest: CIBPatch, conflicts: [String]) {
         var rest = self
         var conflicts: [String] = []
@@ -41,16 +42,16 @@ extension CIBPatch {
 
 extension CIBPatch.Change {
     fileprivate enum Meeting {
-        /// They are about different things.
+        /// The changes are independent.
         case nothing
-        /// The other has done it.
+        /// The other patch already made this change.
         case same
-        /// The other has done some of it.
+        /// The other patch made part of this change; the associated value is the remainder.
         case partly(CIBPatch.Change)
         case conflict
     }
 
-    /// The path of the element that changes, comes or goes.
+    /// The path of the element that is modified, created or deleted.
     fileprivate var place: String {
         switch self {
         case .create(let path, _, let element): path + element.patchStep
@@ -62,7 +63,7 @@ extension CIBPatch.Change {
         switch (self, other) {
         case (.move(let path, _), .delete(let gone, _)):
             return CIBPatch.isAt(path, orBelow: gone) ? .same : .nothing
-        // An order that both have changed is as good one way as the other.
+        // If both patches reorder elements, either order is acceptable.
         case (.move, _), (_, .move): return .nothing
         case (.create(_, _, let element), .create(_, _, let present)) where place == other.place:
             return element == present ? .same : .conflict
@@ -82,7 +83,7 @@ extension CIBPatch.Change {
 }
 
 extension XMLElement {
-    /// How a patch names the element among its siblings.
+    /// The XPath step that identifies this element among its siblings in a patch.
     fileprivate var patchStep: String {
         guard let id else { return "/" + name }
         let quote = id.contains("'") ? "\"" : "'"

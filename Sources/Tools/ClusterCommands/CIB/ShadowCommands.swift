@@ -5,7 +5,7 @@ internal import ClusterConfiguration
 internal import ToolReports
 internal import XMLTree
 
-/// `cib new`, `use`, `commit`, …: changes are tried on a copy, and committed or dropped.
+/// `cib new`, `use`, `commit`, …: tests changes in a shadow CIB, then commits or discards them.
 let shadowCommands: [Command] = [
     Command(
         "new", "Create a shadow CIB and switch to it", usage: ["SHADOW [force] [empty]"],
@@ -54,7 +54,7 @@ let shadowCommands: [Command] = [
         words: [.file, .anything]
     ) { session, arguments in
         guard let word = arguments.word(0) else { throw CommandFailure.usage("cib import: no file specified") }
-        // The scheduler's inputs are known by number and name.
+        // A saved scheduler input can be specified by number or by name.
         let inputs = fileExists(word) ? [] : savedInputs(in: NodeDirectory(root: session.root).schedulerInputs)
         let path = inputs.last { String($0.number) == word || $0.path.contains("/\(word).") }?.path ?? word
         let bytes = try readFile(path)
@@ -67,7 +67,7 @@ let shadowCommands: [Command] = [
     },
 ]
 
-/// Makes a copy, or the cluster, what the commands that follow work on.
+/// Makes later commands use the named shadow CIB, or the live CIB.
 private func use(_ name: String, _ session: Session) throws(CommandFailure) {
     guard session.draft?.isChanged != true else {
         throw CommandFailure(
@@ -86,7 +86,7 @@ private func use(_ name: String, _ session: Session) throws(CommandFailure) {
     }
 }
 
-/// The copy that is named, else the one in use.
+/// Returns `name`, or the name of the active shadow CIB if it is `nil`.
 private func shadowInUse(_ name: String?, _ session: Session) throws(CommandFailure) -> String {
     if let name { return name }
     guard case .shadow(let name) = session.place else {
@@ -108,7 +108,7 @@ func deleteShadow(_ name: String, _ session: Session) throws(CommandFailure) {
     try session.shadows.delete(name)
 }
 
-/// What a commit would change in the cluster.
+/// Prints the changes that committing a shadow CIB would make.
 func showShadowChanges(_ name: String?, _ session: Session) throws(CommandFailure) {
     let copy = try session.returningCopy(try shadowInUse(name, session))
     session.console.write(copy.patch.text)

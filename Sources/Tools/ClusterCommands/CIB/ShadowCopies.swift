@@ -5,22 +5,22 @@ internal import Glibc
 internal import ToolReports
 internal import XMLTree
 
-/// Copies of the CIB that people try changes on before they commit them.
+/// The shadow CIBs on disk: private copies of the CIB for testing changes before committing them.
 struct ShadowCopies {
     let folder: ShadowFolder
 
     init(_ folder: ShadowFolder) { self.folder = folder }
 
-    /// The names of all copies, sorted.
+    /// The names of all shadow CIBs, sorted.
     var names: [String] {
         folderEntries(folder.path).filter { $0.hasPrefix("shadow.") }.map { String($0.dropFirst(7)) }
     }
 
     func has(_ name: String) -> Bool { fileExists(folder.file(of: name)) }
 
-    /// The file of a copy that is there.
+    /// Returns the path of an existing shadow CIB.
     ///
-    /// - Throws: `.noSuchObject`: what was meant for a copy must never reach the cluster instead.
+    /// - Throws: `.noSuchObject`, so that a change intended for a shadow never reaches the cluster instead.
     func file(of name: String) throws(CommandFailure) -> String {
         guard has(name) else {
             throw .noSuchObject(
@@ -39,16 +39,16 @@ struct ShadowCopies {
         }
     }
 
-    /// The configuration that a copy was made from; `nil` when that is not known.
+    /// Returns the configuration that a shadow was created from, or `nil` if it is unknown.
     func origin(of name: String) -> CIBDocument? {
         guard let text = try? readFile(originFile(of: name)) else { return nil }
         return try? CIBDocument(parsing: text)
     }
 
-    /// Beside the copy, where neither we nor other programs take it for one.
+    /// A hidden file in the shadow directory, so that no tool mistakes it for a shadow CIB.
     private func originFile(of name: String) -> String { "\(folder.path)/.origin.\(name)" }
 
-    /// - Parameter origin: the cluster's document that it comes from; `nil` when it comes from elsewhere.
+    /// - Parameter origin: The live CIB that it was copied from, or `nil` if it has another source.
     func write(_ document: CIBDocument, to name: String, from origin: CIBDocument?) throws(CommandFailure) {
         guard !name.isEmpty, !name.contains("/") else {
             throw .usage("\"\(name)\" is not a valid shadow CIB name")
@@ -58,7 +58,7 @@ struct ShadowCopies {
         try remember(origin, of: name)
     }
 
-    /// Notes what the cluster had when it and the copy were the same.
+    /// Records the live CIB as of the last time that it matched the shadow.
     func remember(_ origin: CIBDocument?, of name: String) throws(CommandFailure) {
         let path = originFile(of: name)
         if let origin {
@@ -81,18 +81,18 @@ extension Session {
         ShadowCopies(ShadowFolder(system: NodeDirectory(root: root).shadows) { environment[$0] })
     }
 
-    /// The present CIB of the cluster, whatever place was chosen.
+    /// Returns the live CIB, even if a shadow CIB or a file is selected.
     func clusterDocument() throws(CommandFailure) -> CIBDocument { try connection(to: originalPlace).document() }
 
-    /// What copies are copies of: the cluster's document, or to programs of the incumbents the file that stands for it.
+    /// The source of shadow CIBs: the cluster, or `CIB_file` for the Pacemaker-compatible tools.
     private var originalPlace: CIBPlace {
         guard !commandLine.isEmpty, let path = environment["CIB_file"], !path.isEmpty else { return .cluster }
         return .file(path)
     }
 
-    /// Makes a copy of the cluster's configuration.
+    /// Creates a shadow CIB from `document`, or from the live CIB.
     ///
-    /// - Throws: `.cannotCreate` when it is there already and is not to be replaced.
+    /// - Throws: `.cannotCreate` if it already exists and `replacing` is false.
     func makeShadow(_ name: String, of document: CIBDocument? = nil, replacing: Bool) throws(CommandFailure) {
         guard replacing || !shadows.has(name) else {
             throw CommandFailure(
@@ -104,9 +104,9 @@ extension Session {
         try shadows.write(source, to: name, from: source)
     }
 
-    /// Puts a copy in the place of the cluster's document, or of its configuration, whatever has changed there since.
+    /// Replaces the live CIB or its configuration with a shadow CIB, overwriting any changes made in the meantime.
     ///
-    /// - Parameter withStatus: whether the whole document is put there, which must then not be older than the present one.
+    /// - Parameter withStatus: Whether to replace the whole CIB, which must then not be older than the live one.
     func putShadow(_ name: String, withStatus: Bool) throws(CommandFailure) {
         let document = try shadows.read(name)
         let element = withStatus ? document.root : document.configuration
@@ -115,7 +115,7 @@ extension Session {
         try shadows.remember(clusterDocument(), of: name)
     }
 
-    /// What a copy would change in the cluster's whole document.
+    /// Returns the differences between the whole live CIB and a shadow CIB.
     func changes(ofShadow name: String) throws(CommandFailure) -> CIBPatch {
         CIBPatch(from: try clusterDocument(), to: try shadows.read(name))
     }

@@ -5,7 +5,7 @@ internal import JSONText
 internal import Scheduler
 internal import ToolReports
 
-/// `check …`: whether all is well, and would be.
+/// `check …`: checks whether resources would survive failures.
 let checkLevel = CommandLevel(
     "check", [], "Check whether resources would survive a failure",
     [

@@ -4,15 +4,15 @@ internal import CorosyncClient
 internal import CorosyncIPC
 
 extension Session {
-    /// The loss of each link of corosync.conf; none where that cannot be read, or a node is alone.
+    /// Returns one loss for each link in corosync.conf, or none if the file is unreadable or there is only one member.
     func lostLinks(among members: [String], _ settings: ClusterSettings?) -> [Survival.Loss] {
         guard let settings, members.count > 1 else { return [] }
         return settings.links.map { .link($0.number, parts: parts(without: $0.number, among: members, settings)) }
     }
 
-    /// Who still hears whom when a link fails, as things stand now: other links may be down already.
+    /// Returns the partitions that would form if a link failed now, given that other links may already be down.
     ///
-    /// What this node cannot hear then is taken for alone.
+    /// Each node that this node could no longer reach is assumed to be in a partition of its own.
     private func parts(without link: Int, among members: [String], _ settings: ClusterSettings) -> [[String]] {
         let client = try? AdministrationClient(at: servicePlace)
         let ownID = (try? client?.localNode()).map { NodeID($0) }

@@ -7,22 +7,23 @@ internal import SimulateCommand
 internal import ToolReports
 internal import XMLTree
 
-/// What would become of the services that run now if something were lost.
+/// The predicted effect of a failure on the resources that are running now.
 struct Survival: Equatable {
-    /// Something that may fail.
+    /// A component that can fail.
     enum Loss: Equatable {
         case node(String)
-        /// A network between all nodes, by its number in corosync.conf, and the parts that no longer hear each other then.
+        /// A link (by its number in corosync.conf) and the partitions that its failure would create.
         case link(Int, parts: [[String]])
-        /// A fence device, and a node that fails while it does not answer.
+        /// A fence device, and a node that fails while the device is unavailable.
         case device(String, node: String)
     }
 
     struct Service: Equatable {
         var name: String
-        /// The nodes that run it now and those that would; of what is promoted somewhere, only these count.
+        /// The nodes that run the resource before and after the failure. For a promoted clone, only promoted instances
+        /// count.
         var (before, after): (Set<String>, Set<String>)
-        /// Why nobody would run it, as a sentence.
+        /// A sentence explaining why the resource could not run anywhere.
         var reason: String?
         var isPromoted = false
 
@@ -31,41 +32,41 @@ struct Survival: Equatable {
         }
     }
 
-    /// How it may end: where the parts of a cluster fence each other, there are several ways.
+    /// One possible outcome. There are several if partitions race to fence each other.
     struct End: Equatable {
-        /// The nodes that are left.
+        /// The surviving nodes.
         var nodes: [String]
         var services: [Service]
 
         var lost: [Service] { services.filter(\.after.isEmpty) }
-        /// What would run in several parts that do not know of each other: that destroys data.
+        /// The resources that would run in several partitions at once (split brain), which can corrupt data.
         var doubled: [Service] = []
     }
 
     var loss: Loss
     var ends: [End]
-    /// Why nothing would be started in the place of what is lost; `nil` when the others can act.
+    /// The reason why no recovery would happen, or `nil` if the surviving nodes can recover resources.
     var obstacle: String?
 
-    /// Whether all services would go on, and none twice.
+    /// Whether every resource would keep running, and none twice.
     var isSafe: Bool { ends.allSatisfy { $0.lost.isEmpty && $0.doubled.isEmpty } }
 }
 
-/// Tries losses on the present state of a cluster, on paper.
+/// Simulates failures, starting from the current state of the cluster.
 struct SurvivalTrial {
-    /// The names of those who are members now.
+    /// The names of the current members.
     let members: [String]
     let fencing: FencingConfiguration
-    /// `watchdog_fencing`: nodes that lose quorum are reset, whatever `no-quorum-policy` says.
+    /// Whether `watchdog_fencing` resets nodes that lose quorum, regardless of `no-quorum-policy`.
     private var resetsWithoutQuorum = false
     private let present: PresentState
     private let before: [String: Places]
-    /// Fence devices that have failed and run nowhere: nobody can count on them.
+    /// Fence devices that have failed and are not running anywhere, and so cannot be relied on.
     private let failedDevices: Set<String>
-    /// The votes of some members that lose the others, of whom these parts go on by themselves.
+    /// Calculates the votes of a partition, given the other partitions that stay up.
     private let votes: (_ part: [String], _ rivals: [[String]]) -> Votes
 
-    /// Where a service runs, and where it is promoted.
+    /// The nodes where a resource is active, and where it is promoted.
     private struct Places {
         var (all, promoted): (Set<String>, Set<String>) = ([], [])
     }
@@ -82,7 +83,7 @@ struct SurvivalTrial {
         }
     }
 
-    /// With the votes that corosync.conf gives; without one, whoever is left has quorum.
+    /// Uses the quorum rules in corosync.conf. Without settings, every partition is assumed to have quorum.
     init(_ present: PresentState, _ settings: ClusterSettings?) {
         let members = present.status.nodes.filter { $0.kind == .member && $0.isMember }.map(\.name)
         self.init(present) { settings?.votes(of: $0, among: members, against: $1) ?? Votes() }
@@ -97,7 +98,7 @@ struct SurvivalTrial {
         }
     }
 
-    /// The nodes that only this device can switch off.
+    /// Returns the nodes that cannot be fenced without this device.
     func nodes(thatNeed device: String) -> [String] {
         members.filter { node in
             let others = members.filter { $0 != node }
@@ -108,16 +109,16 @@ struct SurvivalTrial {
         }
     }
 
-    // MARK: - Parts
+    // MARK: - Partitions
 
-    /// What one part of the cluster does by itself.
+    /// The simulated behaviour of one partition in isolation.
     private struct Part {
         var nodes: [String]
         var isQuorate: Bool
         var fenced: Set<String>
         var dreaded: Set<String>
         var places: [String: Places]
-        /// Right after the loss.
+        /// The scheduler input immediately after the failure.
         var input: SchedulerInput
     }
 
@@ -143,7 +144,7 @@ struct SurvivalTrial {
         let groups = groups.filter { !$0.isEmpty }
         let parts = groups.map { own in part(own, against: groups.filter { $0 != own }, broken: broken) }
         let living = Set(groups.joined())
-        // Who is fenced does not go on; where several fence each other, the fastest does.
+        // If partitions race to fence each other, any one of them may win, and the nodes that it fences stop.
         let winners = parts.filter { !$0.fenced.isDisjoint(with: living) }
         let endings =
             winners.isEmpty
@@ -192,14 +193,14 @@ struct SurvivalTrial {
         }
     }
 
-    /// Where services run, fence devices aside.
+    /// Returns where each resource is running, excluding fence devices.
     private static func places(_ status: ClusterStatus, without lost: Set<String>) -> [String: Places] {
         var found: [String: Places] = [:]
         for instance in status.instances where instance.role > .stopped && !instance.isOrphaned {
             if case .primitive(let agent) = instance.kind, agent.standard == "stonith" { continue }
             let nodes = Set(instance.places.map(\.node)).subtracting(lost)
             guard !nodes.isEmpty else { continue }
-            // Of a clone whose instances differ, each is a service.
+            // Each instance of a globally unique clone counts as a separate resource.
             let name = instance.isUnique ? instance.name : instance.configuredID
             found[name, default: Places()].all.formUnion(nodes)
             if instance.role == .promoted { found[name]?.promoted.formUnion(nodes) }
@@ -209,7 +210,7 @@ struct SurvivalTrial {
 }
 
 extension XMLElement {
-    /// The document of the others right after some nodes have gone.
+    /// Updates the CIB to the state that the remaining nodes see immediately after losing `nodes`.
     fileprivate mutating func lose(_ nodes: [String], controller: String?, keepsQuorum: Bool) {
         self["have-quorum"] = keepsQuorum ? "1" : "0"
         if let state = child("status")?.children.first(where: { $0["uname"] == controller }) {

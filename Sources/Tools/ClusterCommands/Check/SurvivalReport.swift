@@ -1,7 +1,7 @@
 internal import JSONText
 internal import XMLTree
 
-/// What people and programs are told of a loss that was tried on paper.
+/// Formats the result of a simulated failure as text or JSON.
 struct SurvivalReport {
     let console: Console
     let groups: ResourceGroups
@@ -38,7 +38,7 @@ struct SurvivalReport {
         return survival.obstacle.map { ", because \($0)" } ?? ""
     }
 
-    /// `these would stop`, or `all services would`.
+    /// Returns `all resources would stop` or `these resources would stop`.
     private func subject(_ survival: Survival) -> String {
         losesAll(survival) ? "all resources would stop" : "these resources would stop"
     }
@@ -65,7 +65,7 @@ struct SurvivalReport {
             + "\(list(winners, last: "or"))."
     }
 
-    /// A line for each service that stops, and for each node that takes something over.
+    /// Returns one line for each resource that stops and for each node that takes over resources.
     private func details(_ survival: Survival) -> [String] {
         var lines: [String] = []
         for service in survival.ends.first?.doubled ?? [] {
@@ -74,7 +74,7 @@ struct SurvivalReport {
         let lost = survival.ends.flatMap(\.lost)
         let names = losesAll(survival) ? [] : groups.names(lost.map(\.name).uniqued)
         if survival.obstacle != nil, !names.isEmpty {
-            // The reason is the same for all, and said already.
+            // All share the same reason, which the heading already states.
             lines.append("  " + list(names.map { console.styled($0, .red) }, last: "and"))
         } else {
             for name in names {

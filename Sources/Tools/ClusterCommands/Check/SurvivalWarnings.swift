@@ -1,10 +1,11 @@
 internal import Scheduler
 
 extension Session {
-    /// What a status says when `check survive` would answer no: a sentence for each kind of harm.
+    /// Returns the status warnings for failures that `check survive` would report, one sentence per kind of damage.
     ///
-    /// That all stops with the only network of three nodes or more is no news, and is left to `check survive`. So are clusters whose
-    /// trials would make a status slow: more than 250 services on a pair, 40 on five nodes, or more than eight nodes.
+    /// Two cases are left to `check survive`. One is the obvious outage when the only network of three or more nodes
+    /// fails. The other is clusters that are too large to simulate quickly: more than 250 resources on two nodes, 40 on
+    /// five nodes, or more than eight nodes.
     func survivalWarnings(_ present: PresentState) -> [String] {
         let count = present.status.nodes.count { $0.kind == .member && $0.isOnline }
         guard (2...8).contains(count), count * count * present.status.instances.count <= 1000,
@@ -35,6 +36,6 @@ extension Session {
 }
 
 extension Survival.Service {
-    /// Its other instances may well go on.
+    /// Names the promoted instance specifically, because the other instances may survive.
     fileprivate var title: String { isPromoted ? "the promoted instance of \(name)" : name }
 }

@@ -2,18 +2,18 @@ internal import ClusterConfiguration
 internal import ClusterTypes
 internal import VoteSimulation
 
-/// What the members of one part of a cluster may do when they no longer hear the others.
+/// The quorum state of one partition after it loses contact with the other nodes.
 struct Votes: Equatable {
-    /// Whether they may act for the cluster.
+    /// Whether the partition has quorum.
     var isQuorate = true
-    /// Whether they have more than half of all votes, so that no others can be quorate.
+    /// Whether it has more than half of all votes, so that no other partition can have quorum.
     var isMajority = true
 }
 
 extension ClusterSettings {
-    /// The votes of some nodes that lose all other members at once, by the rules of corosync.conf.
+    /// Returns the quorum state of a partition that loses all other members at once, according to corosync.conf.
     ///
-    /// - Parameter rivals: the other parts that go on; with a quorum device, only one part has its votes.
+    /// - Parameter rivals: The other partitions that stay up. A quorum device votes for only one partition.
     func votes(of part: [String], among members: [String], against rivals: [[String]] = []) -> Votes {
         var simulation = VoteSimulation(self)
         for node in nodes where !members.contains(node.name) { _ = try? simulation.stop(node.id) }
@@ -36,8 +36,8 @@ extension ClusterSettings {
 }
 
 extension QuorumDeviceSettings {
-    /// Whether the device gives its votes to this part: to the one with the most nodes, or where several are as large, to the one
-    /// with the node that the tie breaker names.
+    /// Returns whether the device votes for this partition. It chooses the largest one, and uses the tie breaker among
+    /// partitions of equal size.
     ///
     /// - Source: corosync-qdevice(8), `ffsplit` and `lms`.
     fileprivate func chooses(_ part: [NodeID], among rivals: [[NodeID]]) -> Bool {

@@ -1,18 +1,17 @@
-/// One command, such as `resource move`: what it is called, what it takes, what it does.
+/// A command such as `resource move`: its name, help, arguments and implementation.
 package struct Command: Sendable {
     package var name: String
-    /// Other names that people know it by.
     package var aliases: [String]
-    /// A sentence for lists of commands, without full stop.
+    /// A one-line description for command lists, without a final period.
     package var summary: String
-    /// What may follow the name, a line a form.
+    /// The accepted argument forms, one per line of help.
     package var usage: [String]
     /// Explanation and examples for `help`.
     package var details: String
     package var options: [CommandOption]
-    /// What the words after the name are, for completion; the last one repeats.
+    /// The kind of each positional argument, for completion. The last kind repeats.
     package var words: [WordKind]
-    /// Whether words may begin with `-` without being options (scores such as `-inf:`).
+    /// Whether arguments may begin with `-` without being options (for scores such as `-inf:`).
     package var takesRawWords: Bool
     package var run: @Sendable (Session, Arguments) throws -> Void
 
@@ -32,7 +31,7 @@ package struct Command: Sendable {
         self.run = run
     }
 
-    /// A command without other names.
+    /// Creates a command without aliases.
     package init(
         _ name: String, _ summary: String, usage: [String] = [""], details: String = "", options: [CommandOption] = [],
         words: [WordKind] = [], takesRawWords: Bool = false,
@@ -45,17 +44,17 @@ package struct Command: Sendable {
 
     package func answers(to word: String) -> Bool { name == word || aliases.contains(word) }
 
-    /// Whether it is for scripts of our own, and no help mentions it.
+    /// Whether the command is internal and omitted from help.
     var isHidden: Bool { name.hasPrefix("__") }
 }
 
-/// A noun with its verbs, such as `resource`.
+/// A group of subcommands, such as `resource`. crmsh calls this a level.
 package struct CommandLevel: Sendable {
     package var name: String
     package var aliases: [String]
     package var summary: String
     package var commands: [Command]
-    /// Commands of the crm shell that do not exist here, with what to type instead.
+    /// Unsupported crmsh subcommands, each with advice on what to use instead.
     package var elsewhere: [String: String]
 
     package init(
@@ -77,12 +76,13 @@ package struct CommandLevel: Sendable {
 package struct CommandOption: Sendable {
     package var long: String
     package var short: Character?
-    /// The name of the value in help texts; `nil` for a switch.
+    /// The placeholder for the value in help text, or `nil` for a flag.
     package var value: String?
     package var summary: String
-    /// Whether the value may be left out: it is then empty. The next word is the value unless it begins with `-`.
+    /// Whether the value may be omitted, which makes it empty. The next argument is the value unless it begins with
+    /// `-`.
     package var valueIsOptional = false
-    /// What the value can be, for completion.
+    /// The allowed values.
     package var choices: [String]
 
     package init(
@@ -95,20 +95,20 @@ package struct CommandOption: Sendable {
         self.summary = summary
     }
 
-    /// The same with a value that may be left out.
+    /// A copy of this option whose value may be omitted.
     package var withOptionalValue: CommandOption {
         var copy = self
         copy.valueIsOptional = true
         return copy
     }
 
-    /// An option without a short form.
+    /// Creates an option without a short form.
     package init(_ long: String, value: String? = nil, choices: [String] = [], _ summary: String) {
         self.init(long, nil, value: value, choices: choices, summary)
     }
 }
 
-/// What a word of a command line can be: what completion offers there.
+/// The kind of a positional argument, which determines its completions.
 package enum WordKind: Sendable, Equatable {
     case anything
     case resource
@@ -116,14 +116,14 @@ package enum WordKind: Sendable, Equatable {
     case object
     case agent
     case file
-    /// A copy of the configuration.
+    /// The name of a shadow CIB.
     case copy
     case choice([String])
-    /// What the words before it leave open in a line of the configuration.
+    /// Part of a configuration statement; the completions depend on the preceding words.
     case statement
 }
 
-/// The words and options a command was called with.
+/// The positional arguments and options of a command invocation.
 package struct Arguments: Sendable {
     package var words: [String]
     /// The options in the order in which they were given.
@@ -134,13 +134,13 @@ package struct Arguments: Sendable {
         self.values = values
     }
 
-    /// Whether a switch (or an option with a value) was given.
+    /// Returns whether the option was given.
     package func has(_ option: String) -> Bool { values.contains { $0.option == option } }
 
-    /// The value of an option, the last one when it was given more than once.
+    /// Returns the value of an option. If it was repeated, the last value wins.
     package func value(_ option: String) -> String? { values.last { $0.option == option }?.value }
 
-    /// The word at an index, `nil` when there are fewer.
+    /// Returns the positional argument at `index`, if there is one.
     package func word(_ index: Int) -> String? { words.indices.contains(index) ? words[index] : nil }
 
     package mutating func set(_ option: String, _ value: String) { values.append((option, value)) }

@@ -1,12 +1,12 @@
 package import CIB
 package import ToolReports
 
-/// Why a command did not do what it was asked: what, where, what was expected, and the exit status that says so.
+/// A command error: a message, optional advice, and the exit status.
 package struct CommandFailure: Error, Sendable, Equatable, CustomStringConvertible {
     package var code: ExitCode
-    /// One sentence without final full stop; may have further lines.
+    /// One sentence without a final period, optionally followed by more lines.
     package var message: String
-    /// What to do instead, when we know.
+    /// What the user can do about the error, if known.
     package var advice: String?
 
     package init(_ code: ExitCode, _ message: String, advice: String? = nil) {
@@ -15,7 +15,7 @@ package struct CommandFailure: Error, Sendable, Equatable, CustomStringConvertib
         self.advice = advice
     }
 
-    /// A command line that cannot be understood.
+    /// Returns an error for an invalid command line.
     package static func usage(_ message: String, advice: String? = nil) -> CommandFailure {
         CommandFailure(.usage, message, advice: advice)
     }

@@ -1,15 +1,15 @@
 internal import Glibc
 
-/// The lines that a user has typed in the interactive shell, for the next session: where crmsh keeps them, in the same form.
+/// The interactive shell's history file, with the same location and format as in crmsh.
 struct CommandHistory {
     private static let limit = 500
 
     private let path: String
     private var last = ""
-    /// The beginning of a command that goes on in the next line.
+    /// The earlier lines of a command that continues on the next line.
     private var unfinished = ""
 
-    /// - Returns: `nil` for a user without a home.
+    /// Returns `nil` if the user has no home directory.
     init?(_ environment: [String: String]) {
         if let caches = environment["XDG_CACHE_HOME"], caches.hasPrefix("/") {
             path = caches + "/crm/history"
@@ -20,19 +20,19 @@ struct CommandHistory {
         }
     }
 
-    /// The last lines of former sessions.
+    /// Returns the most recent lines from previous sessions.
     func lines() -> [String] {
         guard fileExists(path), let content = try? readFile(path) else { return [] }
         let lines = String(decoding: content, as: UTF8.self).split(separator: "\n").map(String.init)
         let recent = Array(lines.suffix(Self.limit))
-        // Not at each line: other sessions add theirs.
+        // Truncate only occasionally, because other sessions append to the same file.
         if lines.count > 2 * Self.limit {
             try? writeFile(path, Array((recent.joined(separator: "\n") + "\n").utf8), mode: 0o600)
         }
         return recent
     }
 
-    /// Adds a line, unless it tells a password. A history that cannot be written is no reason to disturb anybody.
+    /// Appends a line unless it contains a password. Write errors are ignored.
     mutating func add(_ line: String) {
         unfinished += line
         let tellsPassword = Self.tellsPassword(unfinished)
@@ -43,7 +43,8 @@ struct CommandHistory {
         try? appendToFile(path, Array((line + "\n").utf8), mode: 0o600)
     }
 
-    /// Whether a command sets a secret (`resource secret web set user VALUE`) or a parameter that is called like a password.
+    /// Returns whether a command sets a secret (`resource secret web set user VALUE`) or a parameter with a
+    /// password-like name.
     static func tellsPassword(_ command: String) -> Bool {
         let words = command.lowercased().split { $0.isWhitespace || "\"'\\".contains($0) }
         let isAboutPasswords = words.contains { $0.contains("secret") || $0.contains("passw") }

@@ -1,7 +1,7 @@
-/// Splits the words after a command's name into options and words.
+/// Parses a command's options and positional arguments.
 ///
-/// `--name value`, `--name=value`, `-n value`, `-abc` for switches; `--` ends the options. A command that takes raw words
-/// knows only the long forms it declares, so that `-inf:` stays a word.
+/// Accepts `--name value`, `--name=value`, `-n value` and combined flags such as `-abc`; `--` ends the options. A
+/// command that takes raw words accepts only long options, so that `-inf:` remains an argument.
 func parseArguments(_ words: some Sequence<String>, for command: Command) throws(CommandFailure) -> Arguments {
     var arguments = Arguments(words: [])
     var rest = Array(words)[...]
@@ -22,7 +22,8 @@ func parseArguments(_ words: some Sequence<String>, for command: Command) throws
     return arguments
 }
 
-/// Whether a word stands behind `set NAME` and is no option as it is: `-1`, `-INFINITY` and `"-o ro"` are values there.
+/// Returns whether a word is the value in `set NAME VALUE` and not a known option, such as `-1`, `-INFINITY` or `"-o
+/// ro"`.
 private func isValue(_ word: String, after words: [String], of command: Command) -> Bool {
     guard words.dropLast().last == "set" else { return false }
     return !(command.options + globalOptions).contains { option in
@@ -92,7 +93,7 @@ private func set(
     arguments.set(option.long, value)
 }
 
-/// `a, b or c`.
+/// Joins items as in `a, b or c`.
 func list(_ items: [String], last conjunction: String) -> String {
     guard let last = items.last, items.count > 1 else { return items.first ?? "" }
     return items.dropLast().joined(separator: ", ") + " " + conjunction + " " + last

@@ -1,10 +1,10 @@
-/// The nouns, in the order in which help shows them.
+/// The command levels, in the order in which help lists them.
 package let commandLevels: [CommandLevel] = [
     configureLevel, scriptLevel, resourceLevel, nodeLevel, fencingLevel, cibLevel, agentLevel, clusterLevel,
     corosyncLevel, maintenanceLevel, siteLevel, historyLevel, checkLevel, webLevel,
 ]
 
-/// The commands without a noun.
+/// The top-level commands that belong to no level.
 package let plainCommands: [Command] = [
     statusCommand, explainCommand, placementCommand, pictureCommand, verifyCommand, eventsCommand, messagingCommand,
     reportCommand, superviseCommand, keygenCommand,
@@ -14,13 +14,13 @@ package let plainCommands: [Command] = [
 ]
 
 extension Session {
-    /// Words that name a command or a noun.
+    /// The names of all levels and top-level commands.
     var topLevelWords: [String] {
         commandLevels.map(\.name) + plainCommands.filter { !$0.isHidden }.map(\.name) + hosted.map(\.name)
     }
 }
 
-/// `stop`: ends this node's part in the cluster.
+/// `stop-node`: shuts this node down cleanly.
 private let stopCommand = Command(
     "stop-node", [], "Move resources off this node, then stop its daemon"
 ) { session, _ in

@@ -2,7 +2,7 @@ internal import Agents
 internal import ClusterTypes
 internal import XMLTree
 
-/// `completion SHELL`: a script for the shell's start-up file; it asks the program itself what may come next.
+/// `completion SHELL`: prints a shell script that calls this program to complete command lines.
 let completionCommand = Command(
     "completion", "Print a completion script for bash, zsh or fish", usage: ["{bash|zsh|fish}"],
     details: """
@@ -27,19 +27,20 @@ let completionCommand = Command(
     }
 }
 
-/// `__complete WORD …`: what may stand where the last word is; a line each.
+/// `__complete WORD …`: prints the completions of the last word, one per line.
 let completeCommand = Command(
     "__complete", "Print completions for a partial command line", takesRawWords: true
 ) { session, arguments in
     for candidate in completions(arguments.words, session) { session.console.print(candidate) }
 }
 
-/// `__names`: the incumbents' programs that this one answers for, each with its folder, for the installation.
+/// `__names`: prints the directory and name of each Pacemaker and Corosync tool that this program provides, for the
+/// installer.
 let namesCommand = Command("__names", "Print the command names that this program provides") { session, _ in
     for tool in IncumbentTool.allCases { session.console.print(tool.folder.rawValue + "/" + tool.rawValue) }
 }
 
-/// What may stand where the last word is, beginning with what it is so far.
+/// Returns the completions of the last word.
 func completions(_ words: [String], _ session: Session) -> [String] {
     let prefix = words.last ?? ""
     let before = Array(words.dropLast()).filter { !$0.hasPrefix("-") }
@@ -65,7 +66,7 @@ func completions(_ words: [String], _ session: Session) -> [String] {
     } else {
         candidates = prefix.hasPrefix("-") ? globalOptions.map { "--" + $0.long } : session.topLevelWords
     }
-    // What is deleted is named without a value.
+    // `--delete` takes names without values.
     let isDeleted = words.dropLast().contains("--delete")
     return candidates.map { isDeleted && $0.hasSuffix("=") ? String($0.dropLast()) : $0 }
         .filter { $0.hasPrefix(prefix) }.uniqued
@@ -86,7 +87,7 @@ private func offers(
     switch words.count < command.words.count ? command.words[words.count] : last {
     case .anything: return []
     case .file:
-        // Other shells find files themselves.
+        // External shells complete file names themselves.
         guard session.isShell else { return [] }
         let folder = prefix.lastIndex(of: "/").map { String(prefix[...$0]) } ?? ""
         return folderEntries(folder + ".").map { folder + $0 + (fileExists(folder + $0 + "/") ? "/" : "") }
@@ -104,7 +105,7 @@ private func offers(
     }
 }
 
-// Each script is for one name: behind `crm` may also be an installed crmsh, which has a script of its own.
+// Each script covers one command name, because `crm` may be an installed crmsh with its own completion script.
 
 private func bashScript(_ name: String) -> String {
     """

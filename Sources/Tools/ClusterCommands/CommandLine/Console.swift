@@ -1,28 +1,28 @@
-/// Where a command writes, and how: plain text, or with colours where a person looks at it.
+/// A command's input and output, with colours and line wrapping on a terminal.
 package final class Console {
     package enum Stream: Sendable { case output, error }
 
-    /// Whether standard output is a terminal: progress and prompts only then.
+    /// Whether standard output is a terminal. Progress and prompts are shown only if it is.
     package let isTerminal: Bool
-    /// Whether output may carry colours.
+    /// Whether output may use colours.
     package let usesColour: Bool
-    /// Columns of the terminal, 80 when unknown.
+    /// The terminal width in columns, or 80 if unknown.
     package let width: Int
-    /// Columns at which messages are broken; `nil` where a program may read them.
+    /// The width at which messages are wrapped, or `nil` if a program may be reading them.
     private let messageWidth: Int?
     private let sink: (Stream, String) -> Void
-    /// Says nothing: while somebody else puts into words what a command does.
+    /// Suppresses all output, for callers that report a command's result in their own format.
     var isMuted = false
     private let source: () -> String?
-    /// Reads a line with editing and completion; `nil` where lines just come.
+    /// Reads a line with editing and completion. `nil` if input is not interactive.
     private let editor: ((_ prompt: String, _ completions: (String) -> [String]) -> String?)?
-    /// Reads a line that is not shown while it is typed; `nil` where lines just come.
+    /// Reads a line without echoing it. `nil` if input is not interactive.
     private let hiddenSource: ((_ prompt: String) -> String?)?
 
     /// - Parameters:
-    ///   - messageWidth: the columns of the terminal that standard error is; `nil` when it is none.
-    ///   - source: returns the next line of standard input without its newline, `nil` at the end.
-    ///   - sink: takes what is written, at once.
+    ///   - messageWidth: The width of the terminal on standard error, or `nil` if it is not a terminal.
+    ///   - source: Returns the next line of standard input without its newline, or `nil` at end of file.
+    ///   - sink: Receives the output, unbuffered.
     package init(
         isTerminal: Bool = false, usesColour: Bool = false, width: Int = 80, messageWidth: Int? = nil,
         source: @escaping () -> String? = { nil },
@@ -47,13 +47,13 @@ package final class Console {
     /// Writes a line to standard output.
     package func print(_ line: String = "") { emit(.output, line + "\n") }
 
-    /// Writes text as it is, without a newline of its own.
+    /// Writes text to standard output without adding a newline.
     package func write(_ text: String) { emit(.output, text) }
 
     /// Writes `ERROR: …` to standard error.
     package func error(_ message: String) { tell("ERROR", .red, message) }
 
-    /// Writes a line to standard error as it is.
+    /// Writes a line to standard error without a prefix.
     package func plainError(_ line: String, end: String = "\n") { emit(.error, line + end) }
 
     /// Writes `WARNING: …` to standard error.
@@ -62,7 +62,7 @@ package final class Console {
     /// Writes `INFO: …` to standard error, so that output stays clean for pipes.
     package func note(_ message: String) { tell("INFO", .green, message) }
 
-    /// Writes what to do instead, under an error.
+    /// Writes indented advice below an error message.
     package func hint(_ text: String) { emit(.error, broken("       " + text, hanging: 7) + "\n") }
 
     private func tell(_ kind: String, _ style: TextStyle, _ message: String) {
@@ -73,32 +73,32 @@ package final class Console {
         messageWidth.map { wrapped(text, to: $0, hanging: hanging) } ?? text
     }
 
-    /// Replaces the line that was last shown this way, cut to the terminal's width: only on a terminal.
+    /// Replaces the previous progress line, truncated to the terminal width. Does nothing without a terminal.
     package func progress(_ text: String) {
-        // A line that reaches the last column could not be taken back.
+        // A line that reached the last column would wrap and could not be erased.
         let line = text.count < width ? text : text.prefix(max(0, width - 2)) + "…"
         if isTerminal { emit(.error, "\r\u{1b}[K" + line) }
     }
 
-    /// The next line of standard input, `nil` at its end.
+    /// Returns the next line of standard input, or `nil` at end of file.
     package func readLine() -> String? { source() }
 
-    /// Asks a question; whether the answer is yes.
+    /// Asks a yes/no question and returns whether the answer is yes.
     func confirms(_ question: String) -> Bool {
-        // The space for the answer stays behind the last word.
+        // Leave room for the answer after the last word.
         write((isTerminal ? wrapped(question + " (y/n)", to: width - 2, hanging: 0) : question + " (y/n)") + " ")
         return ["y", "yes"].contains(readLine()?.lowercased())
     }
 
-    /// The next line of standard input; on a terminal it is asked for, and not shown while it is typed.
+    /// Reads a line from standard input. On a terminal, shows a prompt and disables echo.
     func readSecret(prompt: String) -> String? {
         if let hiddenSource { return hiddenSource(prompt) }
         return source()
     }
 
-    /// The next line of commands: typed behind a prompt on a terminal, where Tab completes words.
+    /// Reads the next command line. On a terminal, shows a prompt and supports Tab completion.
     ///
-    /// - Parameter completions: the words that may stand at the end of the beginning of a line.
+    /// - Parameter completions: Returns the completions for the last word of a partial line.
     func readCommand(prompt: String, completions: (String) -> [String]) -> String? {
         if let editor { return editor(prompt, completions) }
         if isTerminal { write(prompt) }
@@ -112,7 +112,7 @@ package final class Console {
     }
 }
 
-/// How text stands out on a terminal: ECMA-48 "select graphic rendition" codes.
+/// A terminal text style, as an ECMA-48 "select graphic rendition" code.
 package enum TextStyle: Int, Sendable {
     case bold = 1
     case red = 31

@@ -1,6 +1,6 @@
 internal import Glibc
 
-/// Whether only Ctrl-C ends a command.
+/// Returns whether the command runs until it is interrupted with Ctrl-C.
 func isEndless(_ words: [String]) -> Bool {
     guard let first = words.first else { return false }
     if eventsCommand.answers(to: first) { return true }
@@ -8,9 +8,9 @@ func isEndless(_ words: [String]) -> Bool {
         && (try? parseArguments(words.dropFirst(), for: statusCommand))?.has("watch") == true
 }
 
-/// Runs a command of the interactive shell in a process of its own, so that Ctrl-C ends it, and not the shell with its draft.
+/// Runs an interactive command in a child process, so that Ctrl-C does not kill the shell and lose its pending changes.
 func runUntilInterrupted(_ words: [String], _ session: Session) {
-    // A handler, for the other process would inherit that the signal is ignored.
+    // Use an empty handler instead of SIG_IGN, which the child would inherit.
     let usual = signal(SIGINT) { _ in }
     defer { signal(SIGINT, usual) }
     let place = session.root.map { ["--root", $0] } ?? []

@@ -1,7 +1,7 @@
 package import ClusterClient
 internal import ClusterTypes
 
-/// The options that every command understands, after the program's name or after the command.
+/// The options that every command accepts, before or after the command name.
 let globalOptions: [CommandOption] = [
     CommandOption("root", value: "DIR", "Node root directory, as for lockstepd --root (default: LOCKSTEP_ROOT, or /)"),
     CommandOption(
@@ -16,27 +16,28 @@ let globalOptions: [CommandOption] = [
     CommandOption("help", "h", "Show help for the command"),
 ]
 
-/// What the global options say.
+/// The parsed values of the global options.
 package struct GlobalOptions: Sendable, Equatable {
     package var root: String?
-    /// The CIB to work on; `nil` for the one that the environment names.
+    /// The CIB to use, or `nil` to select it from the environment.
     package var place: CIBPlace?
     package var waits = false
-    /// Seconds that `--wait` waits.
+    /// The time limit for `--wait`, in seconds.
     package var waitLimit = 60
     package var forces = false
-    /// Seconds in which a change must be confirmed, or it is taken back; `nil` for one that stays.
+    /// The seconds within which a change must be confirmed to avoid a rollback, or `nil` for a normal change.
     package var trialLimit: Int?
-    /// The user in whose name the cluster or file is asked, with that user's rights; `nil` for one's own.
+    /// The user whose ACL permissions apply to requests, or `nil` for the calling user.
     package var user: String?
 
     package init() {}
 
-    /// Takes over what was given with one command.
+    /// Applies the global options given with one command.
     mutating func take(_ arguments: Arguments) throws(CommandFailure) {
         if let value = arguments.value("root") { root = value }
         if let value = arguments.value("file"), !value.isEmpty { place = .file(value) }
-        // With a value it is that of the attributes' tools: an agent that waited for the cluster to settle would wait for itself.
+        // `--wait` with a value belongs to the attribute tools. An agent that waited for the cluster to settle would
+        // deadlock.
         if arguments.value("wait") == "" { waits = true }
         if arguments.has("force") { forces = true }
         if let seconds = try Self.seconds("timeout", arguments) { waitLimit = seconds }

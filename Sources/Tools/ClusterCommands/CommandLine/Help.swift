@@ -1,7 +1,7 @@
 /// The program's version.
 package let lockstepVersion = "0.1.0"
 
-/// What the program is for.
+/// The one-line description of the program.
 let programSummary = "high availability for Linux services"
 
 /// `help [TOPIC …]`.
@@ -11,7 +11,7 @@ let helpCommand = Command(
     session.console.write(try helpText(arguments.words, session))
 }
 
-/// The help for words like `resource move`, `status` or nothing.
+/// Returns the help for a topic such as `resource move` or `status`, or the overview if there is no topic.
 func helpText(_ words: [String], _ session: Session) throws(CommandFailure) -> String {
     guard let first = words.first else { return overview(session) }
     if let level = commandLevels.first(where: { $0.answers(to: first) }) {
@@ -55,7 +55,7 @@ func overview(_ session: Session) -> String {
     return text
 }
 
-/// The help of a level, or of one of its commands.
+/// Returns the help for a level, or for one of its commands.
 func help(for words: [String], in level: CommandLevel, _ session: Session) -> String {
     if let word = words.first, let command = level.command(word) {
         return help(for: command, subject: level.name + " " + command.name, session)
@@ -88,7 +88,7 @@ func help(for command: Command, subject: String, _ session: Session) -> String {
 }
 
 extension Command {
-    /// What there is to say, with its examples as they are typed in a shell.
+    /// Returns the detailed help, with the program name prepended to each example.
     func details(as session: Session) -> String {
         let words = session.topLevelWords
         return details.split(separator: "\n", omittingEmptySubsequences: false).map { line in
@@ -102,7 +102,7 @@ extension Command {
 }
 
 extension Console {
-    /// A line of a list: a name, and in a column of its own what it is; broken between words on a terminal.
+    /// Formats a list entry as a name and a description column, word-wrapped on a terminal.
     fileprivate func entry(_ name: String, _ column: Int, _ summary: String) -> String {
         let line = "  \(name.padded(to: column)) \(summary)"
         return (isTerminal ? wrapped(line, to: width, hanging: column + 3) : line) + "\n"
@@ -114,7 +114,7 @@ private func optionLines(_ options: [CommandOption], _ console: Console) -> Stri
 }
 
 extension CommandOption {
-    /// As it is typed: `-w, --wait SECONDS`.
+    /// The option as shown in help, such as `-w, --wait SECONDS`.
     var form: String { (short.map { "-\($0), " } ?? "") + "--" + long + (value.map { " " + $0 } ?? "") }
 }
 

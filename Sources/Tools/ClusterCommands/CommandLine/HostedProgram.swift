@@ -3,18 +3,18 @@ internal import Glibc
 internal import ToolReports
 internal import XMLTree
 
-/// A program with arguments of its own that the executable answers for, such as `simulate` and `demo`.
+/// A program built into this executable that parses its own arguments, such as `simulate` or `demo`.
 package struct HostedProgram: Sendable {
-    /// The command that runs it.
+    /// The subcommand name.
     package var name: String
     package var summary: String
-    /// The program that it stands for when the executable is called by that name: `crm_simulate`.
+    /// The tool that it implements when the executable is invoked under that name, such as `crm_simulate`.
     package var tool: IncumbentTool?
-    /// Whether it reads a CIB from a file named by `-x`, and so can be given the cluster's.
+    /// Whether it reads a CIB file given with `-x`, which allows passing it the session's CIB.
     package var readsCIB: Bool
-    /// For help and completion; the program reads its words itself.
+    /// Used only for help and completion.
     package var options: [CommandOption]
-    /// Takes the words after its name, returns an exit status.
+    /// Takes the arguments after the name and returns the exit status.
     package var run: @Sendable ([String]) -> Int32
 
     package init(
@@ -29,7 +29,7 @@ package struct HostedProgram: Sendable {
         self.run = run
     }
 
-    /// A command that has the name of the program that it stands for.
+    /// Creates a subcommand with the same name as the tool that it implements.
     package init(_ tool: IncumbentTool, _ summary: String, run: @escaping @Sendable ([String]) -> Int32) {
         self.init(tool.rawValue, summary, tool: tool, run: run)
     }
@@ -37,15 +37,15 @@ package struct HostedProgram: Sendable {
     func answers(to word: String) -> Bool { name == word || tool?.rawValue == word }
 }
 
-/// Ends a command with an exit status of its own, without a message.
+/// Thrown to exit with a specific status and no message.
 struct ProgramEnd: Error {
     var status: Int32
 }
 
 extension HostedProgram {
-    /// Runs it as a command of a session; without a file of its own it works on the session's CIB.
+    /// Runs the program as a subcommand. Unless a file is specified, it uses the session's CIB.
     func run(_ words: ArraySlice<String>, _ session: Session) throws {
-        // That is where they look, and `--root` must not leave them with the node of the machine.
+        // Hosted programs read LOCKSTEP_ROOT. Without this, they would ignore `--root` and use the system's node.
         if let root = session.options.root { setenv("LOCKSTEP_ROOT", root, 1) }
         var words = Array(words)
         let namesFile = words.contains { $0.hasPrefix("-x") || $0.hasPrefix("--xml") || $0.hasPrefix("-X") }

@@ -1,12 +1,12 @@
 internal import Glibc
 
-/// Ctrl-C, requests to end, and a terminal that is gone, for commands that must put something right before the program may end.
+/// Defers Ctrl-C, termination signals and terminal hangups while a command restores a consistent state.
 package struct Interruptions {
-    /// From now on they wait instead of ending the program.
+    /// Starts deferring interruptions.
     package var hold: () -> Void
-    /// Whether one waits.
+    /// Returns whether an interruption is pending.
     package var isWaiting: () -> Bool
-    /// They have their usual effect again: one that waits ends the program at once.
+    /// Stops deferring. A pending interruption terminates the program immediately.
     package var release: () -> Void
 
     package init(
@@ -18,13 +18,14 @@ package struct Interruptions {
         self.release = release
     }
 
-    /// SIGINT, SIGQUIT, SIGTERM and SIGHUP of this process, and the loss of what it writes to. Ctrl-Z waits too, and interrupts nothing.
+    /// Defers SIGINT, SIGQUIT, SIGTERM, SIGHUP and output errors. Ctrl-Z is also deferred, but does not count as an
+    /// interruption.
     ///
-    /// They are blocked rather than handled: the program still dies of the signal in the end, which is how the shell around it learns
-    /// that its script was interrupted, too.
+    /// The signals are blocked rather than handled, so that the program still dies of the signal and a calling shell
+    /// script is interrupted too.
     static func ofThisProcess(_ streams: StandardStreams) -> Interruptions {
         let signals = [SIGINT, SIGQUIT, SIGTERM, SIGHUP]
-        // Ctrl-Z, and a terminal that lets only programs in the foreground write: who sleeps puts nothing right.
+        // A process suspended by Ctrl-Z or by writing from the background could not finish its cleanup.
         let pauses = [SIGTSTP, SIGTTOU]
         @Sendable func change(_ how: Int32) {
             var set = sigset_t()

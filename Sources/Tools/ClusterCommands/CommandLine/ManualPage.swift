@@ -1,4 +1,4 @@
-/// A page of the manual, in the words of man(7).
+/// Builds a manual page in man(7) format.
 struct ManualPage {
     private(set) var text: String
 
@@ -21,7 +21,7 @@ struct ManualPage {
         text += ".TP\n\\fB\(Self.escaped(name))\\fR\n" + (meaning.isEmpty ? "" : Self.escaped(meaning) + "\n")
     }
 
-    /// What a program prints as its help: headings, options with their meaning, examples, and sentences.
+    /// Converts a program's help output to headings, option entries, examples and paragraphs.
     mutating func help(_ lines: [String]) {
         var lines = lines.map { $0.replacing("\t", with: "    ") }[...]
         while let line = lines.first {
@@ -39,7 +39,7 @@ struct ManualPage {
                 }
                 entry(name, meaning.filter { !$0.isEmpty }.joined(separator: " "))
             } else {
-                // Lines that belong together: as they stand where the help sets them in or has columns, else one paragraph.
+                // Keep indented or tabular lines verbatim, and join other lines into a paragraph.
                 let isExample = Self.isExample(line)
                 var block: [String] = []
                 while let next = lines.first, !next.allSatisfy(\.isWhitespace), Self.isExample(next) == isExample,
@@ -53,14 +53,14 @@ struct ManualPage {
         }
     }
 
-    /// A few words with a colon: `Help Options:`.
+    /// Returns whether the line is a few words ending in a colon, such as `Help Options:`.
     private static func isHeading(_ line: String) -> Bool {
         !line.hasPrefix(" ") && line.hasSuffix(":") && line.split(separator: " ").count < 5
     }
 
     private static func isExample(_ line: String) -> Bool { line.hasPrefix(" ") || line.contains("  ") }
 
-    /// `  -x, --long=VALUE    What it means`; `nil` for any other line.
+    /// Parses a line such as `  -x, --long=VALUE    Description`. Returns `nil` for other lines.
     private static func entry(in line: String) -> (name: String, meaning: String)? {
         let content = trimmed(line)
         guard content.hasPrefix("-") else { return nil }
@@ -72,7 +72,7 @@ struct ManualPage {
         String(line.drop(while: \.isWhitespace).reversed().drop(while: \.isWhitespace).reversed())
     }
 
-    /// A line never begins as a request does, and a hyphen that somebody copies stays one.
+    /// Escapes text so that it cannot start a roff request, and so that hyphens can be copied and pasted.
     private static func escaped(_ line: String) -> String {
         let plain = line.reduce(into: "") { text, character in
             switch character {
@@ -85,12 +85,12 @@ struct ManualPage {
     }
 }
 
-/// `__man [NAME]`: a page for the installation. With a name it is that of the program whose help comes on standard input.
+/// `__man [NAME]`: prints a manual page for the installer. With NAME, converts that program's help from standard input.
 let manualCommand = Command("__man", "Print a manual page", words: [.anything]) { session, arguments in
     guard let name = arguments.word(0) else { return session.console.write(manual(session)) }
     var lines: [String] = []
     while let line = session.console.readLine() { lines.append(line) }
-    // What the table does not know says in a sentence what it is.
+    // For a program that is not in the command tables, use the first sentence of its help as the summary.
     let sentence = lines.first { $0.hasSuffix(".") && !$0.hasPrefix(" ") }.map { String($0.dropLast()) }
     let summary =
         session.hosted.first { $0.answers(to: name) }?.summary ?? incumbentPrograms.first { $0.name == name }?.summary
@@ -106,7 +106,7 @@ let manualCommand = Command("__man", "Print a manual page", words: [.anything]) 
     session.console.write(page.text)
 }
 
-/// Everything that the table of commands has.
+/// Returns the manual page for all commands.
 private func manual(_ session: Session) -> String {
     var page = ManualPage(session.programName, programSummary)
     page.section("Synopsis")

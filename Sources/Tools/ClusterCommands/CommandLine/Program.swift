@@ -7,12 +7,12 @@ internal import Glibc
 internal import LineEditing
 internal import ToolReports
 
-/// The whole program: arguments and environment in, exit status out.
+/// Runs the program and returns its exit status.
 ///
 /// - Parameters:
-///   - arguments: with the name the program was called by first; its last path component decides what it answers to.
+///   - arguments: The command line. The last path component of the first element selects the tool to run.
 ///   - environment: `LOCKSTEP_ROOT`, `CIB_file`, `EDITOR`, `NO_COLOR`, …
-///   - hosted: programs with arguments of their own that this one answers for.
+///   - hosted: Built-in programs that parse their own arguments.
 package func runProgram(
     arguments: [String], environment: [String: String], hosted: [HostedProgram] = []
 ) -> Int32 {
@@ -36,7 +36,7 @@ private func standardConsole(
 ) -> Console {
     let isTerminal = isatty(STDOUT_FILENO) == 1 && isatty(STDIN_FILENO) == 1
     var usesColour = isatty(STDOUT_FILENO) == 1 && environment["NO_COLOR"] == nil && environment["TERM"] != "dumb"
-    // Known before anything is parsed, so that even the first error has the right look.
+    // Determine colour use before parsing, so that it also applies to parse errors.
     for (index, word) in arguments.enumerated() {
         let next = index + 1 < arguments.count ? arguments[index + 1] : ""
         switch (word, next) {
@@ -46,7 +46,7 @@ private func standardConsole(
         }
     }
     let lines = TerminalLines(history: CommandHistory(environment)) { streams.write($0, to: STDOUT_FILENO) }
-    // What a command prints may go elsewhere while somebody types.
+    // Prompt on standard error, because standard output may be redirected.
     let readHidden = { (prompt: String) in readHiddenLine(prompt: prompt) { streams.write($0, to: STDERR_FILENO) } }
     let canEdit = isTerminal && isatty(STDIN_FILENO) == 1 && environment["TERM"].map { $0 != "dumb" } == true
     return Console(

@@ -1,14 +1,14 @@
 internal import ClusterClient
 internal import ToolReports
 
-/// Runs one command line; what the program's `main` does.
+/// Runs one command line.
 ///
-/// - Parameter words: the words after the program's name.
-/// - Returns: the exit status.
+/// - Parameter words: The arguments after the program name.
+/// - Returns: The exit status.
 package func runCommandLine(_ words: [String], _ session: Session) -> Int32 {
     report(session) { () throws in
         guard var rest = try takeLeadingOptions(words, session) else { return }
-        // The guides say `crm status`; who types it behind our own name means the same.
+        // Accept `lockstep crm status`, because guides write `crm status`.
         if rest.first == "crm" { rest.removeFirst() }
         if rest.isEmpty {
             try runShell(session)
@@ -18,7 +18,7 @@ package func runCommandLine(_ words: [String], _ session: Session) -> Int32 {
     }
 }
 
-/// Runs something and shows its failure, if any.
+/// Runs `body`, prints any error, and returns the exit status.
 func report(_ session: Session, _ body: () throws -> Void) -> Int32 {
     do {
         try body()
@@ -37,9 +37,9 @@ func report(_ session: Session, _ body: () throws -> Void) -> Int32 {
     }
 }
 
-/// Options before the command: `--root DIR`, `-f FILE`, `-F`, `-w`, `--version`, …
+/// Parses the options before the command: `--root DIR`, `-f FILE`, `-F`, `-w`, `--version`, …
 ///
-/// - Returns: the words of the command; `nil` when nothing is left to do.
+/// - Returns: The remaining command, or `nil` if there is nothing left to do.
 private func takeLeadingOptions(_ words: [String], _ session: Session) throws -> [String]? {
     let leading = Command(
         session.programName, [], "",
@@ -68,12 +68,12 @@ private func takeLeadingOptions(_ words: [String], _ session: Session) throws ->
         return nil
     }
     if let name = given.value("cib") {
-        // A copy by its name, as for the crm shell, or any file.
+        // The value is a shadow CIB name, as in crmsh, or a file path.
         let isFile = name.contains("/") || !session.shadows.has(name) && fileExists(name)
         session.options.place = isFile ? .file(name) : .shadow(name)
     }
     if let file = given.value("commands") {
-        // The crm shell's -f names a file with commands; a file that begins as XML is a CIB to work on.
+        // In crmsh, -f names a command file. A file that starts with XML is used as the CIB instead.
         let content = try readFile(file)
         if content.first(where: { $0 > 0x20 }) == UInt8(ascii: "<") {
             session.options.place = .file(file)
@@ -87,7 +87,7 @@ private func takeLeadingOptions(_ words: [String], _ session: Session) throws ->
 
 /// Runs a command given as words: `resource move web n2`, `status`, `configure primitive …`.
 func runWords(_ words: [String], _ session: Session) throws {
-    // `crm configure "primitive …"`: a line in one word.
+    // Split a statement passed as a single argument: `crm configure "primitive …"`.
     var words = words
     if words.count == 2, words[1].contains(" "), let line = try splitLines(words[1]).first?.words {
         words = [words[0]] + line
@@ -127,7 +127,7 @@ func run(_ words: ArraySlice<String>, in level: CommandLevel, _ session: Session
             throw CommandFailure(
                 .unavailable, "the crmsh command \"\(level.name) \(first)\" is not supported", advice: advice)
         }
-        // `configure cib new`, `configure ra info`: a level may be named in another one.
+        // One level can be called from another, as in `configure cib new` or `configure ra info`.
         if let other = commandLevels.first(where: { $0.answers(to: first) }), words.count > 1 {
             return try run(words.dropFirst(), in: other, session)
         }

@@ -3,39 +3,40 @@ internal import ClusterClient
 package import ClusterTypes
 internal import ToolReports
 
-/// One run of the program: where it writes, what it was told, and the cluster or file it works on.
+/// The state of one program run: its console, its options, and the cluster or CIB file in use.
 package final class Session {
-    /// The name the program was called by, for help texts: `lockstep` or `crm`.
+    /// The name that the program was invoked as (`lockstep` or `crm`), for use in messages.
     package let programName: String
     package let console: Console
-    /// For look-ups only.
+    /// The environment variables.
     package let environment: [String: String]
     package var options = GlobalOptions()
     package let facilities: Facilities
-    /// The configuration being edited by a batch of commands; `nil` outside one.
+    /// The pending configuration changes of a batch, or `nil` outside a batch.
     var draft: ConfigurationDraft?
-    /// Whether changes of the configuration wait for `commit`.
+    /// Whether configuration changes are held until `commit`.
     var isBatch = false
-    /// The CIB that `cib use` has chosen for the commands that follow.
+    /// The CIB selected by `cib use` for later commands.
     var chosenPlace: CIBPlace?
-    /// How an incumbents' program was called: its documents repeat it.
+    /// The command line of a Pacemaker-compatible tool, which its XML output includes. Empty for other commands.
     var commandLine: [String] = []
-    /// Whether more commands follow this one.
+    /// Whether commands are being read from a script or the interactive shell.
     var isShell = false
-    /// Whether commands say what a change will do to services: who finds that out in another way wants it once.
+    /// Whether commands report a change's effect on resources. Callers that calculate it themselves turn this off.
     var foretells = true
-    /// Whether something was changed that `--confirm-within` can take back.
+    /// Whether a change was made that `--confirm-within` can roll back.
     var hasTrial = false
-    /// What the running command has told: a change that is made again, because somebody was faster, needs no second word.
+    /// The messages that the current command has printed, so that retrying after a version conflict does not repeat
+    /// them.
     var told: Set<String> = []
     private var openConnection: (place: CIBPlace, root: String?, user: String?, connection: any ClusterConnection)?
-    /// What the running command has read, so that it looks at and changes one and the same document, read once.
+    /// The CIB cached for the current command, so that it is read only once and seen consistently.
     private var document: CIBDocument?
 
-    /// Programs that are part of this one, such as `demo`.
+    /// The built-in programs, such as `demo`.
     let hosted: [HostedProgram]
 
-    /// The agents of the machine, where the node finds them.
+    /// The agents available to this node.
     private(set) lazy var agents = facilities.agents(root)
 
     package init(
@@ -49,10 +50,10 @@ package final class Session {
         self.facilities = facilities
     }
 
-    /// The CIB that commands work on.
+    /// The CIB that commands use.
     var place: CIBPlace { options.place ?? chosenPlace ?? CIBPlace { environment[$0] } }
 
-    /// The cluster or file that commands work on; opened at first use.
+    /// Returns the connection to the cluster or CIB file, opening it on first use.
     package func connection() throws(CommandFailure) -> any ClusterConnection { try connection(to: place) }
 
     func connection(to place: CIBPlace) throws(CommandFailure) -> any ClusterConnection {
@@ -69,29 +70,28 @@ package final class Session {
         return connection
     }
 
-    /// The node directory asked for, `nil` for the system's own places.
+    /// The node's root directory, or `nil` for the system paths.
     var root: String? { options.root ?? environment["LOCKSTEP_ROOT"] }
 }
 
-/// What a session needs from the world besides its console: replaced in tests.
+/// The external services that a session uses, apart from its console. Tests replace them.
 package struct Facilities {
-    /// Opens the place that the options name: a file, or the local API of a node.
+    /// Connects to the CIB file or the node's local API, as the options specify.
     package var connect: (GlobalOptions) throws(CommandFailure) -> any ClusterConnection
-    /// Those that a node with this directory finds, `nil` for the system's own places.
+    /// Returns the agents for the node with this root directory (`nil` for the system paths).
     package var agents: (_ root: String?) -> any AgentSource
     package var now: () -> WallTime
-    /// Waits before asking again.
+    /// Sleeps between polls.
     package var pause: (Duration) -> Void
-    /// The name of this host.
     package var hostName: String
-    /// Asks the daemon in a node's directory, or of this machine, about its messaging.
+    /// Queries the messaging layer of the node with this root directory (`nil` for the system paths).
     package var observeMessaging: (_ root: String?) throws(CommandFailure) -> MessagingSnapshot
-    /// Has the node in a directory, or of this machine, have quorum without having seen all others.
+    /// Cancels `wait_for_all`, so that the node can gain quorum without having seen all other nodes.
     package var endWaiting: (_ root: String?) throws(CommandFailure) -> Void
-    /// Supervises a command until it is over; its exit status.
+    /// Supervises a command until it finishes, and returns its exit status.
     package var supervise: (SupervisionOrder) -> Int32
     package var interruptions: Interruptions
-    /// What this machine tells of how it can be switched off.
+    /// Detects the fencing hardware of this host.
     package var machineTraits: () -> MachineTraits
 
     package init(
@@ -123,13 +123,13 @@ package struct Facilities {
 // MARK: - Changing the configuration
 
 extension Session {
-    /// The configuration as it is now, with uncommitted changes of a batch.
+    /// Returns the current configuration, including the uncommitted changes of a batch.
     func currentDraft() throws(CommandFailure) -> ConfigurationDraft {
         if let draft { return draft }
         return try presentDraft()
     }
 
-    /// The configuration as it is now, without the changes of a batch.
+    /// Returns the current configuration, without the uncommitted changes of a batch.
     private func presentDraft() throws(CommandFailure) -> ConfigurationDraft {
         if let document { return ConfigurationDraft(document) }
         let read = try connection().document()
@@ -137,12 +137,12 @@ extension Session {
         return ConfigurationDraft(read)
     }
 
-    /// Reads the document again when it is next wanted: another command begins, or somebody has changed it.
+    /// Discards the cached CIB, because a new command is starting or the CIB has changed.
     func forgetDocument() { document = nil }
 
-    /// Makes a change of the configuration: at once, or in a batch as part of the draft.
+    /// Changes the configuration immediately or, in a batch, adds the change to the pending draft.
     ///
-    /// When somebody else changed the configuration meanwhile, the change is made again on the new one.
+    /// If another client changed the configuration in the meantime, the change is retried on the new version.
     func edit(
         checks: Bool = true, consequences: Announcement = .none,
         _ change: (inout ConfigurationDraft) throws(CommandFailure) -> Void
@@ -166,12 +166,12 @@ extension Session {
         }
     }
 
-    /// Brings a draft to the cluster, after checking it; waits when the options say so.
+    /// Validates a draft and applies it to the cluster, then waits if `--wait` was given.
     func commit(
         _ draft: ConfigurationDraft, checks: Bool = true, consequences: Announcement = .none
     ) throws(CommandFailure) {
         for note in draft.notes { once(note, console.note) }
-        // Who waits wants to see the end of what is under way, also when it was asked for before.
+        // Even without a change, `--wait` must wait for actions that were requested earlier.
         guard draft.isChanged else {
             try connection().warnOfFailingDisks()
             return try settle()
@@ -182,7 +182,7 @@ extension Session {
         forgetDocument()
         try changeOnTrial(plan.operations, expecting: plan.needsSameVersion ? draft.base.version : nil)
         if !checks {
-            // What was there before is not the doing of this change.
+            // Report only the problems that this change introduces.
             let vain = { CIBProblem.withoutEffect(in: $0) + CIBProblem.withoutFencing(in: $0) }
             let known = Set(vain(draft.base.configuration).map(\.message))
             warn(of: vain(draft.configuration).filter { !known.contains($0.message) })
@@ -190,11 +190,12 @@ extension Session {
         try settle()
     }
 
-    /// Makes a change that was given as it is: what of it has no effect is stored all the same, and named unless its maker does so.
+    /// Applies a raw CIB operation. Settings that have no effect are stored anyway, with a warning if
+    /// `namesWithoutEffect` is true.
     func store(
         _ operation: CIBOperation, consequences: Announcement = .asked, namesWithoutEffect: Bool = true
     ) throws(CommandFailure) {
-        // Who may see only a part of the document cannot know what follows.
+        // A user who can read only part of the CIB cannot predict the effects.
         if commandLine.isEmpty, let present = try? connection().document() {
             try announce([operation], insteadOf: present, consequences)
         }
@@ -205,7 +206,7 @@ extension Session {
         try settle()
     }
 
-    /// Tells something unless the running command has told it already.
+    /// Prints a message unless the current command has already printed it.
     func once(_ text: String, _ tell: (String) -> Void) {
         if told.insert(text).inserted { tell(text) }
     }
@@ -214,18 +215,18 @@ extension Session {
         for problem in problems { console.warning(problem.message) }
     }
 
-    /// Refuses a draft with errors, unless forced; shows warnings about what the draft changed.
+    /// Rejects a draft with errors unless forced, and prints warnings about its changes.
     func check(_ draft: ConfigurationDraft) throws(CommandFailure) {
         let edited: CIBDocument
         do { edited = try CIBDocument(draft.edited) } catch { throw CommandFailure(error) }
-        // What was wrong before is not the fault of this change.
+        // Report only the problems that this change introduces.
         let known = Set(draft.base.verify().map { $0.message })
         var errors: [String] = []
         for problem in edited.verify() where !known.contains(problem.message) {
             switch problem.severity {
             case .warning: once(problem.message, console.warning)
-            // What concerns no element is about the cluster as a whole, which people build up line by line: fencing
-            // that is still to come.
+            // Cluster-wide errors, such as missing fencing, are only warnings, because users build a configuration one
+            // line at a time.
             case .error where problem.elementID == nil && problem.line == 0: once(problem.message, console.warning)
             case .error: errors.append(problem.message)
             }

@@ -1,9 +1,9 @@
 internal import ClusterClient
 internal import ToolReports
 
-/// Runs the lines of a file with commands; stops at the first that fails.
+/// Runs the commands in a script, stopping at the first failure.
 ///
-/// - Throws: the failure, with file and line in front.
+/// - Throws: The failure, prefixed with the file name and line number.
 func runScript(_ text: String, named name: String, _ session: Session) throws {
     var shell = Shell(session)
     for (line, words, _) in try splitLines(text) {
@@ -15,9 +15,9 @@ func runScript(_ text: String, named name: String, _ session: Session) throws {
     try shell.finish()
 }
 
-/// Reads commands from standard input until it ends or somebody says `quit`.
+/// Reads commands from standard input until end of file or `quit`.
 ///
-/// On a terminal a failure is shown and the next line read; elsewhere it ends the run.
+/// On a terminal, errors are printed and the shell continues. Otherwise the first error stops it.
 func runShell(_ session: Session, startingAt level: CommandLevel? = nil) throws {
     var shell = Shell(session, level)
     let console = session.console
@@ -27,7 +27,7 @@ func runShell(_ session: Session, startingAt level: CommandLevel? = nil) throws 
         let prompt = pending.isEmpty ? shell.prompt : "   > "
         let before = pending.replacing("\\\n", with: " ")
         let typed = console.readCommand(prompt: prompt) { text in
-            // A tab that begins a continued line only indents it.
+            // A tab at the start of a continuation line is indentation, not a completion request.
             text.isEmpty && !before.isEmpty ? [] : shell.completions(before + text)
         }
         guard let line = typed else { break }
@@ -56,7 +56,7 @@ func runShell(_ session: Session, startingAt level: CommandLevel? = nil) throws 
 }
 
 extension CommandFailure {
-    /// The same with its place in a script, and with what the script's end costs.
+    /// Returns the failure with its script location, and a note if uncommitted changes are lost.
     fileprivate func inScript(_ place: String, _ session: Session) -> CommandFailure {
         let isLost = session.draft?.isChanged == true
         let loss = isLost ? "Earlier uncommitted changes were discarded." : nil
@@ -66,7 +66,7 @@ extension CommandFailure {
     }
 }
 
-/// The crm shell's levels: which noun the next line belongs to.
+/// The crmsh-style interactive shell, which tracks the current command level.
 struct Shell {
     private let session: Session
     private var level: CommandLevel?
@@ -89,14 +89,14 @@ struct Shell {
         return "\(session.programName)(\(place)\(changed))\(level?.name ?? "")# "
     }
 
-    /// The words that may stand at the end of a line that begins so.
+    /// Returns the completions for the last word of a partial line.
     func completions(_ text: String) -> [String] {
         let words = text.split(separator: " ", omittingEmptySubsequences: false).map(String.init)
         let line = words.dropLast().filter { !$0.isEmpty } + words.suffix(1)
         let own = level.map { ClusterCommands.completions([$0.name] + line, session) } ?? []
         guard line.count == 1 || level?.command(line[0]) == nil else { return own }
         let everywhere = line.count == 1 ? ["help", "up", "quit", "ls"].filter { $0.hasPrefix(line[0]) } : []
-        // In a level its own commands come first; those of others are for who has typed something.
+        // List the current level's commands first. Offer others only after a prefix has been typed.
         let others = level == nil || !line[0].isEmpty ? ClusterCommands.completions(line, session) : []
         return (own + others + everywhere).uniqued
     }
@@ -105,7 +105,7 @@ struct Shell {
     mutating func run(_ words: [String]) throws {
         guard let first = words.first else { return }
         switch first {
-        // As the guides write it, and as people type it everywhere else.
+        // Accept a leading `crm`, as written in guides and typed at a system shell.
         case "crm" where words.count > 1: try run(Array(words.dropFirst()))
         case "clear" where words.count == 1 && level?.command(first) == nil:
             if session.console.isTerminal { session.console.write("\u{1b}[H\u{1b}[2J") }
@@ -141,7 +141,7 @@ struct Shell {
         } else if session.console.isTerminal, session.place == .cluster, isEndless(words) {
             runUntilInterrupted(words, session)
         } else {
-            // A line of another level; its change is made at once, as everywhere outside a batch.
+            // A command from another level takes effect immediately, outside the batch.
             let wasBatch = session.isBatch
             session.isBatch = false
             defer { session.isBatch = wasBatch }
@@ -154,7 +154,7 @@ struct Shell {
         session.isBatch = level?.name == configureLevel.name
     }
 
-    /// Leaves a level; asks what to do with uncommitted changes on a terminal, and refuses to lose them elsewhere.
+    /// Leaves the current level. With uncommitted changes, asks whether to commit on a terminal, and fails otherwise.
     private mutating func leave() throws {
         let changed = session.draft?.isChanged == true
         guard changed, let draft = session.draft else {
@@ -176,6 +176,6 @@ struct Shell {
         }
     }
 
-    /// At the end of the input.
+    /// Handles the end of the input.
     mutating func finish() throws { try leave() }
 }

@@ -1,31 +1,31 @@
 internal import Glibc
 internal import ToolReports
 
-/// Where this process writes.
+/// Writes to standard output and standard error.
 ///
-/// A reader that went away ends the program quietly, as for any filter; but not while it must put something right first.
+/// As with any filter, a closed pipe exits the program quietly, except while interruptions are deferred.
 final class StandardStreams {
-    /// Milliseconds that a terminal or pipe may take no text before it counts as gone, while the program must go on.
+    /// While held, the milliseconds that a terminal or pipe may block before it is treated as closed.
     private let patience: Int32
     private var mustGoOn = false
     private var isGone = false
 
     init(patience: Int32 = 1000) { self.patience = patience }
 
-    /// From now on what cannot be written is dropped, and a terminal that hangs stops nothing.
+    /// Starts dropping output that cannot be written, so that a hung terminal does not block the program.
     func hold() { (mustGoOn, isGone) = (true, false) }
 
-    /// Writing has its usual effect again.
+    /// Restores normal handling of write errors.
     func release() { mustGoOn = false }
 
-    /// Writes everything.
+    /// Writes the whole text.
     func write(_ text: String, to descriptor: Int32) {
         var text = text
         text.withUTF8 { bytes in
             var sent = 0
             while sent < bytes.count {
                 guard !mustGoOn || hasRoom(descriptor) else { return }
-                // Little at a time: where there is room at all there is room for that.
+                // Write small chunks, which cannot block once the descriptor is writable.
                 let length = mustGoOn ? min(256, bytes.count - sent) : bytes.count - sent
                 let count = Glibc.write(descriptor, bytes.baseAddress.map { $0 + sent }, length)
                 if count < 0 && errno == EINTR { continue }

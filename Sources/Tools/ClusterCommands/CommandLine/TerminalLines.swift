@@ -1,14 +1,14 @@
 internal import LibraryLoading
 internal import LineEditing
 
-/// The commands that are typed in the interactive shell, with those of former sessions at hand.
+/// Reads command lines for the interactive shell, with line editing and history.
 final class TerminalLines {
     private var history: CommandHistory?
     private let write: (String) -> Void
-    /// What came together with the last line.
+    /// The remaining lines of a multi-line paste.
     private var pasted: ArraySlice<String> = []
 
-    /// Made for the first line: most runs read none.
+    /// Created lazily, because most runs never read a line.
     private lazy var editor: LineEditor? = {
         do throws(LibraryFailure) {
             let editor = try LineEditor(name: "crm")
@@ -20,15 +20,15 @@ final class TerminalLines {
         }
     }()
 
-    /// - Parameter history: the lines of former sessions, where those of this one are added.
+    /// - Parameter history: The history file to load and append to.
     init(history: CommandHistory?, write: @escaping (String) -> Void) {
         self.history = history
         self.write = write
     }
 
-    /// The next line; `nil` at the end of the input.
+    /// Returns the next line, or `nil` at end of input.
     ///
-    /// - Parameter completions: the words that may stand at the end of a beginning of a line.
+    /// - Parameter completions: Returns the completions for the last word of a partial line.
     func read(prompt: String, completions: (String) -> [String]) -> String? {
         guard let editor else {
             write(prompt)

@@ -1,7 +1,7 @@
 internal import ToolReports
 
 extension Session {
-    /// Asks this node again and again until it is as wanted; `nil` when that takes longer. One that does not answer may still begin to.
+    /// Polls this node until its activity satisfies `isWanted`, ignoring connection errors. Returns `nil` on timeout.
     func activity(within seconds: Int, where isWanted: (ClusterActivity) -> Bool) -> ClusterActivity? {
         for _ in 0..<seconds * 5 {
             if let activity = try? connection().activity(), isWanted(activity) { return activity }
@@ -10,16 +10,16 @@ extension Session {
         return nil
     }
 
-    /// Waits until the cluster has settled, when `--wait` was given: idle, nothing in flight, and so twice in a row.
+    /// If `--wait` was given, waits until the cluster is idle with no pending actions on two consecutive polls.
     ///
-    /// On a terminal shows what is going on.
+    /// Shows progress on a terminal.
     ///
-    /// - Throws: `.timeout`, naming what was still going on.
+    /// - Throws: `.timeout`, with the actions that were still in progress.
     func settle() throws(CommandFailure) {
         guard options.waits, try connection().isLive else { return }
         var quiet = 0
         let interval = Duration.milliseconds(100)
-        // The first look may come before the change reached the scheduler.
+        // Without this pause, the first poll could run before the scheduler has seen the change.
         facilities.pause(interval)
         for _ in 0..<(options.waitLimit * 10) {
             guard let activity = try connection().activity() else { return }

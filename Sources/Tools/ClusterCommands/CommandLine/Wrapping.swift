@@ -1,23 +1,23 @@
-/// Breaks lines that are wider than a terminal between words; what follows stands under the text of its line.
+/// Word-wraps lines to a terminal width, with a hanging indent.
 ///
-/// Colours take no room, and a tab reaches to the next multiple of eight.
+/// Colour codes have zero width, and a tab advances to the next multiple of eight.
 ///
-/// - Parameter hanging: the column where the rest of a line begins; `nil` for a little behind where the line does.
+/// - Parameter hanging: The column where continuation lines start, or `nil` for two more than the line's own indent.
 func wrapped(_ text: String, to width: Int, hanging: Int? = nil) -> String {
     text.split(separator: "\n", omittingEmptySubsequences: false).map { wrappedLine($0, width, hanging) }
         .joined(separator: "\n")
 }
 
 extension Console {
-    /// Prints lines, on a terminal broken between words.
+    /// Prints text, word-wrapped on a terminal.
     ///
-    /// - Parameter hanging: as ``wrapped(_:to:hanging:)`` has it.
+    /// - Parameter hanging: See ``wrapped(_:to:hanging:)``.
     func printLines(_ text: String, hanging: Int? = nil) {
         print(isTerminal ? wrapped(text, to: width, hanging: hanging) : text)
     }
 }
 
-/// Text for a terminal whose lines were broken for some other width: sentences flow on, examples and lists stay lines.
+/// Rewraps paragraphs to a terminal width. Indented lines, such as examples and lists, are not joined.
 func reflowed(_ text: String, to width: Int) -> String {
     var lines: [String] = []
     var isParagraph = false
@@ -33,7 +33,7 @@ func reflowed(_ text: String, to width: Int) -> String {
     return lines.map { wrapped($0, to: width, hanging: $0.hasPrefix(" ") ? nil : 0) }.joined(separator: "\n")
 }
 
-/// Breaks lines of the crm shell's language that are wider than a terminal between words, so that they read the same again.
+/// Wraps long crmsh statements with backslash continuations, so that they still parse the same way.
 func continued(_ text: String, to width: Int) -> String {
     text.split(separator: "\n", omittingEmptySubsequences: false).map { line in
         guard columns(line, from: 0) > width, !line.hasPrefix("#") else { return String(line) }
@@ -41,7 +41,7 @@ func continued(_ text: String, to width: Int) -> String {
         var column = 0
         for (index, word) in configurationWords(line).enumerated() {
             let end = columns(word, from: index == 0 ? 0 : column + 1)
-            // The backslash that may follow needs its room.
+            // Leave room for a trailing backslash.
             if index > 0, end > width - 2, column > 16, word != "\\" {
                 result += " \\\n\t\t" + word
                 column = columns(word, from: 16)
@@ -54,7 +54,7 @@ func continued(_ text: String, to width: Int) -> String {
     }.joined(separator: "\n")
 }
 
-/// What blanks separate, unless they stand between quotes.
+/// Splits a line at spaces outside double quotes.
 func configurationWords(_ line: Substring) -> [Substring] {
     var words: [Substring] = []
     var start = line.startIndex
@@ -83,7 +83,7 @@ private func wrappedLine(_ line: Substring, _ width: Int, _ hanging: Int?) -> St
         if end > width, let tab = word.firstIndex(of: "\t"), tab > word.startIndex,
             columns(word[..<tab], from: isFirstWord ? 0 : column + 1) <= width
         {
-            // What stands in columns goes on below, where there is no room for them.
+            // If a tab-separated column does not fit, move it to the next line.
             let rest = word[tab...].drop { $0 == "\t" }
             result += (isFirstWord ? "" : " ") + word[..<tab] + "\n" + String(repeating: " ", count: indent) + rest
             column = columns(rest, from: indent)
@@ -99,7 +99,7 @@ private func wrappedLine(_ line: Substring, _ width: Int, _ hanging: Int?) -> St
     return result
 }
 
-/// The column that a text ends in when it begins at another one.
+/// Returns the column at which `text` ends if it begins at column `start`.
 private func columns(_ text: Substring, from start: Int) -> Int {
     var column = start
     var isInEscape = false

@@ -1,43 +1,43 @@
 package import ClusterClient
 
-/// What a cluster does right now, as `GET /v1/status` tells it.
+/// The cluster's current activity, as reported by `GET /v1/status`.
 package struct ClusterActivity: Sendable, Equatable {
     package enum Work: Sendable, Equatable {
-        /// The node that answered is on its way into the cluster: what it knows may be old.
+        /// The responding node is still joining the cluster, so its information may be out of date.
         case joining
-        /// The node that answered moves its services away, or has done so.
+        /// The responding node is shutting down: it is moving its resources away, or has done so.
         case leaving
-        /// Nothing to do, and the last schedule is for the present document.
+        /// No actions are pending, and the last scheduler run used the current CIB.
         case idle
         case computing
         case transition(id: Int, completed: Int, actions: Int)
     }
 
-    /// The name of the node that answered.
+    /// The name of the responding node.
     package var node: String
     /// The names of the members.
     package var members: [String]
     package var isQuorate: Bool
-    /// Whether there is no quorum because the members have yet to see all nodes at once.
+    /// Whether quorum is withheld by `wait_for_all` until all nodes have been seen at once.
     package var isWaitingForAll: Bool
-    /// Whether there is a quorum device that does not vote for this partition.
+    /// Whether a quorum device is configured but is not voting for this partition.
     package var lacksDeviceVotes = false
     /// Members that cannot write the CIB.
     package var failingDisks: [FailingDisk] = []
-    /// Nodes that cannot become members: they send with another key.
+    /// The nodes that cannot join because they use a different cluster key.
     package var unreadableNodes: [String]
     /// The nodes that are running Pacemaker. While there are any, no node is fenced and no resource is started.
     package var pacemakerNodes: [String] = []
     /// By node name, why a reachable node was excluded from the cluster and what to do about it.
     package var excludedNodes: [String: String] = [:]
-    /// By member, how many seconds its clock is ahead of that of the node that answered, where they differ.
+    /// The seconds by which each member's clock is ahead of the responding node's, for clocks that differ.
     package var clockDifferences: [String: Int64] = [:]
     package var controller: String?
     package var work: Work
     package var pendingActions: [StatusReport.PendingAction]
-    /// What is going on with nodes that are fenced, or cannot be fenced: a line each.
+    /// One line of text for each fencing action that is in progress or impossible.
     package var fencing: [String]
-    /// The version of the document on the node that answered.
+    /// The CIB version on the responding node.
     package var version: String
 
     package init(

@@ -2,10 +2,11 @@ internal import ClusterClient
 internal import ClusterConfiguration
 internal import ToolReports
 
-/// The CIB's text from where `environment` says it is: a copy, a file, or the node at `LOCKSTEP_ROOT`.
+/// Returns the CIB's XML from the source that `environment` selects: a shadow CIB, a file, or the node at
+/// `LOCKSTEP_ROOT`.
 ///
-/// - Throws: `.noInput` when the file cannot be read, `.disconnected` when no node answers, `.insufficientPrivileges` when
-///   access rules do not permit it.
+/// - Throws: `.noInput` if the file cannot be read, `.disconnected` if the node does not respond, or
+///   `.insufficientPrivileges` if ACLs deny access.
 package func readClusterCIB(_ environment: [String: String]) throws(CommandFailure) -> [UInt8] {
     let directory = NodeDirectory(root: environment["LOCKSTEP_ROOT"])
     switch CIBPlace(environment: { environment[$0] }) {

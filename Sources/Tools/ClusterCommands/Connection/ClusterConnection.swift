@@ -4,80 +4,82 @@ package import ClusterTypes
 package import ToolReports
 package import XMLTree
 
-/// What commands need from a cluster: a running one behind its local API, or a CIB in a file.
+/// Access to a cluster: either a running one, through its local API, or a CIB file.
 package protocol ClusterConnection: AnyObject {
-    /// Whether a cluster runs behind it, so that waiting and actions make sense.
+    /// Whether this is a running cluster, so that waiting and actions are possible.
     var isLive: Bool { get }
 
-    /// The whole CIB.
+    /// Returns the whole CIB.
     func document() throws(CommandFailure) -> CIBDocument
 
-    /// The same as it is given: a user whom access rules restrict gets a part of it, in which sections may be missing.
+    /// Returns the CIB as unvalidated XML. For a user restricted by ACLs, sections may be missing.
     func root() throws(CommandFailure) -> XMLElement
-    /// The elements that an XPath expression selects.
+    /// Returns the elements that match an XPath expression.
     func query(xpath: String) throws(CommandFailure) -> [XMLElement]
 
-    /// Makes all edits or none; returns when they are stable.
+    /// Applies all operations atomically, and returns when they are committed.
     ///
-    /// - Parameter version: when given, only if the document is at this version; else fails with `.outdated`.
+    /// - Parameter version: If set, the change fails with `.outdated` unless the CIB is at this version.
     func change(_ operations: [CIBOperation], expecting version: CIBVersion?) throws(CommandFailure) -> CIBVersion
 
-    /// Gives the warnings that `change` would, for a change that is not sent because it is in effect already.
+    /// Prints the disk warnings that `change` would print, for a change that is skipped because it is already in
+    /// effect.
     func warnOfFailingDisks()
 
-    /// What the cluster does right now; `nil` for a file.
+    /// Returns the cluster's current activity, or `nil` for a file.
     func activity() throws(CommandFailure) -> ClusterActivity?
 
-    /// How nodes were fenced, oldest first, then what is under way; nothing for a file.
+    /// Returns the fencing history, oldest first, followed by pending actions. Empty for a file.
     func fencing() throws(CommandFailure) -> [FencingEvent]
 
-    /// Forgets failures (or, for a refresh, the whole history) of a resource, or of all, on a node, or on all.
+    /// Clears failures or, for a refresh, the whole operation history. A `nil` resource or node means all.
     func forget(_ history: HistoryKind, resource: String?, node: String?) throws(CommandFailure)
 
-    /// Has the cluster deal with a failure of a resource on a node, though it may be well.
+    /// Makes the cluster treat a resource as failed on a node, even if it is healthy.
     func reportFailure(resource: String, node: String) throws(CommandFailure)
 
-    /// Fences a node and returns when that succeeded. `isTrial`: the cluster remembers that the devices work.
+    /// Fences a node and returns when fencing has succeeded. If `isTrial` is true, the cluster records a successful
+    /// test.
     func fence(node: String, action: String, isTrial: Bool, timeout: Duration?, delay: Duration?) throws(CommandFailure)
 
-    /// Has a member ask a fence device how a node stands.
+    /// Makes `member` query a fence device for the power state of `node`.
     ///
-    /// - Throws: `.failure` with what is wrong.
+    /// - Throws: `.failure` with the reason if the check fails.
     func checkDevice(_ device: String, of node: String, from member: String) throws(CommandFailure)
 
-    /// Forgets the fencings of a node, or of all.
+    /// Clears the fencing history of a node, or of all nodes.
     func forgetFencing(node: String?) throws(CommandFailure)
 
-    /// The fence devices, also those that are registered beside the CIB: `primitive` elements.
+    /// Returns the fence devices as `primitive` elements, including those registered outside the CIB.
     func fenceDevices() throws(CommandFailure) -> [XMLElement]
 
-    /// Has all nodes know a fence device (`primitive`) or a level (`fencing-level`) that the CIB does not have, or forget it when it
-    /// names no agent or no devices.
+    /// Registers a fence device (`primitive`) or level (`fencing-level`) on all nodes, outside the CIB. An element
+    /// without an agent or devices unregisters it.
     func registerFencing(_ element: XMLElement) throws(CommandFailure)
 
-    /// States that a node is down for certain.
+    /// Manually confirms that a node is down.
     func confirmFenced(node: String) throws(CommandFailure)
 
-    /// Sets a node attribute, or removes it when `value` is `nil`.
+    /// Sets a node attribute, or removes it if `value` is `nil`.
     ///
-    /// - Parameter manner: for attributes that last until the node leaves.
+    /// - Parameter manner: Options that apply to transient attributes.
     func setAttribute(
         node: String, name: String, value: String?, lifetime: AttributeLifetime, manner: AttributeManner
     ) throws(CommandFailure)
 
-    /// The attributes that nodes have until they leave: a `node_state` for each node.
+    /// Returns the transient node attributes, as one `node_state` element per node.
     func transientAttributes() throws(CommandFailure) -> [XMLElement]
 
-    /// Has every node keep the value of a parameter beside the CIB, or with `nil` forget it.
+    /// Stores a parameter's secret value on every node, outside the CIB, or deletes it if `value` is `nil`.
     func setSecret(resource: String, parameter: String, value: String?) throws(CommandFailure)
-    /// Has the other nodes take over this node's secrets.
+    /// Copies this node's secrets to the other nodes.
     func shareSecrets() throws(CommandFailure)
-    /// Has every member change its files in the same way, or none.
+    /// Applies the same change to corosync.conf or the key on all members, or on none.
     func changeFiles(_ change: ClusterFileChange) throws(CommandFailure)
     /// Stops this node cleanly.
     func shutDown() throws(CommandFailure)
 
-    /// Calls `receive` with each line of the timeline (JSON) until it returns false or the stream ends.
+    /// Calls `receive` with each cluster event, as a line of JSON, until it returns false or the stream ends.
     func followEvents(_ receive: (String) -> Bool) throws(CommandFailure)
 }
 
@@ -114,23 +116,23 @@ extension ClusterConnection {
         throw CommandFailure(.unavailable, "this command requires a running cluster, not a CIB file")
     }
 
-    /// Fences a node at once, within `stonith-timeout`.
+    /// Fences a node immediately, within `stonith-timeout`.
     func fence(node: String, action: String, isTrial: Bool = false) throws(CommandFailure) {
         try fence(node: node, action: action, isTrial: isTrial, timeout: nil, delay: isTrial ? nil : .zero)
     }
 
-    /// Sets or removes an attribute in the plain manner.
+    /// Sets or removes a node attribute with the default options.
     func setAttribute(node: String, name: String, value: String?, lifetime: AttributeLifetime) throws(CommandFailure) {
         try setAttribute(node: node, name: name, value: value, lifetime: lifetime, manner: .plain)
     }
 
-    /// Where nothing runs, the CIB tells of all.
+    /// Without a running cluster, the CIB's status section has all transient attributes.
     package func transientAttributes() throws(CommandFailure) -> [XMLElement] {
         try query(xpath: "/cib/status/node_state")
     }
 }
 
-/// Which part of a resource's history is forgotten.
+/// The part of a resource's history to clear.
 package enum HistoryKind: String, Sendable {
     /// Failures only.
     case cleanup
@@ -138,7 +140,7 @@ package enum HistoryKind: String, Sendable {
     case refresh
 }
 
-/// How long a node attribute lives.
+/// The lifetime of a node attribute: permanent, or until the node leaves the cluster.
 package enum AttributeLifetime: String, Sendable {
     case forever, reboot
 }

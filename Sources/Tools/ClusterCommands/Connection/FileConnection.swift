@@ -4,17 +4,17 @@ internal import ClusterTypes
 internal import ToolReports
 package import XMLTree
 
-/// A CIB in a file: changes are applied here and written back at once; nothing runs behind it.
+/// A CIB file used in place of a cluster. Changes are applied locally and written back immediately.
 package final class FileConnection: ClusterConnection {
     private let path: String
     private let origin: CIBOrigin
     private let subject: AccessSubject?
-    /// What standard input had: it can be read only once.
+    /// The CIB read from standard input, cached because it can be read only once.
     private var received: CIBDocument?
 
     /// - Parameters:
-    ///   - origin: what a change records in the root; taken as it is.
-    ///   - subject: whose access rules hold, where the document restricts access; `nil`: nobody's.
+    ///   - origin: The author information that changes record in the root element.
+    ///   - subject: The user whose ACLs apply if the CIB enables them, or `nil` for full access.
     package init(path: String, origin: CIBOrigin, subject: AccessSubject? = nil) {
         self.path = path
         self.origin = origin
@@ -88,7 +88,7 @@ package final class FileConnection: ClusterConnection {
     package func setAttribute(
         node: String, name: String, value: String?, lifetime: AttributeLifetime, manner: AttributeManner
     ) throws(CommandFailure) {
-        if manner.isPrivate || [.delay, .refresh].contains(manner.part) { return }  // Nothing that a CIB has.
+        if manner.isPrivate || [.delay, .refresh].contains(manner.part) { return }  // Not stored in the CIB.
         if manner.isUtilization { throw notRunning("setting transient utilization") }
         let state = try query(xpath: "/cib/status/node_state").first {
             NodeName(node).matches($0["uname"]) || $0.id == node
@@ -117,7 +117,7 @@ package final class FileConnection: ClusterConnection {
 }
 
 extension CommandFailure {
-    /// What only a cluster that runs can do was asked of a file.
+    /// Returns the error for an operation that needs a running cluster but was used on a file.
     fileprivate static func notRunning(_ what: String, _ path: String) -> CommandFailure {
         CommandFailure(
             .unavailable, "\(what) requires a running cluster, but the CIB file \(path) is in use",
@@ -126,7 +126,7 @@ extension CommandFailure {
 }
 
 extension Session {
-    /// Fails when commands work on a file or a copy: before a question is asked whose answer would be in vain.
+    /// Throws if a file or shadow CIB is in use. Call this before prompting for an action that would fail anyway.
     func requireCluster(for what: String) throws(CommandFailure) {
         guard try !connection().isLive else { return }
         switch place {

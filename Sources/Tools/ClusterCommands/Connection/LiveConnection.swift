@@ -5,15 +5,15 @@ internal import JSONText
 package import ToolReports
 package import XMLTree
 
-/// A running cluster, behind the local API of one node.
+/// A connection to a running cluster through one node's local API.
 package final class LiveConnection: ClusterConnection {
     private let client: NodeClient
     private let silence: SilentDaemon
     private let warn: (String) -> Void
 
     /// - Parameters:
-    ///   - silence: what is to be said when nobody answers.
-    ///   - warn: shows a remark on an answer to the person at the terminal.
+    ///   - silence: The advice to show if the daemon does not respond.
+    ///   - warn: Shows a warning about a reply to the user.
     init(client: NodeClient, silence: SilentDaemon, warn: @escaping (String) -> Void) {
         self.client = client
         self.silence = silence
@@ -120,7 +120,7 @@ package final class LiveConnection: ClusterConnection {
         throws(CommandFailure)
     {
         var patient = client
-        // Power switches take their time; the daemon has the limits.
+        // Fence devices can be slow, and the daemon enforces the real timeout.
         patient.timeout = .seconds(600) + (timeout ?? .zero) + (delay ?? .zero)
         let client = patient
         try asking { () throws(RequestFailure) in

@@ -3,9 +3,9 @@ internal import Glibc
 internal import ToolReports
 
 extension Session {
-    /// Records a login or a join attempt in the node's log, and in syslog (facility authpriv) where the node is the machine's.
+    /// Records a login or join attempt in the node's log and, unless `--root` is in use, in syslog (facility authpriv).
     ///
-    /// For processes that run as root. The text may contain what a peer has sent.
+    /// This is for processes that run as root. The text may contain untrusted data from a peer.
     func logSecurityEvent(_ text: String, isWarning: Bool = false) {
         let printable = String(decoding: text.utf8.prefix(600).map { 0x20...0x7E ~= $0 ? $0 : 0x3F }, as: UTF8.self)
         if root == nil {

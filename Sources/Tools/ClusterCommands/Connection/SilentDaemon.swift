@@ -1,11 +1,11 @@
 internal import ClusterConfiguration
 
-/// What to type when no daemon answers, by what this machine is.
+/// The advice to show when the daemon does not respond, depending on whether this host is configured for a cluster.
 struct SilentDaemon {
     private let programName: String
-    /// The directory of the node; `nil` for the system's places.
+    /// The node's root directory, or `nil` for the system paths.
     private let root: String?
-    /// Whether the machine is a node of some cluster.
+    /// Whether this host has a corosync.conf.
     private let isConfigured: Bool
 
     init(programName: String, root: String?) {
@@ -14,7 +14,7 @@ struct SilentDaemon {
     }
 
     init(programName: String, root: String?, isConfigured: Bool) {
-        // The tools of other names have no such commands.
+        // Only `crm` and `lockstep` have the suggested commands.
         self.programName = programName == "crm" ? programName : "lockstep"
         (self.root, self.isConfigured) = (root, isConfigured)
     }

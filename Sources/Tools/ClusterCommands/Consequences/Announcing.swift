@@ -4,20 +4,21 @@ internal import Scheduler
 internal import ToolReports
 internal import XMLTree
 
-/// What people hear about the consequences of a change before it is made.
+/// How to report the effects of a change before making it.
 enum Announcement: Equatable {
-    /// Nothing: programs make the change, and know what they do.
+    /// Report nothing. Used for changes made by programs.
     case none
-    /// What stops, moves or is fenced.
+    /// Report the resources that stop or move, and the nodes that are fenced.
     case told
-    /// The same when it concerns others than these resources and what is in them: what is done to them was asked for.
+    /// Report the effects only if they go beyond these resources and their children, which the user targeted
+    /// deliberately.
     case toldOfOthers([String])
-    /// The same; on a terminal they may still say no, unless it is forced.
+    /// Report the effects and, on a terminal, ask for confirmation unless forced.
     case asked
 }
 
 extension Session {
-    /// Says what a change of the configuration will do to services that run, when it does something to them.
+    /// Reports the effects of a configuration change on running resources, if there are any.
     func announce(_ draft: ConfigurationDraft, _ announcement: Announcement) throws(CommandFailure) {
         guard announcement != .none else { return }
         let edited: CIBDocument
@@ -28,7 +29,7 @@ extension Session {
     func announce(
         _ new: CIBDocument, insteadOf old: CIBDocument, _ announcement: Announcement
     ) throws(CommandFailure) {
-        // Behind a file nothing runs, and who calls an incumbents' program has not asked.
+        // A CIB file has no running resources, and the Pacemaker-compatible tools print no such reports.
         guard announcement != .none, foretells, commandLine.isEmpty, try connection().isLive else { return }
         let consequences = try consequences(of: new, insteadOf: old)
         guard !consequences.phrases.isEmpty else { return }
@@ -49,7 +50,7 @@ extension Session {
         guard console.confirms("Continue?") else { throw CommandFailure(.failure, "nothing was changed") }
     }
 
-    /// - Parameter namesStarts: whether what merely comes up is worth a phrase, too.
+    /// - Parameter namesStarts: Whether to also report resources that only start.
     func consequences(
         of new: CIBDocument, insteadOf old: CIBDocument, namesStarts: Bool = false
     ) throws(CommandFailure) -> Consequences {
@@ -63,7 +64,7 @@ extension Session {
         return consequences
     }
 
-    /// The same for attributes that are no part of the configuration, and that nodes have until they leave.
+    /// Reports the effects of changing transient node attributes.
     func announce(
         _ attributes: [(node: String, name: String, value: String?)], in draft: ConfigurationDraft
     ) throws(CommandFailure) {
@@ -75,27 +76,27 @@ extension Session {
         try announce(operations, insteadOf: draft.base, .told)
     }
 
-    /// The same for changes of the document that are made as they are given.
+    /// Reports the effects of raw CIB operations.
     func announce(
         _ operations: [CIBOperation], insteadOf old: CIBDocument, _ announcement: Announcement
     ) throws(CommandFailure) {
         guard foretells, commandLine.isEmpty, try connection().isLive else { return }
         var changed = old
         let origin = CIBOrigin(node: "", client: programName, user: "", seconds: 0)
-        // What cannot be done does nothing; the cluster itself says why.
+        // If the operations are invalid, the cluster reports the error when they are applied.
         do { try changed.apply(CIBChange(operations, origin: origin)) } catch { return }
         try announce(changed, insteadOf: old, announcement)
     }
 
-    /// Whether the cluster would do nothing at all with a configuration, until a way to fence nodes is there.
+    /// Returns whether the cluster would take no action because fencing is enabled but unavailable.
     ///
-    /// The scheduler is asked, not the configuration: a device that was taken out of it counts as long as it has a history.
+    /// This asks the scheduler, because a deleted fence device still counts while it has an operation history.
     private func waitsForFencing(_ document: CIBDocument) throws(CommandFailure) -> Bool {
         let options = try status(of: document).summary.options
         return options.isFencingEnabled && !options.hasFencing
     }
 
-    /// A document with which the cluster would act without fencing.
+    /// Returns a copy of the CIB with fencing disabled.
     private func withoutFencing(_ document: CIBDocument) throws(CommandFailure) -> CIBDocument {
         var draft = ConfigurationDraft(document)
         _ = draft.resetFencingEnabled()
@@ -104,7 +105,7 @@ extension Session {
         do { return try CIBDocument(draft.edited) } catch { throw CommandFailure(error) }
     }
 
-    /// The resources that run and that a new configuration does not have.
+    /// Returns the running resources that the new configuration no longer contains.
     private func runningOnly(in old: CIBDocument, notIn new: CIBDocument) throws(CommandFailure) -> [String] {
         let kept = Set(ConfigurationDraft(new).resourceIDs)
         let lost = ConfigurationDraft(old).resourceIDs.filter { !kept.contains($0) }

@@ -1,20 +1,20 @@
 internal import Scheduler
 internal import XMLTree
 
-/// What a change does to services that run and to nodes: what the scheduler would do at once with the change, and not without it.
+/// The effects of a change on running resources and nodes: the actions that the scheduler plans only with the change.
 struct Consequences: Equatable {
-    /// Each completes a sentence that begins with "this": `stops web on n1`, `fences n2 (reason)`.
+    /// Phrases that complete a sentence starting with "this": `stops web on n1`, `fences n2 (reason)`.
     private(set) var phrases: [String] = []
-    /// The nodes and primitives that something happens to.
+    /// The affected nodes and primitives.
     private(set) var concerned: Set<String> = []
-    /// The nodes that each resource stops on without going elsewhere.
+    /// For each resource, the nodes where it stops without moving elsewhere.
     private(set) var stops: [String: Set<String>] = [:]
 
     /// - Parameters:
-    ///   - new: the cluster with the change.
-    ///   - old: the cluster as it is.
-    ///   - isHeldUp: whether the cluster does none of it yet, so that nothing is on its way either.
-    ///   - namesStarts: whether what merely comes up is worth a phrase, too.
+    ///   - new: The cluster with the change.
+    ///   - old: The cluster as it is now.
+    ///   - isHeldUp: Whether missing fencing currently blocks all actions, so that none is in progress.
+    ///   - namesStarts: Whether to also report resources that only start.
     init(
         of new: SchedulerInput, insteadOf old: SchedulerInput, isHeldUp: Bool = false, namesStarts: Bool = false
     ) {
@@ -40,7 +40,7 @@ struct Consequences: Equatable {
         if isHeldUp, let last = phrases.popLast() {
             phrases.append(last + " as soon as a fence device is configured or stonith-enabled is set to false")
         }
-        // What is on its way somewhere may be sent elsewhere, or back.
+        // The change may also cancel a start or move that is already pending.
         let kept = Set(coming)
         let ended = planned.filter { effect in
             !isHeldUp && effect.isJourney && !kept.contains(effect)
@@ -52,7 +52,7 @@ struct Consequences: Equatable {
         }
     }
 
-    /// Names resources that run and are no longer configured, unless more is known of what happens to them.
+    /// Adds a phrase for running resources that are being deleted, unless another phrase already covers them.
     mutating func add(abandoned resources: [String]) {
         let others = resources.filter { !concerned.contains($0) }
         guard !others.isEmpty else { return }
@@ -60,14 +60,14 @@ struct Consequences: Equatable {
         phrases.append("removes \(ResourceGroups().sentence(others)) from the configuration while still running")
     }
 
-    /// Letting a node in to its disks disturbs nobody.
+    /// Returns the target of a fencing action. Unfencing is ignored, because it is not disruptive.
     private static func fencedNode(_ element: XMLElement) -> String? {
         guard element.name == "node_action", let task = element["task"], task.hasPrefix("Fence"), task != "Fence (on)"
         else { return nil }
         return element["node"]
     }
 
-    /// One phrase for all resources that the same happens to, in the order in which they first appear.
+    /// Returns one phrase per distinct effect, listing all resources with that effect, in order of first appearance.
     private static func phrases(
         _ effects: [Effect], _ groups: ResourceGroups, _ phrase: (Effect, String) -> String
     ) -> [String] {
@@ -85,15 +85,15 @@ struct Consequences: Equatable {
     }
 }
 
-/// What happens to one resource.
+/// A planned action on one resource.
 private struct Effect: Hashable {
     var action: String
-    /// Instances of a clone have its name: which number they bear says nothing.
+    /// The resource ID, without any clone instance number.
     var resource: String
     var from: String?
     var to: String?
 
-    /// `nil` for what cannot be done now, and for what concerns a node.
+    /// Returns `nil` for blocked actions and node actions.
     init?(_ element: XMLElement) {
         guard element.name == "rsc_action", element["blocked"] == nil, let action = element["action"],
             let id = element["resource"]
@@ -104,7 +104,7 @@ private struct Effect: Hashable {
         to = element["dest"] ?? (action == "start" ? element["node"] : nil)
     }
 
-    /// What is done to somebody who uses the service; `nil` when that is nothing.
+    /// The verb that describes the disruption, or `nil` if the action is not disruptive.
     var verb: String? {
         switch action {
         case "stop": "stops"
@@ -117,14 +117,14 @@ private struct Effect: Hashable {
         }
     }
 
-    /// The same for all that goes to that node, from wherever.
+    /// This effect without its action and source node, for grouping by destination.
     var withoutOrigin: Effect {
         var copy = self
         (copy.action, copy.from) = ("", nil)
         return copy
     }
 
-    /// Whether it brings a service to a node where it is not.
+    /// Whether the action brings the resource to a node where it is not yet running.
     var isJourney: Bool { action == "start" || (to != nil && to != from) }
 
     func phrase(_ names: String) -> String {

@@ -1,8 +1,8 @@
 internal import XMLTree
 
-/// The groups of a configuration, for saying shortly which resources are meant.
+/// The resource groups in a configuration, used to shorten lists of resources in messages.
 struct ResourceGroups {
-    /// The members of each group with more than one.
+    /// The members of each group that has more than one.
     private var members: [String: [String]] = [:]
 
     init() {}
@@ -14,7 +14,7 @@ struct ResourceGroups {
         }
     }
 
-    /// Resources as people name them: a group that is complete by its name.
+    /// Returns the resource names, with each complete group replaced by the group's name.
     func names(_ resources: [String]) -> [String] {
         var names = resources
         for (group, members) in members.sorted(by: { $0.key < $1.key }) where Set(members).isSubset(of: names) {
@@ -27,7 +27,7 @@ struct ResourceGroups {
 
     func isMember(_ resource: String, of name: String) -> Bool { members[name]?.contains(resource) ?? false }
 
-    /// The same as part of a sentence, and not more than a handful.
+    /// Returns the shortened names as a phrase, abbreviating lists of more than six.
     func sentence(_ resources: [String]) -> String {
         var names = names(resources)
         if names.count > 6 { names[5...] = ["\(names.count - 5) others"] }

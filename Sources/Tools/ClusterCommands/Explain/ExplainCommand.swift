@@ -4,7 +4,7 @@ internal import JSONText
 internal import Scheduler
 internal import ToolReports
 
-/// `explain`: why a resource is where it is, why not elsewhere, what would change that.
+/// `explain`: explains a resource's placement and what would change it.
 let explainCommand = Command(
     "explain", ["why"], "Explain why a resource is placed where it is",
     usage: ["", "RESOURCE [--on NODE] [--why-not NODE]"],
@@ -32,7 +32,7 @@ let explainCommand = Command(
 private func showExplanation(_ session: Session, _ arguments: Arguments) throws {
     let input = try schedulerInput(session, arguments)
     let isJSON = try outputFormat(arguments, ["text", "json"]) == "json"
-    // Why nodes are not together no schedule knows.
+    // The scheduler does not know why nodes are missing, so get that from the daemon.
     var obstacles: [String] = []
     var isQuorumExplained = false
     if isOfRunningCluster(session, arguments), let activity = try session.connection().activity() {
@@ -64,7 +64,7 @@ private func showExplanation(_ session: Session, _ arguments: Arguments) throws 
             .render())
 }
 
-/// What is about to happen, a line each.
+/// Prints the pending actions, each with its reasons.
 private func showChanges(_ session: Session, _ input: SchedulerInput, isJSON: Bool) {
     let (nodes, changes) = (explainNodes(input), explainChanges(input))
     if isJSON { return session.console.print(JSON.array(nodes.map(\.json) + changes.map(\.json)).text) }
@@ -89,7 +89,7 @@ func styled(_ console: Console, _ text: String, _ style: ExplanationStyle) -> St
     }
 }
 
-/// The value of `--output-as`.
+/// Returns the validated value of `--output-as`.
 func outputFormat(_ arguments: Arguments, _ known: [String]) throws -> String {
     let format = arguments.value("output-as") ?? known[0]
     guard known.contains(format) else {

@@ -3,7 +3,7 @@ internal import JSONText
 internal import Scheduler
 internal import ToolReports
 
-/// `placement`: resources × nodes with scores.
+/// `placement`: shows a table of resource scores by node.
 let placementCommand = Command(
     "placement", ["scores"], "Show each resource's node scores and assigned node",
     usage: ["[RESOURCE] [--output-as FORMAT]"],
@@ -40,7 +40,7 @@ private func showPlacement(_ session: Session, _ arguments: Arguments) throws {
     }
 }
 
-/// `picture`: the transition graph as SVG.
+/// `picture`: draws the transition graph as SVG or DOT.
 let pictureCommand = Command(
     "picture", "Draw the next transition graph as SVG or Graphviz DOT",
     usage: ["FILE.svg|FILE.dot [-x FILE|--transition N]"],
@@ -76,7 +76,7 @@ private func drawTransition(_ session: Session, _ arguments: Arguments) throws {
     try writeFile(path, Array(picture.svg.utf8), mode: 0o644)
 }
 
-/// What a picture's title calls the document; `nil` for the running cluster's.
+/// Returns the name of the input for the picture's title, or `nil` for the live CIB.
 private func documentName(_ arguments: Arguments) -> String? {
     if let number = arguments.value("transition") { return "transition \(number)" }
     return arguments.value("xml-file")?.split(separator: "/").last.map(String.init)

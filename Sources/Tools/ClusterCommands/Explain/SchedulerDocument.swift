@@ -10,7 +10,7 @@ internal import Scheduler
 internal import ToolReports
 internal import XMLTree
 
-/// The options that say which document a schedule is made from.
+/// The options that select the CIB to use as scheduler input.
 let documentOptions: [CommandOption] = [
     CommandOption("xml-file", "x", value: "FILE", "Read the CIB from FILE"),
     CommandOption("live", "L", "Use the live cluster (default), ignoring CIB_file"),
@@ -18,9 +18,9 @@ let documentOptions: [CommandOption] = [
     CommandOption("at", value: "TIME", "Use the last transition before TIME: 2h (ago), 20:14, 2026-12-23 20:14"),
 ]
 
-/// The document and time that the options name: the running cluster's, a file's, or those of a past transition.
+/// Returns the scheduler input that the options select: the live CIB, a file, or a past transition.
 ///
-/// A document that carries the time it was scheduled at (`execution-date`) is judged at that time.
+/// A CIB with an `execution-date` is evaluated at that time.
 func schedulerInput(_ session: Session, _ arguments: Arguments) throws -> SchedulerInput {
     let sources = ["xml-file", "live", "transition", "at"].filter { arguments.has($0) }
     guard sources.count <= 1 else {
@@ -42,7 +42,8 @@ func schedulerInput(_ session: Session, _ arguments: Arguments) throws -> Schedu
     }
     if document.child("status") == nil { document.children.append(XMLElement("status")) }
     if isOfRunningCluster(session, arguments) {
-        // As the cluster itself reads it; a document in a file is judged as it stands, whatever may run it.
+        // Interpret the live CIB as the daemon does. A file is evaluated as it is, because it may come from another
+        // cluster manager.
         do throws(CIBFailure) {
             let cib = try CIBDocument(document)
             document = RunningConfiguration(cib).snapshot(of: cib)
@@ -51,17 +52,17 @@ func schedulerInput(_ session: Session, _ arguments: Arguments) throws -> Schedu
         document = CIBDocument.presentRoot(of: document)
     }
     let saved = document["execution-date"].flatMap { Int64($0) }.flatMap { $0 == 0 ? nil : WallTime(seconds: $0) }
-    // Passwords are often blanked in files that people pass on: that they differ then says nothing.
+    // Passwords are often masked in shared files, so a changed password there is not significant.
     let options = SchedulerOptions(isSanitized: arguments.has("xml-file"))
     return SchedulerInput(cib: document, now: saved ?? session.facilities.now(), options: options)
 }
 
-/// Whether the options name the running cluster as it is now.
+/// Returns whether the options select the live cluster.
 func isOfRunningCluster(_ session: Session, _ arguments: Arguments) -> Bool {
     !["xml-file", "transition", "at"].contains { arguments.has($0) } && session.place == .cluster
 }
 
-/// A CIB in a file, compressed or not.
+/// Reads a CIB file, which may be compressed with bzip2.
 func readXMLFile(_ path: String) throws -> XMLElement {
     let bytes = try readFile(path)
     do {
@@ -88,7 +89,7 @@ private func pathOfTransition(_ text: String, _ session: Session) throws -> Stri
     return input.path
 }
 
-/// The input of the decision that held at a moment, in seconds since 1970.
+/// Returns the path of the last scheduler input saved before `moment`, in seconds since the epoch.
 private func pathOfTransition(before moment: Double, _ session: Session) throws(CommandFailure) -> String {
     let when = TimeText.local.local(Int64(exactly: moment.rounded(.down)) ?? 0)
     let events = try SavedTimeline(root: session.root).events
@@ -119,7 +120,7 @@ private func pathOfTransition(before moment: Double, _ session: Session) throws(
     return input.path
 }
 
-/// The inputs of schedules that a folder has, in the order of their numbers, with the time of each in seconds since 1970.
+/// Returns the scheduler inputs in a directory, sorted by number, with their times in seconds since the epoch.
 func savedInputs(in folder: String) -> [(number: UInt64, time: Int64, path: String)] {
     folderEntries(folder).compactMap { name in
         let path = "\(folder)/\(name)"

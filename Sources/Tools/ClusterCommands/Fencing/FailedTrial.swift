@@ -2,13 +2,14 @@ internal import Fencing
 internal import XMLTree
 
 extension FencingProof {
-    /// The permanent attribute of a node whose devices said that it was off while it ran on. Its value has the form of a proof.
+    /// The permanent node attribute that records a failed fencing test: the device reported success, but the node kept
+    /// running. Its value has the same format as a `FencingProof`.
     static let failureAttribute = "fencing-disproven"
 }
 
 extension FencingConfiguration {
-    /// When the present devices of a node last failed to switch it off though they said so, in seconds since the epoch; `nil` when they
-    /// never did, or have worked since.
+    /// Returns when the node's current devices last failed a fencing test, in seconds since the epoch, or `nil` if they
+    /// never failed or have passed since.
     func failedTrial(of node: String) -> Int64? {
         let text = nodes.first { $0.name == node }?.attributes.first { $0.name == FencingProof.failureAttribute }?.value
         guard let failure = text.flatMap({ FencingProof($0) }), failure.devices == devicesDigest(of: node) else {

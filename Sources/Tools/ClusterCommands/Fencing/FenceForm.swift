@@ -1,23 +1,24 @@
 internal import Agents
 
-/// What has to be known to switch nodes off with an agent: which answers are for one node, and which for all.
+/// The parameters that `fencing setup` must ask for to use a fence agent, either per node or once for all nodes.
 ///
-/// - Source: the meta-data of fence-agents 4.12; `port_as_ip` marks agents of boards that each switch their own machine.
+/// - Source: the metadata of fence-agents 4.12. `port_as_ip` marks agents for BMCs, each of which controls only its own
+///   host.
 struct FenceForm: Sendable {
     struct Question: Sendable, Equatable {
         var parameter: String
         var isForOneNode: Bool
-        /// Whether nothing is an answer, too.
+        /// Whether the answer may be empty.
         var isOptional: Bool
         var isSecret: Bool
-        /// In the words of the agent.
+        /// The parameter's description from the agent metadata.
         var text: String
     }
 
-    /// `fence_ipmilan`
+    /// The agent name, such as `fence_ipmilan`.
     let agent: String
     let questions: [Question]
-    /// What is good for everybody who has not said otherwise.
+    /// Recommended parameter values, used unless the user overrides them.
     let usual: [String: String]
 
     init(agent: String, _ metadata: AgentMetadata) {
@@ -27,7 +28,7 @@ struct FenceForm: Sendable {
         var wanted = metadata.parameters.filter {
             $0.isRequired && ($0.defaultValue ?? "").isEmpty && !$0.isDeprecated && $0.name != "action"
         }.map(\.name)
-        // Agents that can do without a login take one mostly all the same.
+        // Most agents need login credentials even when their metadata marks them as optional.
         let known = Self.particular[agent]
         for name in known?.asks ?? ["ip", "username", "password"]
         where metadata.parameter(name) != nil && !wanted.contains(name) {
@@ -47,14 +48,14 @@ struct FenceForm: Sendable {
         usual = (known?.usual ?? [:]).filter { metadata.parameter($0.key) != nil }
     }
 
-    /// What switches most machines off, and its agent.
+    /// The most common fence agents, each with the kind of device that it controls.
     static let usualAgents = [
         ("fence_ipmilan", "BMC: IPMI, iDRAC, iLO, XClarity"), ("fence_virsh", "KVM host, over SSH"),
         ("fence_vmware_rest", "VMware vCenter"), ("fence_pve", "Proxmox"), ("fence_apc_snmp", "APC PDU"),
         ("fence_aws", "Amazon EC2"), ("fence_gce", "Google Compute Engine"), ("fence_azure_arm", "Microsoft Azure"),
     ]
 
-    /// Agents whose meta-data does not tell what people need.
+    /// Prompts and defaults for agents whose metadata does not show what users need.
     private static let particular: [String: (asks: [String], usual: [String: String])] = [
         "fence_ipmilan": (["ip", "username", "password"], ["lanplus": "1"]),
         "fence_vmware_rest": (["ip", "username", "password"], ["ssl": "1"]),
@@ -62,7 +63,7 @@ struct FenceForm: Sendable {
         "fence_azure_arm": (["subscriptionId", "resourceGroup"], ["msi": "1"]), "fence_sbd": (["devices"], [:]),
     ]
 
-    /// What a node is called by the device when nobody says it: as in the cluster.
+    /// Returns the default name of a node on the fence device, which is its cluster node name.
     func guess(_ question: Question, for node: String) -> String? {
         question.isForOneNode && question.parameter != "ip" ? node : nil
     }

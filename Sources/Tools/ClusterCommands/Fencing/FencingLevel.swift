@@ -5,7 +5,7 @@ internal import Scheduler
 internal import ToolReports
 internal import XMLTree
 
-/// `fencing …`: whether each node can be switched off by the others.
+/// `fencing …`: sets up, tests and shows fencing.
 let fencingLevel = CommandLevel(
     "fencing", ["stonith"], "Set up, test and inspect fencing",
     [
@@ -49,21 +49,22 @@ private let returnOption = CommandOption(
     "return", value: "SECONDS", "Time to wait for the node to rejoin (default: 600)")
 
 extension PresentState {
-    /// What the configuration says of fencing, as the cluster reads it.
+    /// Returns the fencing configuration as the cluster interprets it.
     ///
-    /// - Parameter withBans: also which nodes must not run a device, which is another look at all constraints.
+    /// - Parameter withBans: Whether to also find the nodes that are banned from running each device, which evaluates
+    ///   all constraints again.
     func fencing(withBans: Bool = false) -> FencingConfiguration {
         var fencing = FencingConfiguration(configuration: input.cib.child("configuration") ?? .init("configuration")) {
             withBans ? avoidedNodes(of: $0, input) : [:]
         }
-        // How long that takes matters to the daemon alone.
+        // Only the daemon needs the real wait time.
         if status.summary.options.countsOnWatchdogs { fencing.resetWait = .zero }
         return fencing
     }
 }
 
 extension Session {
-    /// The nodes of `fencing …` that are named, or all members of the cluster.
+    /// Returns the nodes named in a `fencing` command, or all cluster nodes if none are named.
     func fencedNodes(_ words: [String], _ status: ClusterStatus) throws(CommandFailure) -> [String] {
         let known = status.nodes.filter { $0.kind == .member }.map(\.name)
         let words = words.map { NodeName($0).spelling(among: known) }

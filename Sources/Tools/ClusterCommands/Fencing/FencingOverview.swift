@@ -3,7 +3,8 @@ internal import Fencing
 internal import Scheduler
 internal import ToolReports
 
-/// `fencing status`: the devices of each node in the order in which they are tried, what came of them, and what is proven.
+/// `fencing status`: shows each node's fence devices in the order they are tried, its test status, and its last
+/// fencing.
 func showFencing(_ session: Session, _ arguments: Arguments) throws {
     let present = try session.presentState(of: session.connection().document())
     let (status, fencing) = (present.status, present.fencing())
@@ -50,7 +51,7 @@ private func device(_ fencing: FencingConfiguration, _ id: String, _ status: Clu
 }
 
 extension FencingConfiguration.Standing {
-    /// For people, without subject.
+    /// The test status as a short phrase for display.
     var words: String {
         switch self {
         case .impossible: "cannot be fenced"
@@ -62,7 +63,7 @@ extension FencingConfiguration.Standing {
 
     var isGood: Bool { if case .proven = self { true } else { false } }
 
-    /// Whether it was that fencing that has proven the devices.
+    /// Returns whether this event is the fencing test that verified the devices.
     func isProven(by event: FencingEvent) -> Bool {
         guard case .proven(let time) = self, event.state == .succeeded, let end = event.completed else { return false }
         return abs(end - time) <= 5
@@ -70,7 +71,8 @@ extension FencingConfiguration.Standing {
 }
 
 extension Session {
-    /// What is known to go wrong when a node must be fenced, and what mends it; `nil` when nothing is, or there is no fencing at all.
+    /// Returns a warning, with its remedy, if fencing a node is known not to work. Returns `nil` if there is no such
+    /// problem or no fencing at all.
     func danger(in fencing: FencingConfiguration, _ status: ClusterStatus) -> String? {
         guard status.summary.options.isFencingEnabled, status.summary.options.hasFencing else { return nil }
         let nodes = status.nodes.filter { $0.kind == .member }.map(\.name)
@@ -87,10 +89,10 @@ extension Session {
             + "To set up fencing, run: \(programName) fencing setup"
     }
 
-    /// What is still to be done before one can rely on fencing; `nil` when it is proven, or switched off.
+    /// Returns the next step needed to make fencing reliable, or `nil` if it is fully tested or disabled.
     func advice(on fencing: FencingConfiguration, _ status: ClusterStatus) throws(CommandFailure) -> String? {
         let activity = try connection().activity()
-        // Whoever is being switched off may be on trial right now.
+        // A fencing action in progress may be the test itself.
         guard status.summary.options.isFencingEnabled, status.summary.options.hasFencing,
             activity?.fencing.isEmpty != false
         else { return nil }
@@ -98,7 +100,7 @@ extension Session {
         let nodes = status.nodes.filter { $0.kind == .member }.map(\.name)
         let unproven = nodes.filter { !fencing.standing(of: $0).isGood }
         guard let first = unproven.first, nodes.count > 1 else { return nil }
-        // Who switches off the machine at which this is typed sees no end of it.
+        // Suggest another node, because a user who fences the local node cannot see the result.
         let other = unproven.first { $0 != activity?.node }
         return "Fencing of \(list(unproven, last: "and")) has not been tested with the current devices. To test it, "
             + "run: \(programName) fencing test --for-real \(other ?? first)"

@@ -1,30 +1,31 @@
-/// What a machine tells of how it can be switched off from outside.
+/// The detected hardware and platform features that indicate how this host can be fenced.
 package struct MachineTraits: Sendable, Equatable {
-    /// Whoever made the machine, or runs it, and what it is called there: of DMI.
+    /// The system vendor, product name and asset tag from DMI.
     package var vendor = ""
     package var product = ""
     package var assetTag = ""
-    /// Whether it has a board that can be asked by IPMI, and the address at which others reach that.
+    /// Whether the host has a BMC that supports IPMI, and the BMC's network address.
     package var hasManagementBoard = false
     package var boardAddress: String?
-    /// Disks through which sbd passes messages.
+    /// The shared disks that SBD is configured to use.
     package var messageDisks: [String] = []
-    /// The kind of the first watchdog.
+    /// The identity of the first watchdog device.
     package var watchdog: String?
 
     package init() {}
 
-    /// A way to switch this machine off.
+    /// A possible fencing method for this host.
     struct Way: Sendable, Equatable {
-        /// `fence_ipmilan`
+        /// The agent name, such as `fence_ipmilan`.
         var agent: String
-        /// What was found, as a sentence without full stop.
+        /// A description of what was detected, without a final period.
         var finding: String
-        /// What is known without asking.
+        /// The agent parameters that are already known.
         var answers: [String: String] = [:]
     }
 
-    /// The ways, surest first. What a cloud or hypervisor offers counts more than an emulated board in its guests.
+    /// The possible methods, most reliable first. A cloud or hypervisor agent is preferred to a virtual machine's
+    /// emulated BMC.
     var ways: [Way] {
         var ways: [Way] = []
         if !messageDisks.isEmpty {
@@ -49,12 +50,12 @@ package struct MachineTraits: Sendable, Equatable {
     private struct Host {
         var name: String
         var agent: String
-        /// Any of these in vendor and product.
+        /// Substrings of the DMI vendor and product that identify the platform.
         var signs: [String]
         var assetTag: String?
     }
 
-    /// - Source: the strings that these hosts write into their guests' DMI tables.
+    /// - Source: the strings that these platforms write to their guests' DMI tables.
     private static let hosts = [
         Host(name: "Amazon EC2", agent: "fence_aws", signs: ["amazon ec2"]),
         Host(name: "Google Compute Engine", agent: "fence_gce", signs: ["google compute engine"]),

@@ -1,7 +1,7 @@
 internal import ClusterConfiguration
 
 extension MachineTraits {
-    /// Looks at this machine: what the kernel tells, the configuration of sbd, and its management board, if it has one.
+    /// Detects this host's features from sysfs, the SBD configuration and the BMC, if there is one.
     static func ofThisMachine() -> MachineTraits {
         func line(_ path: String) -> String {
             guard let bytes = try? readFile(path) else { return "" }
@@ -19,7 +19,7 @@ extension MachineTraits {
         return traits
     }
 
-    /// What `ipmitool lan print` says: `IP Address              : 10.0.9.1`.
+    /// Returns the BMC address from the `ipmitool lan print` line `IP Address              : 10.0.9.1`.
     private static func boardAddress() -> String? {
         let paths = ["/usr/bin/ipmitool", "/usr/sbin/ipmitool"]
         guard let path = paths.first(where: fileExists),
@@ -32,7 +32,7 @@ extension MachineTraits {
         return nil
     }
 
-    /// `SBD_DEVICE="/dev/a;/dev/b"` of a file that the shell reads.
+    /// Returns the devices listed in a shell-style line such as `SBD_DEVICE="/dev/a;/dev/b"`.
     private static func disks(_ path: String) -> [String] {
         guard let bytes = try? readFile(path) else { return [] }
         let lines = String(decoding: bytes, as: UTF8.self).split(separator: "\n")

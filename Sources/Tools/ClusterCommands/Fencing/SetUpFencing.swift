@@ -5,8 +5,8 @@ internal import Fencing
 internal import Scheduler
 internal import ToolReports
 
-/// `fencing setup`: finds out how machines can be switched off, asks for the rest, tries it, writes a device for each node, and
-/// has it proven when that is wanted.
+/// `fencing setup`: detects a fencing method, prompts for missing parameters, checks and configures a device for each
+/// node, and optionally tests them.
 func setUpFencing(_ session: Session, _ arguments: Arguments) throws {
     try session.requireCluster(for: "setting up fencing")
     try session.refuseTrial(of: "\"fencing setup\"")
@@ -27,7 +27,8 @@ func setUpFencing(_ session: Session, _ arguments: Arguments) throws {
     try offerTrials(session, arguments)
 }
 
-/// Has every node switched off and on whose devices were not seen to work yet. This one comes last: whoever typed that is gone with it.
+/// Offers to power-cycle every node whose fencing is untested. The local node comes last, because that disconnects the
+/// user.
 private func offerTrials(_ session: Session, _ arguments: Arguments) throws {
     let present = try session.presentState(of: session.connection().document())
     let nodes = try session.fencedNodes([], present.status)
@@ -48,7 +49,7 @@ private func offerTrials(_ session: Session, _ arguments: Arguments) throws {
     let limit = try returnLimit(arguments)
     session.options.waits = true
     for node in order {
-        // The devices, and what the last one has moved, must stand first.
+        // Wait until the devices have started and the resources moved by the previous test have settled.
         try session.settle()
         try FencingTrial(session, of: node)?.run(limit)
     }
@@ -68,9 +69,9 @@ private func giveDevices(
     try setup.write(devices, isPair: isPair)
 }
 
-/// What was said on the command line: `NAME=VALUE` for all nodes, `NODE:NAME=VALUE` for one.
+/// The fence device parameters given on the command line: `NAME=VALUE` for all nodes, or `NODE:NAME=VALUE` for one.
 struct FencingAnswers: Sendable, Equatable {
-    /// `fence_ipmilan`; `nil` when that is to be found out.
+    /// The agent name, such as `fence_ipmilan`, or `nil` to detect it.
     var agent: String?
     private var values: [String: String] = [:]
 
@@ -93,13 +94,13 @@ struct FencingAnswers: Sendable, Equatable {
 
     subscript(_ name: String, for node: String) -> String? { values["\(node):\(name)"] ?? values[name] }
 
-    /// What was said for all nodes.
+    /// The value that applies to all nodes.
     subscript(_ name: String) -> String? {
         get { values[name] }
         set { values[name] = newValue }
     }
 
-    /// How to say it all on the command line; secrets are asked for again.
+    /// Returns the equivalent command-line arguments, with `-` for secrets so that they are prompted for again.
     func typed(secrets: [String]) -> String {
         let words = values.sorted { $0.key < $1.key }.map { name, value in
             let isSecret = secrets.contains(name.split(separator: ":").last.map(String.init) ?? name)
@@ -108,15 +109,15 @@ struct FencingAnswers: Sendable, Equatable {
         return requestText([agent].compactMap { $0 } + words)
     }
 
-    /// The names of all that was said.
+    /// The names of all given parameters.
     var names: Set<String> { Set(values.keys.map { $0.split(separator: ":").last.map(String.init) ?? $0 }) }
 }
 
-/// A fence device that is to be, for one node.
+/// A fence device to be configured for one node.
 struct PlannedDevice: Sendable, Equatable {
     var node: String
     var agent: String
-    /// In the order of the questions; secrets in clear.
+    /// The parameters in prompt order, with secrets in plain text.
     var parameters: [NameValue]
     var secrets: [String]
 
@@ -137,7 +138,7 @@ private struct FencingSetup {
 
     private var console: Console { session.console }
 
-    // MARK: - Finding out
+    // MARK: - Detecting and prompting
 
     mutating func chooseAgent() throws(CommandFailure) {
         let traits = session.facilities.machineTraits()
@@ -180,7 +181,7 @@ private struct FencingSetup {
         form = FenceForm(agent: agent, metadata)
     }
 
-    /// What most machines are switched off by, for whoever has to choose.
+    /// Lists the common fence agents that are installed, for the user to choose from.
     private func showAgents(_ installed: [String]) {
         console.printLines("Could not detect a fence device. Choose a fence agent, for example:")
         for (agent, device) in FenceForm.usualAgents where installed.contains(agent) {
@@ -189,7 +190,7 @@ private struct FencingSetup {
         console.print("To list all installed agents, run: \(session.programName) ra list stonith")
     }
 
-    /// Everything about each device, asked for where it was not said.
+    /// Returns the planned devices, prompting for any parameters that were not given.
     mutating func devices() throws(CommandFailure) -> [PlannedDevice] {
         guard let form else { return [] }
         var missing: [String] = []
@@ -231,7 +232,7 @@ private struct FencingSetup {
         }
     }
 
-    /// Asks where a person is; `nil` for no answer, or when nobody is there.
+    /// Prompts for a value on a terminal. Returns `nil` if there is no terminal, or no answer and no default.
     private func ask(_ text: String, usual: String?) throws(CommandFailure) -> String? {
         guard console.isTerminal else { return nil }
         console.write(text + (usual.map { " [\($0)]" } ?? "") + ": ")
@@ -246,9 +247,9 @@ private struct FencingSetup {
         return answer.isEmpty ? nil : answer
     }
 
-    // MARK: - Trying and writing
+    // MARK: - Checking and writing
 
-    /// Refuses two devices that would switch the same machine: both answer well, and one node is never made sure to be off.
+    /// Rejects two devices that control the same host. Both would respond normally, but one node could never be fenced.
     func requireOwnMachines(_ devices: [PlannedDevice], beside others: [FencingDevice]) throws(CommandFailure) {
         guard let own = form?.questions.first(where: \.isForOneNode)?.parameter else { return }
         var taken = others.map { (id: $0.id, agent: $0.agent, address: $0["ip"], machine: $0[own]) }
@@ -267,7 +268,7 @@ private struct FencingSetup {
         }
     }
 
-    /// Has the device answer from here once: what does not work now is not written.
+    /// Queries the device from this node, so that a device that does not work is never configured.
     func check(_ device: PlannedDevice) throws(CommandFailure) {
         console.progress("querying the fence device of \(device.node) …")
         var parameters = device.parameters.map { (name: $0.name, value: $0.value) }
@@ -296,7 +297,7 @@ private struct FencingSetup {
     }
 
     func write(_ devices: [PlannedDevice], isPair: Bool) throws(CommandFailure) {
-        // Every node has a secret before the configuration asks for it.
+        // Store the secrets on every node before the configuration refers to them.
         for device in devices {
             for value in device.parameters where device.secrets.contains(value.name) {
                 try session.connection().setSecret(resource: device.id, parameter: value.name, value: value.value)
@@ -310,7 +311,8 @@ private struct FencingSetup {
                     words.append("\(value.name)=\(isSecret ? Secret.placeholder : value.value)")
                 }
                 words.append("pcmk_host_list=\(device.node)")
-                // When the link between them breaks, both would shoot: the one that is to survive is shot later.
+                // In a network partition both nodes would fence each other. Delay fencing of the node that should
+                // survive.
                 if isPair, index == 0, devices.count == 2 { words.append("pcmk_delay_base=2s") }
                 words += ["op", "monitor", "interval=60s"]
                 try draft.add(try parseStatement(words))

@@ -5,7 +5,8 @@ internal import Fencing
 internal import Scheduler
 internal import ToolReports
 
-/// `fencing test`: asks the devices from every member, which harms nobody, or has a node switched off and on.
+/// `fencing test`: queries the fence devices from every member, which is harmless, or power-cycles a node with
+/// `--for-real`.
 func testFencing(_ session: Session, _ arguments: Arguments) throws {
     try session.requireCluster(for: "testing fencing")
     let document = try session.connection().document()
@@ -37,7 +38,7 @@ func testFencing(_ session: Session, _ arguments: Arguments) throws {
     if let advice = try session.advice(on: fencing, status) { session.console.note(advice) }
 }
 
-/// How long a machine may take to come back, in seconds.
+/// Returns how long a fenced node may take to rejoin, in seconds.
 func returnLimit(_ arguments: Arguments) throws(CommandFailure) -> Int {
     let text = arguments.value("return") ?? "600"
     guard let limit = Int(text), limit > 0 else {
@@ -46,7 +47,7 @@ func returnLimit(_ arguments: Arguments) throws(CommandFailure) -> Int {
     return limit
 }
 
-/// Has the other members ask the devices of a node; how many answers were bad.
+/// Queries a node's fence devices from the other members, and returns the number of failures.
 private func ask(
     _ devices: [String], of node: String, _ members: [String], _ session: Session
 ) throws(CommandFailure) -> Int {
@@ -81,7 +82,7 @@ private func ask(
     return problems
 }
 
-/// Switching a node off and on, to see whether that works when it must.
+/// A fencing test, which power-cycles a node to verify that its fence devices work.
 struct FencingTrial {
     private let session: Session
     private let node: String
@@ -90,7 +91,7 @@ struct FencingTrial {
     private let fencing: FencingConfiguration
     private let activity: ClusterActivity
 
-    /// `nil` where there is no cluster.
+    /// Returns `nil` if there is no running cluster.
     init?(_ session: Session, of node: String) throws(CommandFailure) {
         guard let activity = try session.connection().activity() else { return nil }
         self.session = session
@@ -102,8 +103,8 @@ struct FencingTrial {
     }
 
     /// - Parameters:
-    ///   - limit: how long the machine may take to come back, in seconds.
-    ///   - agree: throws unless what it is told may be done.
+    ///   - limit: How long the node may take to rejoin, in seconds.
+    ///   - agree: Called with a warning before fencing. It throws to cancel the test.
     func run(_ limit: Int, agree: (String) throws(CommandFailure) -> Void = { _ in }) throws(CommandFailure) {
         try requireSense()
         try requireSafety()
@@ -112,7 +113,7 @@ struct FencingTrial {
                 + (isHere ? " Your connection will be lost." : ""))
         session.console.note("fencing \(node) …")
         if isHere { return try switchOffThisMachine() }
-        // The cluster remembers that it was gone when its device had answered.
+        // The cluster records the test as passed if the node was down when the device reported success.
         try session.connection().fence(node: node, action: "reboot", isTrial: true)
         let event = try session.connection().fencing().last { $0.target == node && $0.state == .succeeded }
         let wasGone = event?.wasGone == true
@@ -132,7 +133,7 @@ struct FencingTrial {
 
     private var isHere: Bool { node == activity.node }
 
-    /// Others do it, and remember that it worked; who is still here to read the end has seen it fail.
+    /// Fences the local node. The other nodes record a success, so if this process survives, the test has failed.
     private func switchOffThisMachine() throws(CommandFailure) {
         do throws(CommandFailure) {
             try session.connection().fence(node: node, action: "reboot", isTrial: true)
@@ -143,9 +144,10 @@ struct FencingTrial {
         throw wrongMachine("is still running now")
     }
 
-    /// Has the cluster remember it too, so that nobody is sent to try the same again.
+    /// Records the failed test in the cluster, so that status stops suggesting the same test, and returns the error.
     private func wrongMachine(_ conduct: String) -> CommandFailure {
-        // The failure matters more than that the node which was asked may be gone with it.
+        // Report the test failure even if recording it fails, because the device may have powered off this node's
+        // daemon.
         try? remember(as: FencingProof.failureAttribute)
         return CommandFailure(
             .failure, "the fence device reported that \(node) was powered off, but \(node) kept running and \(conduct)",
@@ -167,7 +169,7 @@ struct FencingTrial {
         }
     }
 
-    /// Refuses when others than the node would suffer, unless forced; tells what moves.
+    /// Rejects a test that would cause an outage, unless forced, and reports which resources will move.
     private func requireSafety() throws(CommandFailure) {
         let consequences = try consequences()
         let homeless = consequences.stops.filter { resource, nodes in
@@ -196,7 +198,7 @@ struct FencingTrial {
         }
     }
 
-    /// What a cluster without the node does: the same as with one in standby.
+    /// Predicts the effects of losing the node by simulating it in standby.
     private func consequences() throws(CommandFailure) -> Consequences {
         guard let id = status.nodes.first(where: { $0.name == node })?.id else {
             throw .noSuchObject("node \"\(node)\" does not exist")
@@ -209,11 +211,11 @@ struct FencingTrial {
         return try session.consequences(of: changed, insteadOf: document)
     }
 
-    /// Waits until the node is a member again; who interrupts wants to wait no longer.
+    /// Waits until the node has rejoined. Interrupting only stops the wait.
     private func waitForReturn(_ limit: Int, wasGone: Bool) throws(CommandFailure) -> Bool {
         var isAway = wasGone
         for step in 0..<limit * 5 {
-            // The answer of a node that is busy with the loss of another may fail to come.
+            // The local node may not respond while it is handling the loss of the other node.
             let members = (try? session.connection().activity())?.members
             if let members, !members.contains(node) { isAway = true }
             if let members, isAway, members.contains(node) {
@@ -235,7 +237,7 @@ struct FencingTrial {
 }
 
 extension Session {
-    /// Asks on a terminal; elsewhere an option must have said yes.
+    /// Asks for confirmation on a terminal. Without a terminal, `--yes` or `--force` is required.
     func requireConsent(_ warning: String, isGiven: Bool) throws(CommandFailure) {
         if isGiven || options.forces { return }
         guard console.isTerminal else {

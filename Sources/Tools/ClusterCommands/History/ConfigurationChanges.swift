@@ -5,16 +5,16 @@ internal import ClusterStore
 internal import ToolReports
 internal import XMLTree
 
-/// A change of the configuration that this node still knows, from the copies of the CIB on its disk.
+/// A past configuration change, reconstructed from the CIB versions saved on this node's disk.
 struct ConfigurationChange {
-    /// The number of the copy that it led to.
+    /// The number of the saved CIB that resulted from the change.
     var number: Int
     var old: CIBDocument
     var new: CIBDocument
-    /// When the two copies were written, in seconds since 1970.
+    /// When the old and new CIBs were written, in seconds since the epoch.
     var times: (old: Double, new: Double)
 
-    /// All that is known, the oldest first.
+    /// Returns all recorded changes, oldest first.
     static func all(root: String?) throws(CommandFailure) -> [ConfigurationChange] {
         let folder = NodeDirectory(root: root).cib
         let store = DocumentStore(directory: folder)
@@ -50,7 +50,8 @@ func showChangesOfConfiguration(_ session: Session, _ arguments: Arguments) thro
         let program = root["update-client"].map { " using \($0)" } ?? ""
         let node = root["update-origin"].map { " on \($0)" } ?? ""
         let author = "\(root["update-user"] ?? "?")\(program)\(node)"
-        // Who made the last change elsewhere has not made all of them, nor taken back what was changed here meanwhile.
+        // A CIB adopted from another node may combine several authors' changes and discard local ones, so its last
+        // author is not responsible for all of them.
         let isAdopted = adoptions.contains { change.times.old < $0 && $0 <= change.times.new }
         session.console.printLines(
             session.console.styled("\(change.number)", .bold) + "  \(root["cib-last-written"] ?? "?")  "
@@ -66,7 +67,7 @@ func showChangesOfConfiguration(_ session: Session, _ arguments: Arguments) thro
     }
 }
 
-/// Takes one change back; what was changed later stays.
+/// Reverts one change, keeping later changes.
 func undoChange(_ session: Session, _ arguments: Arguments) throws {
     let changes = try ConfigurationChange.all(root: session.root)
     let change: ConfigurationChange?

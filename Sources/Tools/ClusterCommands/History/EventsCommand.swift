@@ -2,7 +2,7 @@ internal import ClusterClient
 internal import JSONText
 internal import ToolReports
 
-/// `events`: the timeline as it happens.
+/// `events`: follows cluster events as they happen.
 let eventsCommand = Command(
     "events", ["timeline"], "Follow cluster events as they happen",
     details: "With --since, first shows the events recorded on this node. With --until, shows only recorded events.",
@@ -25,7 +25,7 @@ let eventsCommand = Command(
     if arguments.has("until") { return }
     try session.connection().followEvents { line in
         if isBehind {
-            // What happened after the file was read, and before the daemon was asked.
+            // Catch up on events that occurred between reading the file and subscribing to the daemon.
             for missed in ((try? kept()) ?? []).dropFirst(past.count).prefix(while: { $0 != line }) { show(missed) }
             isBehind = false
         }
@@ -34,7 +34,7 @@ let eventsCommand = Command(
     }
 }
 
-/// One line for people: time, what happened, and the rest as `name=value`.
+/// Formats a JSON event as one line of text: the time, the event name, and the other fields as `name=value`.
 func eventText(_ line: String) -> String {
     guard let event = try? JSON(parsing: Array(line.utf8)), case .object(let members) = event else { return line }
     var time = ""
@@ -49,12 +49,12 @@ func eventText(_ line: String) -> String {
     }
     let operation = event["operation"]?.string
     let rest = members.filter { member in
-        // An operation is called after its resource.
+        // The operation name already includes the resource name.
         let isRepeated = member.name == "resource" && operation?.hasPrefix((member.value.string ?? "") + "_") == true
         return member.name != "time" && member.name != "event" && !isRepeated
     }.map { member in
         let items = member.value.array?.map { item in
-            // Summaries have columns, which a line of text has not.
+            // Collapse the column padding in transition summaries.
             (item.string ?? item.text).split(separator: " ").joined(separator: " ").replacing("( ", with: "(")
                 .replacing(" )", with: ")")
         }

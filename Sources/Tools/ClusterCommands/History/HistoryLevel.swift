@@ -7,7 +7,7 @@ internal import JSONText
 internal import ToolReports
 internal import XMLTree
 
-/// `history …`: what happened to the cluster, and what it decided.
+/// `history …`: shows past events, outages, configuration changes and transitions.
 let historyLevel = CommandLevel(
     "history", [], "Show past events, outages, changes and transitions",
     [
@@ -90,7 +90,7 @@ private func showOutages(_ session: Session, _ arguments: Arguments) throws {
     let events = try SavedTimeline(root: session.root).events.filter { $0.seconds <= period.end }
     for event in events { reader.note(event) }
     defer { tellAbsences(events, since: period.begin, session.console) }
-    // What was deleted is missed by nobody. Without a daemon nobody can tell.
+    // Omit ongoing outages of deleted resources. Without a running daemon, assume that all resources still exist.
     let resources = try? session.connection().document().configuration.child("resources")
     func isMissed(_ name: String) -> Bool {
         resources.map { $0.firstDescendant(id: String(name.prefix { $0 != ":" })) != nil } ?? true
@@ -105,7 +105,7 @@ private func showOutages(_ session: Session, _ arguments: Arguments) throws {
     for outage in outages { session.console.printLines(String(outage.text(now: now).dropLast())) }
 }
 
-/// That a node which was off knows nothing of that time.
+/// Notes the periods when this node was down and so recorded no events.
 private func tellAbsences(_ events: [TimelineEvent], since begin: Double, _ console: Console) {
     let absences = zip(events, events.dropFirst()).filter { $1.name == "daemon-started" && $1.seconds >= begin }
     guard let (last, start) = absences.last else { return }
@@ -116,7 +116,7 @@ private func tellAbsences(_ events: [TimelineEvent], since begin: Double, _ cons
             + "; for outages in that period, check another node")
 }
 
-/// A line an event, under the day on which it was.
+/// Prints one line per event, grouped by day.
 private func show(_ events: [TimelineEvent], _ console: Console) {
     var day = ""
     for event in events {
@@ -124,13 +124,13 @@ private func show(_ events: [TimelineEvent], _ console: Console) {
         let date = (words.prefix(3) + words.suffix(1)).joined(separator: " ")
         if date != day { console.print(console.styled(date, .bold)) }
         day = date
-        // The rest stands below the name of the event.
+        // Align continuation lines with the event name.
         console.printLines(eventText(event.fields.text), hanging: 13)
     }
 }
 
 extension TimelineEvent {
-    /// Whether it is, or speaks of, one of these.
+    /// Returns whether the event's name or any of its fields matches one of the words.
     fileprivate func names(oneOf words: Set<String>) -> Bool {
         guard case .object(let members) = fields else { return false }
         let nodes = Set(words.map { NodeName($0) })
@@ -142,7 +142,7 @@ extension TimelineEvent {
     }
 }
 
-/// Commands without a noun that people of the crm shell may look for, and what to type instead.
+/// Unsupported top-level crmsh commands, each with advice on what to use instead.
 let elsewhere = [
     "options":
         "Set EDITOR and PAGER in the environment. Use --colour to control colour, and --wait to wait for a command.",

@@ -1,6 +1,7 @@
 internal import CIB
 
-/// What is not the same in two configurations, as lines for a person: of an object that both have, only what differs.
+/// The differences between two configurations as readable lines. For a modified object, only the changed parts are
+/// listed.
 struct ObjectDifference {
     private(set) var removed: [String] = []
     private(set) var added: [String] = []
@@ -20,7 +21,7 @@ struct ObjectDifference {
         }
     }
 
-    /// Each object's keyword and id, and its parts: `primitive web apache`, `params …`, `op monitor …`.
+    /// Returns each object's keyword and ID, and its clauses: `primitive web apache`, `params …`, `op monitor …`.
     private static func texts(_ document: CIBDocument) -> [(name: String, parts: [String])] {
         let text = ConfigurationText(of: document.configuration)
         return orderedObjects(of: document.configuration).map { object in
@@ -29,11 +30,11 @@ struct ObjectDifference {
         }
     }
 
-    /// What one form of an object has beyond another: none or one line.
+    /// Returns at most one line with the clauses and values in `parts` that are not in `others`.
     private static func line(_ name: String, _ parts: [String], without others: [String]) -> [String] {
         guard parts.first == others.first else { return [parts.joined(separator: " ")] }
         let news = parts.filter { !others.contains($0) }.compactMap { part -> String? in
-            // Of `meta a=1 b=2`, the values that are new, behind the words that say of what.
+            // For a clause such as `meta a=1 b=2`, keep the leading keywords and only the new values.
             let words = configurationWords(part[...])
             let title = Array(words.prefix { !$0.contains("=") })
             guard let known = others.map({ configurationWords($0[...]) }).first(where: { $0.starts(with: title) })

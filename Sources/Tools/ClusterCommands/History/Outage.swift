@@ -1,17 +1,17 @@
-/// A time in which no node ran a service, and what it was spent on.
+/// A period during which a resource was not running on any node, divided into recovery phases.
 struct Outage: Equatable {
     enum Cause: Equatable {
         case nodeLost(String)
-        /// A monitor found that it no longer ran, or not rightly.
+        /// A monitor found the resource stopped or failed.
         case failed(on: String)
-        /// The cluster stopped or demoted it: somebody wanted that, or something that it needs was gone.
+        /// The cluster stopped or demoted the resource, on request or because a dependency was unavailable.
         case stopped(on: String)
     }
 
-    /// Something that had to be there before the next thing could begin.
+    /// A step that recovery had to complete before the next one could begin.
     enum Milestone: Equatable {
         case noticed
-        /// Only where the loss has cost the quorum.
+        /// Quorum was regained. This occurs only if the failure caused a loss of quorum.
         case quorate
         case fenced(String)
         case stopped(on: String)
@@ -19,7 +19,7 @@ struct Outage: Equatable {
         case runs(on: String)
     }
 
-    /// The time from the milestone before to this one.
+    /// The time from the previous milestone to this one.
     struct Span: Equatable {
         var milestone: Milestone
         var seconds: Double
@@ -27,15 +27,15 @@ struct Outage: Equatable {
 
     var resource: String
     var cause: Cause
-    /// Seconds since 1970; of a death, the moment when its node was last heard.
+    /// The start in seconds since the epoch. For a node failure, this is when the node was last reachable.
     var begin: Double
-    /// They add up to all of it.
+    /// The phases, which add up to the whole outage.
     var spans: [Span] = []
     var isOver = false
 
     var seconds: Double { spans.reduce(0) { $0 + $1.seconds } }
 
-    /// Adds what lies between the last milestone and this one.
+    /// Records the phase from the previous milestone to this one.
     mutating func reach(_ milestone: Milestone, at time: Double) {
         spans.append(Span(milestone: milestone, seconds: max(0, time - begin - seconds)))
     }

@@ -1,27 +1,27 @@
 internal import ClusterClient
 internal import JSONText
 
-/// Follows a timeline and finds the times in which nobody ran a service.
+/// Finds resource outages in a sequence of cluster events.
 ///
-/// Of a resource that can be promoted, the service is what its promoted instance does. A resource counts from when the timeline first
-/// says that it runs.
+/// A promotable resource is up only while an instance is promoted. Tracking starts when an event first shows the
+/// resource running.
 struct OutageReader {
     private struct Service {
         var active: Set<String> = []
         var promoted: Set<String> = []
         var isPromotable = false
-        /// When its last start, stop, promotion or demotion began, by node.
+        /// The start time of the last start, stop, promote or demote operation, by node.
         var begun: [String: Double] = [:]
-        /// Its place among `outages`, while nobody runs it.
+        /// The index in `outages` of the ongoing outage.
         var outage: Int?
 
         var isUp: Bool { isPromotable ? !promoted.isEmpty : !active.isEmpty }
     }
 
-    /// In the order of their beginnings.
+    /// The outages, sorted by start time.
     private(set) var outages: [Outage] = []
     private var services: [String: Service] = [:]
-    /// When the ring before the present one last worked.
+    /// When the current ring formed, and when the previous ring last worked.
     private var lastRing: (formed: Double, worked: Double)?
 
     mutating func note(_ event: TimelineEvent) {
@@ -51,14 +51,15 @@ struct OutageReader {
         }
     }
 
-    /// This node was away: what it knew of the others is old. What went on without it, their timelines tell.
+    /// Discards the tracked state, which is stale because this node was down. Only other nodes have events for that
+    /// period.
     private mutating func forget() {
         services = [:]
         outages.removeAll { !$0.isOver }
         lastRing = nil
     }
 
-    /// Takes up what ran without this node, where it has seen nothing itself: `web on n1`, `db promoted on n1`.
+    /// Adopts placements such as `web on n1` or `db promoted on n1` for resources that this node has no events for.
     private mutating func learn(_ places: [String]) {
         let known = Set(services.keys)
         for words in places.map({ $0.split(separator: " ").map(String.init) }) {
@@ -73,7 +74,7 @@ struct OutageReader {
     }
 
     private mutating func lose(_ node: String, at time: Double) {
-        // The ring that noticed it was formed a moment before; one that is older has nothing to do with it.
+        // The ring that detected the loss formed moments earlier. An older ring is unrelated.
         let begin = lastRing.flatMap { time - $0.formed < 5 ? $0.worked : nil } ?? time
         for resource in services.keys.sorted() {
             change(resource, .nodeLost(node), from: begin, at: time) { service in
@@ -124,7 +125,7 @@ struct OutageReader {
         }
     }
 
-    /// Changes what is known of a service: an outage begins when nobody runs it any more, and ends when somebody does.
+    /// Updates a resource's state, starting an outage when it goes down and ending the outage when it comes back up.
     private mutating func change(
         _ resource: String, _ cause: Outage.Cause, from begin: Double, at time: Double, _ edit: (inout Service) -> Void
     ) {
@@ -149,7 +150,7 @@ struct OutageReader {
         services[resource] = service
     }
 
-    /// `start` of `web_start_0`.
+    /// Extracts the action from an operation key: `start` from `web_start_0`.
     private static func action(_ operation: String, of resource: String) -> String {
         let rest = operation.hasPrefix(resource + "_") ? operation.dropFirst(resource.count + 1) : operation[...]
         return String(rest.prefix(upTo: rest.lastIndex(of: "_") ?? rest.endIndex))

@@ -1,7 +1,7 @@
 internal import ToolReports
 
 extension Outage {
-    /// For people: how long and why, then what the time was spent on, a line each.
+    /// Describes the outage: its duration and cause, followed by one line per phase.
     func text(now: Double) -> String {
         let length = isOver ? "for \(Self.seconds(seconds))" : "from then until now (\(Self.seconds(now - begin)))"
         var text = "\(TimeText.local.local(Int64(begin))): \(resource) was down \(length), because \(reason)\n"

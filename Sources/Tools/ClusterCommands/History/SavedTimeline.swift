@@ -4,11 +4,11 @@ internal import ClusterTypes
 internal import Glibc
 internal import ToolReports
 
-/// What a node has kept of the cluster's timeline, the oldest first.
+/// The cluster events recorded on this node, oldest first.
 struct SavedTimeline {
     let events: [TimelineEvent]
 
-    /// - Throws: `.noInput` when there is none, or this user may not read it.
+    /// - Throws: `.noInput` if the file does not exist or the user may not read it.
     init(root: String?) throws(CommandFailure) {
         let path = NodeDirectory(root: root).timeline
         guard fileExists(path) else {
@@ -19,23 +19,23 @@ struct SavedTimeline {
         }
         var bytes = fileExists(path + ".old") ? try readFile(path + ".old") : []
         bytes += try readFile(path)
-        // A line that a power cut left half written says nothing.
+        // Skip lines that a power failure left incomplete.
         events = bytes.split(separator: UInt8(ascii: "\n")).compactMap { try? TimelineEvent(line: $0) }
     }
 }
 
-/// The options that choose a part of the past.
+/// The options that select a time period.
 let periodOptions = [
     CommandOption("since", value: "TIME", "Start time: 2h (ago), 20:14, 2026-12-23 20:14"),
     CommandOption("until", value: "TIME", "End time"),
 ]
 
-/// A part of the past, in seconds since 1970.
+/// A time period, in seconds since the epoch.
 struct Period {
     var begin: Double
     var end: Double
 
-    /// The clock of this machine.
+    /// The local clock and time zone.
     static var clock: CivilClock {
         let now = Int64(time(nil))
         return CivilClock(now: WallTime(seconds: now), offset: TimeText.local.offset(now))
@@ -46,7 +46,7 @@ struct Period {
             try arguments.value("since").map { text throws(CommandFailure) in try Self.pastMoment(text, clock) } ?? 0
         end = .infinity
         guard let text = arguments.value("until") else { return }
-        // Of last night, unless the period has not begun then.
+        // Prefer a past time (such as last night), unless that is before the start of the period.
         if let past = try? Self.pastMoment(text, clock), past >= begin {
             end = past
         } else {
@@ -55,10 +55,10 @@ struct Period {
         guard end >= begin else { throw .usage("--until \(text) is before --since \(arguments.value("since") ?? "")") }
     }
 
-    /// A moment that has been: a time of day that is still to come today is yesterday's.
+    /// Parses a past time. A time of day that is later than now refers to yesterday.
     static func pastMoment(_ text: String, _ clock: CivilClock = clock) throws(CommandFailure) -> Double {
         let moment = try moment(text, clock)
-        // Seconds since 1970 come from other nodes, whose clocks may be ahead.
+        // An `@` timestamp may come from another node whose clock is ahead.
         if moment <= Double(clock.now.seconds) || text.hasPrefix("@") { return moment }
         guard !text.contains("-") else { throw .usage("\(text) is in the future, expected a time in the past") }
         return moment - 86_400
@@ -66,12 +66,12 @@ struct Period {
 
     func contains(_ time: Double) -> Bool { begin <= time && time <= end }
 
-    /// A moment as people say it: how long ago, or a date or time of day in the zone of the machine; `@0` counts from 1970, as for date(1).
+    /// Parses a relative time (`2h` ago), a local date or time of day, or `@SECONDS` since the epoch as in date(1).
     static func moment(_ text: String, _ clock: CivilClock) throws(CommandFailure) -> Double {
         let now = Double(clock.now.seconds)
         if text.hasPrefix("@"), let seconds = Int64(text.dropFirst()) { return Double(seconds) }
         if text.contains(":") || text.contains("-") {
-            // A date alone is meant in the zone of whoever types it.
+            // A date without a time means local midnight.
             let whole = text.contains(":") ? text : text + " 00:00"
             if let time = CivilTime(whole, clock: clock) { return Double(time.epoch) }
         } else if text.hasSuffix("d"), let days = Int64(text.dropLast()), days >= 0 {

@@ -4,10 +4,11 @@ internal import ClusterTypes
 internal import Glibc
 internal import ToolReports
 
-/// Changes of the configuration that take themselves back unless somebody confirms them: `--confirm-within`.
+/// The configuration changes made with `--confirm-within` that will be rolled back unless they are confirmed.
 ///
-/// For each a process on this node waits, and a file in this folder stands for it; removing the file confirms the change. It does not outlive
-/// the machine: who wants to try something that may cost the node its life does it from another one.
+/// Each change has a marker file in this directory and a waiting process on this node. Removing the file confirms the
+/// change. The rollback does not survive a reboot, so a change that could get a node fenced should be made from another
+/// node.
 private struct Trials {
     let folder: String
 
@@ -15,7 +16,7 @@ private struct Trials {
 
     private func file(of version: CIBVersion) -> String { "\(folder)/\(version.adminEpoch).\(version.epoch)" }
 
-    /// Finds out whether this user can begin a trial, before anything is changed.
+    /// Checks that this user can schedule a rollback, before anything is changed.
     func prepare(root: String?) throws(CommandFailure) {
         try makeFolder(folder)
         guard access(folder, W_OK) == 0 else {
@@ -25,12 +26,12 @@ private struct Trials {
         _ = try ConfigurationChange.all(root: root)
     }
 
-    /// - Parameter end: when the change is taken back, in seconds since 1970.
+    /// - Parameter end: The time of the rollback, in seconds since the epoch.
     func begin(_ version: CIBVersion, until end: Int64) throws(CommandFailure) {
         try writeFile(file(of: version), Array("\(end)".utf8), mode: 0o600)
     }
 
-    /// When the next change is taken back.
+    /// The time of the next rollback.
     var nextEnd: Int64? {
         folderEntries(folder).compactMap { name in
             (try? readFile("\(folder)/\(name)")).flatMap { Int64(String(decoding: $0, as: UTF8.self)) }
@@ -41,12 +42,12 @@ private struct Trials {
 
     func end(_ version: CIBVersion) { unlink(file(of: version)) }
 
-    /// How many there were.
+    /// Confirms all pending changes and returns their number.
     func confirmAll() -> Int { folderEntries(folder).count { unlink("\(folder)/\($0)") == 0 } }
 }
 
 extension Session {
-    /// Changes the configuration; where that is on trial, somebody has to wait for its confirmation.
+    /// Changes the configuration. With `--confirm-within`, also starts a background process that rolls the change back.
     func changeOnTrial(
         _ operations: [CIBOperation], expecting version: CIBVersion?
     ) throws(CommandFailure) {
@@ -69,13 +70,13 @@ extension Session {
         )
     }
 
-    /// Refuses `--confirm-within` before something is changed beside the configuration, where nothing takes it back.
+    /// Rejects `--confirm-within` for a change outside the CIB, which cannot be rolled back.
     func refuseTrial(of what: String) throws(CommandFailure) {
         guard options.trialLimit != nil else { return }
         throw .usage("--confirm-within cannot roll back \(what); nothing was changed")
     }
 
-    /// That a change is on trial on this node; `nil` when none is.
+    /// A reminder that a change on this node is waiting for confirmation, or `nil` if none is.
     var trialReminder: String? {
         Trials(root: root).nextEnd.map { end in
             "A configuration change will be rolled back at \(TimeText.local.local(end)) unless you run on this node: "
@@ -97,7 +98,7 @@ let confirmCommand = Command(
     session.console.note(count == 1 ? "confirmed the change" : "confirmed \(count) changes")
 }
 
-/// What the waiting process does.
+/// The background process that waits and then rolls a change back.
 let takeBackCommand = Command(
     "__take-back", "Roll a change back after a delay", usage: ["ADMIN-EPOCH EPOCH SECONDS"]
 ) {
@@ -112,7 +113,7 @@ let takeBackCommand = Command(
     }
     defer { trials.end(version) }
     session.options.forces = true
-    // Later changes may build on this one and be on trial themselves; and the cluster may be without quorum for a while.
+    // Retry, because later unconfirmed changes may depend on this one, and the cluster may temporarily lack quorum.
     for attempt in 1... {
         do throws(CommandFailure) {
             let changes = try ConfigurationChange.all(root: session.root)

@@ -2,9 +2,9 @@ internal import Agents
 internal import ToolReports
 internal import XMLTree
 
-/// What `crm_resource` is asked about the agents of this machine: shells do so before they configure a resource.
+/// The `crm_resource` options that query installed agents. Front ends use them before configuring a resource.
 ///
-/// - Source: crm_resource(8); output and exit codes as Pacemaker 2.1.5 gives them.
+/// - Source: crm_resource(8); output and exit codes match Pacemaker 2.1.5.
 let agentQueries = [
     CommandOption("show-metadata", value: "CLASS:[PROVIDER:]TYPE", "Show an agent's metadata"),
     CommandOption("list-standards", "List the supported agent classes"),
@@ -14,11 +14,11 @@ let agentQueries = [
     CommandOption("list-agents", value: "CLASS[:PROVIDER]", "List the agents of a class"),
 ]
 
-/// Answers such a query; `false` when it is none.
+/// Handles an agent query. Returns `false` if the arguments contain none.
 func answerAgentQuery(
     _ session: Session, _ arguments: Arguments, _ output: inout ToolOutput
 ) throws(CommandFailure) -> Bool {
-    // Looking for all agents takes longer than any other answer.
+    // Load the catalogue only if needed, because scanning for agents is slower than any other query.
     var catalogue: AgentCatalogue { session.agents.catalogue }
     func list(_ names: [String], _ list: XMLElement, _ item: String) {
         output.begin(nil, list)
@@ -42,7 +42,7 @@ func answerAgentQuery(
         let provider = parts.count > 1 ? parts[1] : nil
         let standard = AgentStandard(rawValue: parts.first ?? "")
         let types = standard.map { catalogue.types(of: $0, provider: provider) } ?? []
-        // Several providers may have an agent of one name.
+        // Several providers may have an agent with the same name.
         let names = standard == .ocf ? types : types.uniqued
         guard !names.isEmpty else { throw CommandFailure(.failure, "No agents found for standard '\(text)'") }
         list(names, XMLElement("agents", ["standard": parts[0], "provider": provider]), "agent")
@@ -52,8 +52,8 @@ func answerAgentQuery(
     return true
 }
 
-/// What a fence agent says of itself, as it holds in a cluster: nobody has to configure what is to be done with which node, and
-/// devices can be started and stopped.
+/// Adapts fence agent metadata for cluster use: the action and target parameters become optional, and start and stop
+/// actions are added.
 private func fencingMetadata(_ text: String) -> String {
     guard var agent = try? XMLElement(parsing: text) else { return text }
     for part in agent.children.indices {

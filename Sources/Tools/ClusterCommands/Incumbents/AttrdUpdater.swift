@@ -5,11 +5,12 @@ internal import RegularExpressions
 internal import ToolReports
 internal import XMLTree
 
-/// `attrd_updater`: node attributes until the node leaves.
+/// `attrd_updater`: queries and changes transient node attributes.
 ///
-/// A change is known to all nodes when the program returns; the CIB tells of it then, after its delay, or never.
+/// All nodes have the new value when the program returns. It is written to the CIB immediately, after its dampening
+/// delay, or never if it is private.
 ///
-/// - Source: attrd_updater(8); output and exit codes as Pacemaker 2.1.5 gives them.
+/// - Source: attrd_updater(8); output and exit codes match Pacemaker 2.1.5.
 let attrdUpdaterProgram = Command(
     "attrd_updater", "Query or change transient node attributes",
     usage: ["-n NAME -U VALUE [-N NODE]", "-n NAME -Q [-A|-N NODE]", "-n NAME -D [-N NODE]"],
@@ -48,7 +49,7 @@ let attrdUpdaterProgram = Command(
 private let lifetimes = ["reboot", "status", "forever", "nodes"]
 
 private func updateAttribute(_ session: Session, _ arguments: Arguments, _ output: inout ToolOutput) throws {
-    // Of several commands the last one counts: Hawk asks with `-R -Q`.
+    // If several commands are given, the last one wins. Hawk queries with `-R -Q`.
     let commands = ["update", "value", "update-both", "update-delay", "query", "delete", "refresh"]
     let command = arguments.values.last { commands.contains($0.option) }?.option
     let update =
@@ -88,7 +89,7 @@ private func updateAttribute(_ session: Session, _ arguments: Arguments, _ outpu
     guard let name = arguments.value("name") else { throw CommandFailure.usage("Command requires --name argument") }
     for (option, letter) in [("update-both", "B"), ("update-delay", "Y")]
     where arguments.has(option) && !arguments.has("delay") {
-        // The incumbent says so, changes nothing, and counts it as success.
+        // Pacemaker prints this warning, changes nothing, and exits successfully.
         output.remark("Warning: '\(letter)' command given without required --delay")
         return
     }
@@ -99,7 +100,7 @@ private func updateAttribute(_ session: Session, _ arguments: Arguments, _ outpu
             return try session.connection().setAttribute(
                 node: node, name: name, value: nil, lifetime: .reboot, manner: try manner(arguments, .delay))
         }
-        // An agent means the node that it works for, a person all.
+        // The default is the agent's own node when called by an agent, and all nodes otherwise.
         let node = arguments.value("node") ?? session.environment["OCF_RESKEY_CRM_meta_on_node"]
         return try showAttribute(name, session, node: arguments.has("all") ? nil : node, &output)
     }
@@ -108,11 +109,11 @@ private func updateAttribute(_ session: Session, _ arguments: Arguments, _ outpu
     let node: String
     do throws(CommandFailure) { node = try session.nodeElement(asked).name } catch {
         guard error.code == .noSuchObject else { throw error }
-        // It may come yet.
+        // The node may join later.
         node = asked
         manner.mayBeForStranger = true
     }
-    // One that nobody has heard of is known from then on.
+    // Skip an attribute that is already deleted. Deleting an unknown one creates an empty entry for it.
     if update == nil,
         try session.knownAttributes().contains(where: { $0.isRemoved && $0.name == name && $0.node == node })
     {
@@ -123,7 +124,7 @@ private func updateAttribute(_ session: Session, _ arguments: Arguments, _ outpu
         manner: manner)
 }
 
-/// As with the incumbent, a plain `-U` leaves the delay alone, whatever `-d` says.
+/// Returns the update options. As in Pacemaker, a plain `-U` does not change the delay, even with `-d`.
 private func manner(_ arguments: Arguments, _ part: AttributeManner.Part) throws(CommandFailure) -> AttributeManner {
     var manner = AttributeManner(
         isPrivate: arguments.has("private") && !arguments.has("delete"), set: arguments.value("set"))

@@ -3,7 +3,7 @@ internal import CIB
 internal import ToolReports
 internal import XMLTree
 
-/// `cibadmin`: the document itself, under the incumbent's options; `cib …` does the work.
+/// `cibadmin`: queries and changes the CIB with Pacemaker's options, by delegating to the `cib` commands.
 ///
 /// - Source: cibadmin(8).
 let cibadminProgram = Command(
@@ -81,7 +81,7 @@ let cibadminProgram = Command(
     try judgingConfiguration { try run(words[...], in: cibLevel, session) }
 }
 
-/// Prints the CIB with what a user may do in it, whether access is restricted now or not.
+/// Prints the CIB annotated with a user's permissions, whether or not ACLs are enabled.
 private func showAccess(_ session: Session, _ arguments: Arguments, verb: String) throws {
     guard let user = arguments.value("user"), verb == "query" else {
         throw CommandFailure.usage("--show-access requires --query and --user")
@@ -107,7 +107,7 @@ private func showAccess(_ session: Session, _ arguments: Arguments, verb: String
         "<!-- ACLs as evaluated for user \(user) -->\n" + AccessPicture(element, access, form: form).text)
 }
 
-/// Prints what an expression selects; several elements in one, so that programs can read them.
+/// Prints the matching elements. Several matches are wrapped in one element, so that the output is well-formed XML.
 private func showMatches(_ session: Session, _ arguments: Arguments) throws {
     let path = arguments.value("xpath") ?? arguments.value("scope").map { "//\($0)" } ?? "/cib"
     if arguments.has("node-path") {
@@ -128,7 +128,7 @@ private func showMatches(_ session: Session, _ arguments: Arguments) throws {
 
 private func found(_ xpath: String, _ session: Session) throws(CommandFailure) -> [XMLElement] {
     do { return try session.connection().query(xpath: xpath) } catch {
-        // What selects nothing by its kind finds nothing, to this program.
+        // cibadmin reports an expression that cannot select elements as "not found".
         guard [.dataError, .usage].contains(error.code) else { throw error }
         throw CommandFailure(.noSuchObject, error.message, advice: error.advice)
     }
@@ -149,7 +149,7 @@ private func showDigest(_ session: Session, _ arguments: Arguments) throws {
 }
 
 extension XMLElement {
-    /// How to get to an element inside, as an XPath expression.
+    /// Returns the XPath of the descendant at `path`.
     fileprivate func way(along path: XMLIndexPath) -> String {
         var element = self
         var way = "/\(name)"

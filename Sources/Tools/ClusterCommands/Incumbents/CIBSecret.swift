@@ -4,7 +4,7 @@ internal import ClusterStore
 internal import ToolReports
 internal import XMLTree
 
-/// `cibsecret`: parameters whose values are kept in files of the nodes and not in the CIB.
+/// `cibsecret`: manages parameters whose values are stored in files on the nodes instead of in the CIB.
 ///
 /// - Source: cibsecret(8).
 let cibsecretProgram = Command(
@@ -31,7 +31,8 @@ let cibsecretProgram = Command(
     try workOnSecret(words, usesCIB: usesCIB, session)
 }
 
-/// Does what the words say: a command of `cibsecret`, a resource, a parameter, and a value to set.
+/// Runs a `cibsecret` command. `words` holds the command, the resource, the parameter and, for `set`, an optional
+/// value.
 func workOnSecret(_ words: [String], usesCIB: Bool = true, _ session: Session) throws {
     guard let verb = words.first, words.count == 3 || words.count == 4 && verb == "set" else {
         throw CommandFailure.usage(
@@ -56,7 +57,7 @@ private struct SecretParameter {
     let name: String
     let usesCIB: Bool
 
-    /// What the CIB says; `nil` when it is not asked, or says nothing.
+    /// Returns the parameter's value in the CIB, or `nil` if it is not set or the CIB is not used.
     private func configured() throws(CommandFailure) -> String? {
         guard usesCIB else { return nil }
         return try session.currentDraft().requireResource(resource).values(in: "instance_attributes").first {
@@ -64,7 +65,7 @@ private struct SecretParameter {
         }?.value
     }
 
-    /// What the CIB says is part of the resource's definition: a service that runs with another one is restarted.
+    /// Sets the value in the CIB. This changes the resource's definition, so a running resource is restarted.
     private func configure(_ value: String?) throws(CommandFailure) {
         guard usesCIB else { return }
         try session.edit(checks: false, consequences: .told) { draft throws(CommandFailure) in
@@ -72,7 +73,7 @@ private struct SecretParameter {
         }
     }
 
-    /// What this node has.
+    /// Returns the secret stored on this node, after checking that the CIB marks the parameter as secret.
     func storedValue() throws(CommandFailure) -> String {
         let present = try configured()
         guard !usesCIB || present == Secret.placeholder else { throw notSecret }
@@ -83,7 +84,7 @@ private struct SecretParameter {
         CommandFailure(.configuration, "parameter \(name) of \(resource) is not set as a secret")
     }
 
-    /// What this node has, whatever the CIB says.
+    /// The secret stored on this node, regardless of the CIB.
     private var kept: String? {
         SecretFolder(path: NodeDirectory(root: session.root).secrets).value(of: name, ofResource: resource)
     }
@@ -134,7 +135,7 @@ private struct SecretParameter {
     func delete() throws(CommandFailure) {
         let present = try configured()
         guard !usesCIB || present == Secret.placeholder || kept != nil else { throw notSecret }
-        // What the CIB has in plain text is no secret, even where a node still keeps one beside it.
+        // Keep a plain-text value in the CIB, even if a node still stores a secret for the same parameter.
         if present == Secret.placeholder { try configure(nil) }
         try session.connection().setSecret(resource: resource, parameter: name, value: nil)
     }

@@ -4,10 +4,10 @@ internal import Scheduler
 internal import ToolReports
 internal import XMLTree
 
-/// `crmadmin`: whether a node's controller answers, which one is designated, which nodes there are. Fence handlers of DRBD ask it, and
-/// shells before they wait.
+/// `crmadmin`: shows a controller's state, the DC, or the list of nodes. DRBD's fence handlers call it, as do front
+/// ends before they wait.
 ///
-/// - Source: crmadmin(8); output and exit codes as Pacemaker 2.1.5 gives them.
+/// - Source: crmadmin(8); output and exit codes match Pacemaker 2.1.5.
 let crmAdminProgram = Command(
     "crmadmin", "Query the controllers and list nodes",
     usage: ["-S NODE", "-D", "-N [all|cluster|guest|remote]", "-P"],
@@ -50,13 +50,14 @@ let crmAdminProgram = Command(
     try session.show(&output, arguments)
 }
 
-/// What documents of the incumbents say of their first daemon, which runs when ours answers. `time`: seconds since 1970.
+/// Returns the `pacemakerd` status element of Pacemaker's XML output, which reports "running" whenever lockstepd
+/// responds. `time` is in seconds since the epoch.
 func daemonElement(at time: Int64) -> XMLElement {
     XMLElement(
         "pacemakerd", ["sys_from": "pacemakerd", "state": "running", "last_updated": TimeText.local.zoned(time)])
 }
 
-/// In the words of the incumbent's state machine.
+/// Returns the controller's state as a Pacemaker state name, such as `S_IDLE`.
 private func controllerState(of node: String, _ session: Session) throws(CommandFailure) -> String {
     guard let activity = try session.connection().activity(), activity.members.contains(where: NodeName(node).matches)
     else {
@@ -87,7 +88,7 @@ private func listNodes(
         switch node.kind {
         case .member: ("cluster", node.name, node.id)
         case .remote: ("remote", node.name, node.id)
-        // What runs the containers of a bundle is in no configuration.
+        // Omit bundle nodes, whose container resources are implicit and not in the configuration.
         case .guest(let launcher, _): draft.resource(launcher) == nil ? nil : ("guest", node.name, node.id)
         }
     }

@@ -4,9 +4,10 @@ internal import RegularExpressions
 internal import ToolReports
 internal import XMLTree
 
-/// `crm_attribute`: node attributes, promotion scores, cluster options and defaults; what agents call most.
+/// `crm_attribute`: manages node attributes, promotion scores, cluster options and defaults. Agents call it more than
+/// any other tool.
 ///
-/// - Source: crm_attribute(8); output and exit codes as Pacemaker 2.1.5 gives them.
+/// - Source: crm_attribute(8); output and exit codes match Pacemaker 2.1.5.
 let crmAttributeProgram = Command(
     "crm_attribute", "Query or change node attributes, cluster options and defaults",
     usage: ["--query -n NAME", "--update VALUE -n NAME [-N NODE] [-l forever|reboot]", "--delete -n NAME …"],
@@ -51,7 +52,7 @@ let crmAttributeProgram = Command(
     try session.show(&output, arguments)
 }
 
-/// `crm_master`: the older name of `crm_attribute --promotion`.
+/// `crm_master`: the legacy name for `crm_attribute --promotion`.
 let crmMasterProgram = Command(
     "crm_master", "Query or change a promotion score", usage: crmAttributeProgram.usage,
     options: crmAttributeProgram.options + [CommandOption("resource", "r", value: "RESOURCE", "Resource ID")]
@@ -62,19 +63,19 @@ let crmMasterProgram = Command(
         throw CommandFailure(.failure, "No resource specified: use -r RESOURCE, or call this from a resource agent")
     }
     arguments.set("promotion", resource)
-    // Without a lifetime these scores were configuration, which is what the old name still means.
+    // Unlike `crm_attribute --promotion`, `crm_master` defaults to a permanent attribute.
     if !arguments.has("lifetime") { arguments.set("lifetime", "forever") }
     try crmAttributeProgram.run(session, arguments)
 }
 
-/// One call of crm_attribute, understood.
+/// A parsed `crm_attribute` command line.
 struct AttributeRequest {
     enum Place: Equatable {
         case section(CIBSection)
         case node(String, setName: String)
-        /// Until the node leaves.
+        /// A transient attribute of the named node.
         case transient(String)
-        /// Beside the states of tickets, for whoever grants them.
+        /// An attribute in the `tickets` status section, for use by ticket managers.
         case tickets
     }
     enum Action {
@@ -89,11 +90,11 @@ struct AttributeRequest {
     var pattern: String?
     var fallback: String?
     var isQuiet: Bool
-    /// The id of the only set that counts; `nil` for all, and the usual one for something new.
+    /// The ID of the set to use. If `nil`, all sets match, and a new attribute goes in the default set.
     var set: String?
-    /// The id of the only attribute that counts, and of a new one.
+    /// The ID of the nvpair to match or create.
     var id: String?
-    /// Whether it says how much the node can bear.
+    /// Whether this is a utilization attribute.
     var isUtilization: Bool
 
     init(_ arguments: Arguments, _ session: Session) throws(CommandFailure) {
@@ -104,7 +105,7 @@ struct AttributeRequest {
         set = arguments.value("set-name")
         id = arguments.value("id") ?? arguments.value("attr-id")
         if let set, !isIdentifier(set) { throw .usage("\"\(set)\" is not a valid attribute set ID") }
-        // Of several commands the last one counts.
+        // If several commands are given, the last one wins.
         let commands = ["query", "get-value", "update", "attr-value", "delete", "delete-attr"]
         let command = arguments.values.last { commands.contains($0.option) }
         switch command?.option {
@@ -136,7 +137,7 @@ struct AttributeRequest {
     private static func place(
         _ arguments: Arguments, _ session: Session
     ) throws(CommandFailure) -> Place {
-        // The type may say the lifetime, too.
+        // `--type` also accepts a lifetime.
         let said = arguments.value("type")
         let type = ["reboot": "status", "forever": "nodes"][said ?? ""] ?? said
         let lifetime = arguments.value("lifetime")
@@ -171,12 +172,12 @@ struct AttributeRequest {
         return .node(name, setName: arguments.has("utilization") ? "utilization" : "instance_attributes")
     }
 
-    /// Whether an attribute is one of those that the request is about; with `nil` whatever its name is.
+    /// Returns whether an attribute matches the request. A `nil` name matches any name.
     func means(_ attribute: NameValue, _ name: String?) -> Bool {
         (name ?? attribute.name) == attribute.name && (id ?? attribute.id) == attribute.id
     }
 
-    /// Whether it is about what a node has until it leaves.
+    /// Whether the request is for a transient attribute.
     var isTransient: Bool {
         if case .transient = place { true } else { false }
     }
@@ -194,7 +195,7 @@ struct AttributeRequest {
 private func runAttributeProgram(
     _ session: Session, _ request: AttributeRequest, _ output: inout ToolOutput
 ) throws(CommandFailure) {
-    // Agents set values often: that needs no look at the present one.
+    // Agents set values frequently, so skip reading the current value.
     if case .update(let text) = request.action, let name = request.name, request.pattern == nil {
         return try change(name, to: text, session, request)
     }
@@ -209,7 +210,7 @@ private func runAttributeProgram(
             for line in matches(present) { output.remark(line) }
             return
         }
-        // A running cluster keeps the latter itself, and they have no id there.
+        // In a running cluster, transient attributes are kept outside the CIB and have no ID to report.
         let isTold = try !session.connection().isLive || !request.isTransient
         let what = [.section(.clusterOptions), .tickets].contains(request.place) ? "option" : "attribute"
         let set = request.set.map { "set=\($0) " } ?? ""
@@ -221,13 +222,13 @@ private func runAttributeProgram(
     }
 }
 
-/// What several attributes of one name are told apart by.
+/// Returns the lines that list several attributes with the same name by value and ID.
 private func matches(_ present: [NameValue]) -> [String] {
     ["Multiple attributes match name=\(present.first?.name ?? "")"]
         + present.map { "  Value: \($0.value) \t(id=\($0.id ?? ""))" }
 }
 
-/// The attribute that is to be changed, of those that have its name; `nil` for a new one.
+/// Returns the single matching attribute, or `nil` if there is none. Throws if there are several.
 private func only(_ present: [NameValue]) throws(CommandFailure) -> NameValue? {
     if present.count < 2 { return present.first }
     throw CommandFailure(
@@ -236,7 +237,7 @@ private func only(_ present: [NameValue]) throws(CommandFailure) -> NameValue? {
             separator: "\n"))
 }
 
-/// What is set now, of the names asked for.
+/// Returns the current attributes that match the request.
 private func values(_ session: Session, _ request: AttributeRequest) throws(CommandFailure) -> [NameValue] {
     let all: [NameValue]
     switch request.place {
@@ -321,9 +322,9 @@ private func change(
     }
 }
 
-/// Gives a node's attribute that is there already another value. Agents do that again and again, and need not know the whole document for it.
+/// Updates an existing permanent node attribute without fetching the whole CIB, because agents do this frequently.
 ///
-/// - Returns: whether it is there.
+/// - Returns: Whether the attribute existed and was handled.
 private func changeStanding(
     _ name: String, _ value: String, _ session: Session, _ request: AttributeRequest
 ) throws(CommandFailure) -> Bool {
@@ -345,7 +346,7 @@ private func changeStanding(
     }
 }
 
-/// `NAME++` or `NAME+=N`, also with the word `value` for the name; `nil` for a plain value.
+/// Parses `NAME++` or `NAME+=N`, where NAME may also be the word `value`. Returns `nil` for a plain value.
 func valueIncrement(_ text: String, of name: String) -> ValueIncrement? {
     ValueIncrement(text, of: name) ?? ValueIncrement(text, of: "value")
 }

@@ -2,11 +2,11 @@ internal import CIB
 internal import ToolReports
 internal import XMLTree
 
-/// `crm_diff`: what differs between two configurations, as a patch for `cibadmin --patch`; or a patch applied to one.
+/// `crm_diff`: compares two configurations and prints a patch for `cibadmin --patch`, or applies a patch.
 ///
-/// The incumbents' front ends make every change of a configuration this way.
+/// Pacemaker's front ends make all configuration changes this way.
 ///
-/// - Source: crm_diff(8); exit codes as Pacemaker 2.1.5 gives them.
+/// - Source: crm_diff(8); exit codes match Pacemaker 2.1.5.
 let crmDiffProgram = Command(
     "crm_diff", "Compare two configurations, or apply a patch to one",
     usage: ["-o FILE -n FILE [-u]", "-o FILE -p FILE"],
@@ -36,7 +36,8 @@ let crmDiffProgram = Command(
         throw CommandFailure.usage("no new configuration specified: use --new FILE")
     }
     if arguments.has("no-version") { old.version = new.version }
-    // Parts, and what test suites expect, say nothing of features: the incumbent compares them as it once did, in any order.
+    // Fragments and test suite files have no feature set. Pacemaker compares those in its legacy mode, which ignores
+    // order.
     let ordersCount = old.root["crm_feature_set"] != nil
     var patch = CIBPatch(from: old, to: new)
     guard patch.changes.contains(where: { !$0.isMove || ordersCount }) else { return }
@@ -45,7 +46,7 @@ let crmDiffProgram = Command(
     throw ProgramEnd(status: ExitCode.failure.rawValue)
 }
 
-/// A configuration that is named or given; `nil` when it is neither.
+/// Returns the CIB given as a file, as a string or on standard input, or `nil` if none is given.
 private func configuration(_ option: String, _ arguments: Arguments) throws -> CIBDocument? {
     if let text = arguments.value(option + "-string") { return try CIBDocument(parsing: Array(text.utf8)) }
     return try (arguments.value(option) ?? (arguments.has("stdin") ? "-" : nil)).map(readDocument)

@@ -1,7 +1,7 @@
 internal import ToolReports
 internal import XMLTree
 
-/// `crm_error`: what the numbers mean with which tools end and which libraries return.
+/// `crm_error`: describes the exit statuses of tools and the return codes of library functions.
 ///
 /// - Source: crm_error(8) of Pacemaker 2.1.5.
 let crmErrorProgram = Command(
@@ -46,7 +46,7 @@ private func padded(_ number: Int) -> String {
     return String(repeating: " ", count: max(0, 5 - text.count)) + text
 }
 
-/// What a word begins with; the least number of 32 bits when that is none.
+/// Returns the number at the start of a word, or `Int32.min` if there is none.
 private func leadingNumber(_ word: String) -> Int {
     let digits = word.drop { $0 == "-" }.prefix { $0.isASCII && $0.isNumber }
     return Int(word.prefix(word.count - word.drop { $0 == "-" }.count) + digits) ?? Int(Int32.min)

@@ -4,9 +4,9 @@ internal import Scheduler
 internal import ToolReports
 internal import XMLTree
 
-/// `crm_mon`: the state of the cluster, once or again at every change.
+/// `crm_mon`: shows the cluster status, once or on every change.
 ///
-/// - Source: crm_mon(8); what it prints is as Pacemaker 2.1.5 prints it.
+/// - Source: crm_mon(8); the output matches Pacemaker 2.1.5.
 let crmMonProgram = Command(
     "crm_mon", "Show the state of the cluster",
     usage: ["[-1] [-nrfotcALRb] [--output-as=text|xml|html|json]", "-d -p FILE [-i TIME] [-h FILE] [-E PROGRAM]"],
@@ -53,7 +53,7 @@ private func monitor(_ session: Session, _ arguments: Arguments) throws {
     try Monitoring(session, arguments, request).run()
 }
 
-/// The line of a Nagios plug-in.
+/// Prints a one-line status in the format of a Nagios plugin.
 func showSimpleStatus(_ session: Session) throws {
     let status = try session.status()
     func count(_ number: Int, _ what: String) -> String { "\(number) \(what)\(number == 1 ? "" : "s")" }

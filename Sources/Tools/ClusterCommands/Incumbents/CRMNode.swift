@@ -3,9 +3,9 @@ internal import Scheduler
 internal import ToolReports
 internal import XMLTree
 
-/// `crm_node`: names, ids and members, as agents ask for them.
+/// `crm_node`: shows node names, IDs and membership, mainly for agents.
 ///
-/// - Source: crm_node(8); output and exit codes as Pacemaker 2.1.5 gives them.
+/// - Source: crm_node(8); output and exit codes match Pacemaker 2.1.5.
 let crmNodeProgram = Command(
     "crm_node", "Show node names, IDs and cluster membership", usage: ["-n|-i|-l|-p|-q|-N ID|-R NAME"],
     options: [
@@ -20,7 +20,7 @@ let crmNodeProgram = Command(
     ] + commonIncumbentOptions
 ) { session, arguments in
     let questions = ["name", "cluster-id", "list", "partition", "quorum", "name-for-id", "remove"]
-    // Of several questions the last one counts: agents ask `crm_node -l -p` for the names of the members.
+    // If several queries are given, the last one wins. Agents run `crm_node -l -p` to get the member names.
     let question = arguments.values.last { questions.contains($0.option) }
     let subject = question?.value ?? ""
     switch question?.option {
@@ -34,7 +34,7 @@ let crmNodeProgram = Command(
         guard arguments.has("force") else {
             throw CommandFailure.usage("--remove deletes all records of the node, so it requires --force")
         }
-        // Who takes nodes out of a cluster asks this in any case, and what is gone already is no mistake.
+        // Tools that remove nodes always call this, so a node that is already gone is not an error.
         do throws(CommandFailure) { try removeNode(subject, session, isForced: true) } catch {
             guard error.code == .noSuchObject else { throw error }
         }
@@ -49,7 +49,8 @@ let crmNodeProgram = Command(
     }
 }
 
-/// Agents ask for it often, and with many resources the whole status is long: only remote nodes make it necessary.
+/// Returns the lines for `crm_node -l`. Agents call it often, so the full status is calculated only if there are remote
+/// nodes.
 private func nodeLines(_ session: Session) throws(CommandFailure) -> [String] {
     let connection = try session.connection()
     if let members = try connection.activity()?.members,

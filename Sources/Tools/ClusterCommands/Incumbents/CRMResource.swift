@@ -5,9 +5,9 @@ internal import Scheduler
 internal import ToolReports
 internal import XMLTree
 
-/// `crm_resource`: where resources run, their values, cleaning up, moving.
+/// `crm_resource`: locates, configures, cleans up and moves resources.
 ///
-/// - Source: crm_resource(8); what its queries print is as Pacemaker 2.1.5 prints it.
+/// - Source: crm_resource(8); the output of queries matches Pacemaker 2.1.5.
 let crmResourceProgram = Command(
     "crm_resource", "Query and change resources",
     usage: [
@@ -76,7 +76,7 @@ private func runResourceProgram(_ session: Session, _ arguments: Arguments) thro
     try session.show(&output, arguments)
 }
 
-/// What needs no resource; `false` when one must be named.
+/// Handles the commands that do not require a resource. Returns `false` if the command requires one.
 private func answerAboutAll(_ session: Session, _ arguments: Arguments, _ output: inout ToolOutput) throws -> Bool {
     let resource = arguments.value("resource")
     let node = session.nodeOption(arguments)
@@ -125,19 +125,19 @@ private func answerAboutAll(_ session: Session, _ arguments: Arguments, _ output
     return true
 }
 
-/// Options that say more of what is to be done, and nothing without it.
+/// The options that modify a command but are not commands themselves.
 private let detailOptions: Set<String> = [
     "resource", "node", "host-uname", "resource-type", "parameter-value", "set-name", "nvpair", "meta", "utilization",
     "recursive", "lifetime", "promoted", "master", "operation", "interval", "timeout", "force",
 ]
 
-/// Whether an option only says how an answer looks.
+/// Returns whether an option affects only the output format.
 private func isForm(_ option: String) -> Bool {
     formOptions.contains { $0.long == option } || commonIncumbentOptions.contains { $0.long == option }
 }
 
 extension Session {
-    /// Runs a command of ours whose words do not belong into a document.
+    /// Runs a native command, suppressing its messages if the output format is XML.
     fileprivate func speaking(_ arguments: Arguments, _ work: () throws -> Void) rethrows {
         console.isMuted = arguments.value("output-as") == "xml"
         defer { console.isMuted = false }
@@ -145,7 +145,7 @@ extension Session {
     }
 }
 
-/// A resource of the configuration.
+/// Returns a configured resource, or throws Pacemaker's error for an unknown resource or a clone instance.
 private func requireConfigured(_ id: String, _ session: Session) throws(CommandFailure) -> XMLElement {
     if let element = try session.currentDraft().resource(id), element.name != "template" { return element }
     if !(try session.status().resources(named: id).isEmpty) {
@@ -170,7 +170,7 @@ private func workOnResource(_ session: Session, _ arguments: Arguments, _ output
     if arguments.has("constraints") || arguments.has("stack") {
         let draft = try session.currentDraft()
         let isRecursive = arguments.has("stack") || arguments.has("recursive")
-        // What is in a group or clone goes where that goes.
+        // A member of a group or clone is placed with its parent, so report the parent's constraints.
         ResourceRelations(draft.configuration, isRecursive: isRecursive, at: session.facilities.now())
             .report(arguments.has("force") ? id : draft.outermost(id), &output)
     } else if arguments.has("digests") {
@@ -224,9 +224,9 @@ private func locate(
     let places = status.places(of: id)
     if status.resources(named: id).isEmpty { _ = try requireConfigured(id, session) }
     output.begin(nil, XMLElement("nodes", ["resource": id]))
-    // A document says it by having no node.
+    // In XML output, an empty node list conveys this.
     if places.isEmpty, !arguments.has("quiet"), output.form != .xml { output.problem("resource \(id) is NOT running") }
-    // The last instance of a clone comes first, as programs have always got it.
+    // List clone instances in reverse order, as Pacemaker does.
     for place in places.reversed() {
         output.item(
             arguments.has("quiet")
@@ -236,7 +236,7 @@ private func locate(
     output.end()
 }
 
-/// - Parameter raw: what is shown; `nil`: the definition after its template was applied.
+/// - Parameter raw: The XML to show, or `nil` for the definition with its template expanded.
 private func showDefinition(
     _ id: String, raw: XMLElement?, _ session: Session, _ output: inout ToolOutput
 ) throws(CommandFailure) {
@@ -245,7 +245,7 @@ private func showDefinition(
     output.begin(nil, XMLElement("resource_config"))
     let resource = try session.status().resources(named: id).first
     if let resource { output.report(resource, view) }
-    // Without a template nothing is to be expanded, and the definition stands as it is written.
+    // Without a template there is nothing to expand, so show the definition as written.
     let written = try session.currentDraft().resource(id).flatMap { $0["template"] == nil ? $0 : nil }
     let expanded = resource?.definition
     let text = (raw ?? (expanded?["clone"] == nil ? written : nil) ?? expanded)?.withoutCommentsBefore.formatted() ?? ""
@@ -254,7 +254,7 @@ private func showDefinition(
     output.end()
 }
 
-/// Moves it, keeps it off a node, or ends both, and says which constraints come and go.
+/// Runs `--move`, `--ban` or `--clear`, and reports the constraints that were added or removed.
 private func move(
     _ command: String, _ id: String, _ node: String?, _ session: Session, _ arguments: Arguments,
     _ output: inout ToolOutput
@@ -310,7 +310,7 @@ private func workOnValue(
         )
     }
     if let name = arguments.value("get-parameter") {
-        // What holds for the resource, wherever that is written.
+        // Show the effective value, including inherited values and defaults.
         let value: String?
         if arguments.has("meta") {
             value = try session.status().resources(named: id).first?.meta[name]
@@ -325,7 +325,7 @@ private func workOnValue(
         output.item(value, XMLElement("item", ["name": name], text: value))
         output.end()
     } else if let name = arguments.value("get-property") {
-        // What it does not have is no failure, as with the incumbent.
+        // As in Pacemaker, a missing property is not an error.
         guard let value = try session.status().resources(named: id).first?.definition[name] else { return }
         output.begin(nil, XMLElement("list", ["name": "properties", "count": "1"]))
         output.item(value, XMLElement("item", ["name": name], text: value))

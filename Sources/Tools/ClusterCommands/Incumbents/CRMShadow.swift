@@ -4,9 +4,9 @@ internal import Glibc
 internal import ToolReports
 internal import XMLTree
 
-/// `crm_shadow`: copies of the configuration that changes are tried on.
+/// `crm_shadow`: manages shadow CIBs.
 ///
-/// - Source: crm_shadow(8); output that scripts read and exit codes as Pacemaker 2.1.5 gives them.
+/// - Source: crm_shadow(8); exit codes and the output that scripts parse match Pacemaker 2.1.5.
 let crmShadowProgram = Command(
     "crm_shadow", "Test configuration changes in a shadow CIB",
     usage: ["-w|-p|-E|-d|-F", "-c|-e|-r|-s|-C|-D NAME [-b] [-f]"],
@@ -90,13 +90,13 @@ private func answer(_ query: String, _ name: String, _ session: Session) throws 
     }
 }
 
-/// Becomes a shell whose commands work on the copy; returns when there is none.
+/// Replaces this process with a shell that uses the shadow CIB. Returns only if no shell can be started.
 private func startShell(using name: String, _ session: Session) {
     guard let shell = session.environment["SHELL"] else { return }
     session.console.print("Commands now use shadow CIB \(name). Press Ctrl-D to leave this shell.")
     setenv("CIB_shadow", name, 1)
     setenv("PS1", "shadow[\(name.prefix(40))] # ", 1)
-    // Its start-up files would set another prompt.
+    // Skip bash's startup files, which would override the prompt.
     let options = shell.hasSuffix("bash") ? ["--norc", "--noprofile"] : []
     let words: [UnsafeMutablePointer<CChar>?] = ([shell] + options).map { strdup($0) } + [nil]
     execv(shell, words)

@@ -4,9 +4,9 @@ internal import Scheduler
 internal import ToolReports
 internal import XMLTree
 
-/// `crm_ticket`: which tickets this site has; booth grants and revokes them by it.
+/// `crm_ticket`: shows, grants and revokes this site's tickets. Booth uses it.
 ///
-/// - Source: crm_ticket(8); output and exit codes as Pacemaker 2.1.5 gives them.
+/// - Source: crm_ticket(8); output and exit codes match Pacemaker 2.1.5.
 let crmTicketProgram = Command(
     "crm_ticket", "Show, grant and revoke tickets",
     usage: ["-l|-L|-w|-q|-c [-t TICKET]", "-t TICKET -g|-r|-s|-a|-C", "-t TICKET -G|-D NAME, -S NAME -v VALUE"],
@@ -100,16 +100,16 @@ private func showTickets(_ session: Session, _ arguments: Arguments) throws {
     }
 }
 
-/// Two attributes hold seconds since 1970; a text that is no number counts as 0.
+/// Formats an attribute value. Two attributes hold seconds since the epoch, where a non-numeric value counts as 0.
 private func detail(_ name: String, _ value: String) -> String {
     ["last-granted", "expires"].contains(name) ? "'\(TimeText.local.local(Int64(value) ?? 0))'" : value
 }
 
 // MARK: - Changes
 
-/// What the options make of a ticket's state. Those who grant tickets set several attributes at once.
+/// The changes that the options make to a ticket's state. Ticket managers set several attributes in one call.
 private struct TicketChange {
-    /// By name, the first one given first.
+    /// The attributes to set, in command-line order.
     private var values: [(key: String, value: String)] = []
     private var deletions: [String] = []
 
@@ -128,7 +128,7 @@ private struct TicketChange {
             case "delete-attr": deletions.append(text)
             default: break
             }
-            // Each -S has a -v, before or behind it.
+            // Each -S is paired with a -v, which may come before or after it.
             if let known = name, let new = value {
                 set(known, new)
                 (name, value) = (nil, nil)
@@ -146,7 +146,8 @@ private struct TicketChange {
         }
     }
 
-    /// Two sites with the same ticket run the same services; one that loses it may be fenced for that.
+    /// Rejects a grant or revocation made without `--force`. Two sites with the same ticket would run the same
+    /// resources, and a site that loses one may be fenced.
     func requireForce(_ ticket: String, _ session: Session) throws(CommandFailure) {
         let granted = values.first { $0.key == "granted" }?.value
         if granted.flatMap({ Bool(flagText: $0) }) == true {
@@ -161,7 +162,7 @@ private struct TicketChange {
         throw .notAllowed
     }
 
-    /// - Returns: `nil` when there is nothing to do.
+    /// - Returns: `nil` if nothing changes.
     func edit(of ticket: String, _ former: XMLElement?, at time: WallTime) -> CIBOperation? {
         var state = former ?? XMLElement("ticket_state", ["id": ticket])
         for name in deletions where name != "id" { state[name] = nil }
@@ -187,7 +188,7 @@ private func forget(_ ticket: String, _ state: XMLElement?, _ session: Session, 
             throw CommandFailure.notAllowed
         }
     }
-    // A ticket that constraints name, and that nobody has granted yet, has no state.
+    // A ticket that is used in constraints but has never been granted has no state.
     guard state != nil else { return }
     let deletion = CIBOperation.delete(XMLElement("ticket_state", ["id": ticket]), in: .section(.status))
     _ = try session.connection().change([deletion], expecting: nil)

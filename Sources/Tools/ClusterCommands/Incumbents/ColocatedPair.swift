@@ -1,20 +1,20 @@
 internal import Scheduler
 internal import XMLTree
 
-/// What wants to be near what, and how much: a colocation constraint, or a part of one that names sets.
+/// A colocation between two resources: a simple constraint, or one pair from a constraint with resource sets.
 ///
-/// - Source: how Pacemaker 2.1.5 takes resource sets apart, `colocate_rsc_sets()` and `unpack_colocation_set()`.
+/// - Source: the expansion of resource sets in Pacemaker 2.1.5, `colocate_rsc_sets()` and `unpack_colocation_set()`.
 struct ColocatedPair {
-    /// Of the constraint; within a set, of the set.
+    /// The ID of the constraint or, for a pair within a set, of the set.
     var id: String
     var score: String
     var dependent: String
     var primary: String
-    /// `nil` where the resource only has to run.
+    /// The required role, or `nil` if the resource only has to be running.
     var dependentRole: String?
     var primaryRole: String?
 
-    /// As `crm_resource` tells programs of it.
+    /// The pair as it appears in the XML output of `crm_resource`.
     var element: XMLElement {
         XMLElement(
             "rsc_colocation",
@@ -24,7 +24,7 @@ struct ColocatedPair {
             ])
     }
 
-    /// The pairs that a constraint places together.
+    /// Expands a constraint into pairs.
     static func pairs(of constraint: XMLElement) -> [ColocatedPair] {
         let (id, score) = (constraint.id ?? "", constraint["score"] ?? "")
         let sets = constraint.children("resource_set")
@@ -43,7 +43,7 @@ struct ColocatedPair {
         return pairs
     }
 
-    /// Each member with the one before it; what must keep apart, with all before it.
+    /// Pairs each member of a set with the previous one or, for a negative score, with all previous ones.
     private static func within(_ set: XMLElement, score: String) -> [ColocatedPair] {
         guard isSequential(set) else { return [] }
         let members = set.children.compactMap(\.id)
@@ -62,7 +62,7 @@ struct ColocatedPair {
         return pairs
     }
 
-    /// A set with the next one. For one whose members follow each other its end speaks.
+    /// Pairs a set with the next set. A sequential set is represented by its first or last member.
     private static func between(
         _ first: XMLElement, _ second: XMLElement, id: String, score: String
     ) -> [ColocatedPair] {
@@ -86,7 +86,7 @@ struct ColocatedPair {
         TextValue.boolean(set["sequential"]) ?? true
     }
 
-    /// A role by its present name; `nil` where running is enough.
+    /// Returns the current name of a role, or `nil` for `Started`.
     private static func role(_ text: String?) -> String? {
         TextValue.role(text).flatMap { $0 == .started ? nil : $0.description }
     }

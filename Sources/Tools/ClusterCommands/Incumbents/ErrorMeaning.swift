@@ -1,18 +1,18 @@
 internal import Glibc
 internal import ToolReports
 
-/// What a number means that a tool or a function of Pacemaker gives.
+/// The name and description of a Pacemaker exit status or return code.
 ///
 /// - Source: `crm_error --list --name`, with `--exit` and `--rc`, of Pacemaker 2.1.5; errno(3).
 struct ErrorMeaning {
     enum Kind {
         case exitStatus
         case returnCode
-        /// What older functions return: errors of the system, and from 201 on Pacemaker's own.
+        /// A legacy return code: an errno value, or a Pacemaker error numbered from 201.
         case legacy
     }
 
-    /// What the sources call it.
+    /// The symbolic name.
     var name: String
     var description: String
 
@@ -30,7 +30,7 @@ struct ErrorMeaning {
         case .legacy:
             let number = Int(clamping: number.magnitude)
             if let own = Self.own.first(where: { $0.legacy == number }) {
-                // Later than the function that knows the names.
+                // This code was added later and is missing from Pacemaker's table of names.
                 let isNamed = own.name != "schema_unchanged"
                 let name = own.name == "error" ? "generic" : own.name
                 self.init(name: isNamed ? "pcmk_err_" + name : "Unknown", description: own.description)
@@ -71,7 +71,7 @@ struct ErrorMeaning {
 }
 
 extension ErrorMeaning.Kind {
-    /// The numbers that have a name, in their order.
+    /// The codes that have a name, in ascending order.
     var known: [Int] {
         let system = ErrorMeaning.systemNames.indices.filter { $0 == 0 || ErrorMeaning.systemNames[$0] != "-" }
         return switch self {
@@ -84,7 +84,7 @@ extension ErrorMeaning.Kind {
 }
 
 extension ErrorMeaning {
-    /// The system's names by their numbers, as far as the incumbent knows them.
+    /// The errno names that Pacemaker knows, indexed by number.
     fileprivate static let systemNames = """
         - EPERM ENOENT ESRCH EINTR EIO ENXIO E2BIG ENOEXEC EBADF ECHILD EAGAIN ENOMEM EACCES EFAULT ENOTBLK EBUSY EEXIST EXDEV ENODEV \
         ENOTDIR EISDIR EINVAL ENFILE EMFILE ENOTTY ETXTBSY EFBIG ENOSPC ESPIPE EROFS EMLINK EPIPE EDOM ERANGE EDEADLOCK ENAMETOOLONG \
@@ -97,7 +97,7 @@ extension ErrorMeaning {
         EKEYEXPIRED EKEYREVOKED EKEYREJECTED
         """.split(separator: " ")
 
-    /// Pacemaker's own errors: from -1001 down where functions return them, from 201 up in older ones.
+    /// Pacemaker's own errors. Return codes count down from -1001, and legacy codes count up from 201.
     fileprivate static let own: [(returnCode: Int, legacy: Int?, name: String, description: String)] = [
         (-1001, 201, "error", "Error"),
         (-1002, 217, "unknown_format", "Unknown output format"),

@@ -1,6 +1,6 @@
 internal import ClusterTypes
 
-/// `crm_failcount`: how often a resource failed on a node.
+/// `crm_failcount`: shows or clears a resource's fail count on a node.
 ///
 /// - Source: crm_failcount(8).
 let crmFailcountProgram = Command(
@@ -51,7 +51,7 @@ let crmFailcountProgram = Command(
     session.console.print(arguments.has("quiet") ? text : "scope=status  name=\(operation) value=\(text)")
 }
 
-/// `crm_standby`: whether a node may run resources.
+/// `crm_standby`: shows or changes a node's standby state.
 ///
 /// - Source: crm_standby(8).
 let crmStandbyProgram = Command(
@@ -62,7 +62,7 @@ let crmStandbyProgram = Command(
     var arguments = arguments
     arguments.set("name", "standby")
     guard !arguments.has("lifetime") else { return try crmAttributeProgram.run(session, arguments) }
-    // Without a lifetime the permanent attribute is meant; a query shows the transient one when that is all there is.
+    // The default is the permanent attribute. A query falls back to the transient one if no permanent one is set.
     let node = try arguments.value("node") ?? session.localNodeName()
     if arguments.has("delete") {
         for lifetime in ["reboot", "forever"] {

@@ -2,7 +2,7 @@ internal import Agents
 internal import ToolReports
 internal import XMLTree
 
-/// Asks a fence device, or an agent about parameters; `false` when nobody wants that.
+/// Handles `--query` and `--validate`. Returns `false` if neither option is given.
 ///
 /// - Source: `stonith_admin --query` and `--validate` of Pacemaker 2.1.5.
 func askDevice(
@@ -28,7 +28,7 @@ func askDevice(
     }
     let parameters = try deviceParameters(session, arguments)
     let agent = AgentReference(.stonith, type)
-    // One for a plugin of cluster-glue answers even where that is not installed.
+    // The wrapper for cluster-glue plugins responds even if the plugin is not installed.
     guard let answer = session.agents.ask(agent, "validate-all", parameters: parameters),
         answer.status == 0 || session.agents.metadata(of: agent) != nil
     else {

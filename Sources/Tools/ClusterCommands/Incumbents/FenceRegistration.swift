@@ -2,9 +2,9 @@ internal import Fencing
 internal import ToolReports
 internal import XMLTree
 
-/// Registers fence devices and levels beside the configuration, or has them forgotten; `false` when nobody wants that.
+/// Registers or unregisters a fence device or level outside the CIB. Returns `false` if no such option is given.
 ///
-/// - Source: `stonith_admin --register`, `--register-level` and their opposites of Pacemaker 2.1.5.
+/// - Source: `stonith_admin --register`, `--register-level` and their opposites in Pacemaker 2.1.5.
 func registerFencing(_ session: Session, _ arguments: Arguments) throws(CommandFailure) -> Bool {
     if let id = arguments.value("register") {
         guard let agent = arguments.value("agent") else {
@@ -26,7 +26,7 @@ func registerFencing(_ session: Session, _ arguments: Arguments) throws(CommandF
     return true
 }
 
-/// The parameters that the options name, those of `--env-option` from the environment of an agent.
+/// Returns the device parameters from `--option`, and from the agent environment for `--env-option`.
 func deviceParameters(
     _ session: Session, _ arguments: Arguments
 ) throws(CommandFailure) -> [(name: String, value: String)] {

@@ -1,11 +1,12 @@
 internal import ToolReports
 internal import XMLTree
 
-/// `fence_watchdog`: the agent of the fence device `watchdog`, which says in the configuration whose own watchdog resets a lost node.
+/// `fence_watchdog`: the agent for the fence device `watchdog`, which configures the nodes that use watchdog
+/// self-fencing.
 ///
-/// There is nothing to call, so it only describes itself: shells read that before they configure the device.
+/// It is never run for fencing. It only prints its metadata, which front ends read before configuring the device.
 ///
-/// - Source: fence_watchdog(8) of Pacemaker 2.1.5; Fence Agent API of ClusterLabs.
+/// - Source: fence_watchdog(8) of Pacemaker 2.1.5; the ClusterLabs Fence Agent API.
 let fenceWatchdogProgram = Command(
     "fence_watchdog", "Describe the pseudo fence device for watchdog self-fencing", usage: ["-o metadata"],
     options: [

@@ -6,10 +6,10 @@ internal import Scheduler
 internal import ToolReports
 internal import XMLTree
 
-/// What `crm_resource` has an agent do on this machine, past the cluster: for who looks for a mistake, and for shells that want to know
-/// whether parameters are right.
+/// The `crm_resource` options that run an agent directly on this node, bypassing the cluster. They are used for
+/// debugging, and by front ends to validate parameters.
 ///
-/// - Source: crm_resource(8); output and exit codes as Pacemaker 2.1.5 gives them.
+/// - Source: crm_resource(8); output and exit codes match Pacemaker 2.1.5.
 let forcedOperations = [
     CommandOption("force-check", value: "LEVEL", "Check the resource on this node, bypassing the cluster")
         .withOptionalValue,
@@ -24,11 +24,11 @@ let forcedOperations = [
     CommandOption("option", value: "NAME=VALUE", "Agent parameter (may be repeated)"),
 ]
 
-/// An operation that is asked for by the name of an option.
+/// An agent action requested with `--force-*` or `--validate`.
 private struct ForcedOperation {
-    /// `force-check`, `validate`, …
+    /// The option name, such as `force-check` or `validate`.
     var title: String
-    /// The depth of a check; empty for the usual one.
+    /// The `OCF_CHECK_LEVEL`, or empty for the default.
     var level: String
     var action: String
 
@@ -43,17 +43,17 @@ private struct ForcedOperation {
         (title, level, self.action) = (option.option, option.value, action)
     }
 
-    /// Has the agent do it, and says what came of it.
+    /// Runs the agent and prints the result.
     ///
-    /// - Parameter resource: its id; `nil` for an agent alone.
-    /// - Throws: always: the end of the program with what the agent answers, or why it could not be asked.
+    /// - Parameter resource: The resource ID, or `nil` to run an agent without a resource.
+    /// - Throws: Always: `ProgramEnd` with the agent's exit status, or the reason why the agent could not be run.
     func run(
         _ agent: AgentReference, of resource: String?, _ parameters: [(name: String, value: String)],
         _ session: Session, _ arguments: Arguments
     ) throws -> Never {
         var variables = operationVariables(of: resource ?? "test", parameters)
         if !level.isEmpty { variables.append(("OCF_CHECK_LEVEL", level)) }
-        // `pcs resource debug-start --full` says it twice, and shows every step that the agent takes.
+        // `pcs resource debug-start --full` passes `--verbose` twice to trace the agent.
         if arguments.values.filter({ $0.option == "verbose" }).count > 1 {
             variables.append(("OCF_TRACE_RA", "1"))
             variables.append(("OCF_TRACE_FILE", "/dev/stderr"))
@@ -104,7 +104,7 @@ private struct ForcedOperation {
     }
 }
 
-/// Carries out such an operation with an agent that is named by its parts, if one is.
+/// Runs a forced operation for an agent given by `--class`, `--provider` and `--agent`, if those options are present.
 func forceOperationOfAgent(_ session: Session, _ arguments: Arguments) throws {
     let parts = ["class", "provider", "agent"]
     guard parts.contains(where: arguments.has) else { return }
@@ -118,7 +118,7 @@ func forceOperationOfAgent(_ session: Session, _ arguments: Arguments) throws {
     guard let type = arguments.value("agent"), let standard = AgentStandard(rawValue: standard) else {
         throw CommandFailure.usage("specify both --class and --agent, and also --provider for OCF agents")
     }
-    // Parameters may also come as agents get them.
+    // Parameters may also be passed as `OCF_RESKEY_` environment variables.
     let prefix = "OCF_RESKEY_"
     var parameters = session.environment.filter { $0.key.hasPrefix(prefix) }.map {
         (name: String($0.key.dropFirst(prefix.count)), value: $0.value)
@@ -134,7 +134,7 @@ func forceOperationOfAgent(_ session: Session, _ arguments: Arguments) throws {
     try operation.run(agent, of: nil, parameters, session, arguments)
 }
 
-/// Carries out such an operation with the agent of a resource, if one is asked for; of a clone with that of what is cloned.
+/// Runs a forced operation for a resource, if one is requested. For a clone, it uses the cloned primitive.
 func forceOperation(on resource: XMLElement, id: String, _ session: Session, _ arguments: Arguments) throws {
     guard let operation = ForcedOperation(arguments) else { return }
     let isClone = ["clone", "master"].contains(resource.name)
@@ -151,7 +151,7 @@ func forceOperation(on resource: XMLElement, id: String, _ session: Session, _ a
 }
 
 extension Session {
-    /// The agent of a primitive, with what the cluster gives it, secrets of this node included.
+    /// Returns a primitive's agent and its parameters, with this node's secrets substituted.
     func agentWithParameters(
         of primitive: XMLElement
     ) throws(CommandFailure) -> (AgentReference, [(name: String, value: String)]) {
@@ -173,7 +173,7 @@ extension Session {
     }
 }
 
-/// What an agent finds in its environment when it is to operate a resource past the cluster; see `AgentSource.operate`.
+/// Returns the environment for running an agent directly; see `AgentSource.operate`.
 func operationVariables(
     of resource: String, _ parameters: [(name: String, value: String)], timeout: Duration = .seconds(20),
     interval: Duration = .zero
@@ -184,7 +184,8 @@ func operationVariables(
     ] + parameters.map { ("OCF_RESKEY_" + $0.name, $0.value) }
 }
 
-/// The cluster would see an instance of its own change under its hands.
+/// Throws if the cluster is running a clone instance on this node, because the forced operation would interfere with
+/// it.
 private func requireNoInstance(of id: String, _ session: Session, for option: String) throws {
     let status = try session.status()
     let name = try session.localNodeName()

@@ -2,8 +2,8 @@ internal import ClusterTypes
 internal import ToolReports
 internal import XMLTree
 
-/// The programs of Pacemaker that this one answers for when it is called by their names: what resource agents and
-/// people's scripts call. Options, output and exit codes are those of Pacemaker 2.1.
+/// The Pacemaker tools that this executable implements when it is invoked under their names, as resource agents and
+/// scripts do. Options, output and exit codes match Pacemaker 2.1.
 let incumbentPrograms: [Command] =
     [
         crmAttributeProgram, crmMasterProgram, crmFailcountProgram, crmStandbyProgram, attrdUpdaterProgram,
@@ -12,9 +12,9 @@ let incumbentPrograms: [Command] =
         crmReportProgram, fenceWatchdogProgram,
     ] + optionDocumentPrograms
 
-/// Runs one of the programs; the exit status.
+/// Runs one of the tools and returns its exit status.
 ///
-/// Messages have the program's name in front and no colour: scripts compare them.
+/// Error messages are prefixed with the tool's name and have no colour, because scripts compare them.
 func runIncumbentProgram(_ program: Command, _ words: [String], _ session: Session) -> Int32 {
     var arguments = Arguments(words: [])
     do {
@@ -28,7 +28,7 @@ func runIncumbentProgram(_ program: Command, _ words: [String], _ session: Sessi
             session.console.write(ToolVersion.text)
         } else {
             session.commandLine = [program.name] + words
-            // Agents and daemons that act for somebody say so there.
+            // Agents and daemons that act on behalf of a user name that user in `CIB_user`.
             session.options.user = session.environment["CIB_user"].flatMap { $0.isEmpty ? nil : $0 }
             try session.options.take(arguments)
             try program.run(session, arguments)
@@ -40,7 +40,7 @@ func runIncumbentProgram(_ program: Command, _ words: [String], _ session: Sessi
         session.console.isMuted = false
         let named = failure.message.hasPrefix(program.name + ":")
         let message = (named ? "" : program.name + ": ") + failure.message
-        // Who asked for a document gets one, whatever happens.
+        // If XML output was requested, report errors as XML too.
         if arguments.value("output-as") == "xml" {
             var output = session.toolOutput(arguments)
             output.problem(message)
@@ -55,14 +55,15 @@ func runIncumbentProgram(_ program: Command, _ words: [String], _ session: Sessi
     }
 }
 
-/// Does what may change the configuration: what a parser or a schema refuses is a wrong configuration to these programs.
+/// Runs `work`, converting parse and schema errors to the "invalid configuration" exit status that Pacemaker's tools
+/// use.
 func judgingConfiguration(_ work: () throws -> Void) throws {
     do { try work() } catch let failure as CommandFailure where failure.code == .dataError {
         throw CommandFailure(.configuration, failure.message, advice: failure.advice)
     }
 }
 
-/// Options that all of them have.
+/// The options that all the tools share.
 let commonIncumbentOptions = [
     CommandOption("quiet", "Q", "Print less output"),
     CommandOption("verbose", "V", "Ignored (accepted for compatibility)"),
@@ -75,18 +76,18 @@ extension CommandOption: ToolOption {
     package var takesValue: Bool { value != nil }
 }
 
-/// Reads the arguments of an incumbents' program as all tools of its kind do.
+/// Parses a tool's arguments with Pacemaker's option syntax.
 ///
-/// - Returns: `helpTopic` when help is asked for.
+/// - Returns: The arguments, and the help topic if help was requested.
 private func readArguments(
     _ words: [String], for program: Command
 ) throws(CommandFailure) -> (Arguments, helpTopic: String?) {
-    // What follows belongs to the program, whatever it looks like.
+    // The tool takes raw words, so nothing after the first word is treated as an option.
     if program.takesRawWords, words.first.map({ !$0.hasPrefix("--") && $0 != "-?" && $0 != "-$" }) ?? true {
         return (Arguments(words: words), nil)
     }
     var arguments = Arguments(words: [])
-    // Ours are understood, too: `--root`, `--file`.
+    // Also accept Lockstep's global options, such as `--root` and `--file`.
     let options = program.options + globalOptions.filter { $0.long != "help" }
     let found: ToolWords
     do throws(UsageFailure) {
@@ -108,7 +109,7 @@ private func readArguments(
 }
 
 extension Command {
-    /// For the help of an incumbents' program.
+    /// The description from which the tool's help is generated.
     fileprivate var description: ToolDescription {
         let forms = usage.filter { !$0.isEmpty }.map { "  \(name) \($0)" }
         let explanation = [name + " - " + summary, forms.joined(separator: "\n"), details].filter { !$0.isEmpty }
@@ -120,26 +121,26 @@ extension Command {
 }
 
 extension CommandFailure {
-    /// What Pacemaker's programs say of something that is not there.
+    /// Pacemaker's error for a value or element that does not exist.
     static let nothingThere = CommandFailure(
         .noSuchObject, "Error performing operation: No such device or address")
 }
 
 extension Session {
-    /// The node an agent runs on, else the node of the daemon asked, else this host.
+    /// Returns the local node name: from the agent's environment, or from the daemon, or else the host name.
     func localNodeName() throws(CommandFailure) -> String {
         if let name = environment["OCF_RESKEY_CRM_meta_on_node"], !name.isEmpty { return name }
         return try connection().activity()?.node ?? facilities.hostName
     }
 
-    /// The node that `--node` or `--host-uname` names, as the cluster spells it if it knows the node.
+    /// Returns the node given by `--node` or `--host-uname`, using the cluster's spelling if the node is known.
     func nodeOption(_ arguments: Arguments) -> String? {
         (arguments.value("node") ?? arguments.value("host-uname")).map { name in
             NodeName(name).spelling(among: (try? [nodeElement(name).name]) ?? [])
         }
     }
 
-    /// A node of the configuration by name or id, as the cluster calls it.
+    /// Returns the configured node with this name or ID.
     func nodeElement(_ name: String) throws(CommandFailure) -> NodeElement {
         let nodes = try connection().query(xpath: "/cib/configuration/nodes/node").map(NodeElement.init)
         if let node = nodes.first(where: { NodeName(name).matches($0.name) }) ?? nodes.first(where: { $0.id == name }) {
@@ -153,12 +154,12 @@ extension Session {
         throw CommandFailure(.noSuchObject, "Could not map name=\(name) to a UUID")
     }
 
-    /// The attributes that a node has until it leaves, or every node when `node` is `nil`, in the nodes' order.
+    /// Returns the transient attributes of a node, or of all nodes in order if `node` is `nil`.
     func transientAttributes(node: String?) throws(CommandFailure) -> [TransientAttribute] {
         try knownAttributes().filter { !$0.isRemoved && (node == nil || NodeName($0.node).matches(node)) }
     }
 
-    /// The same with those that were removed.
+    /// Returns all transient attributes, including deleted ones.
     func knownAttributes() throws(CommandFailure) -> [TransientAttribute] {
         try connection().transientAttributes().flatMap { state in
             state.children("transient_attributes").flatMap(\.children).flatMap { set in
@@ -176,9 +177,9 @@ struct TransientAttribute {
     var node: String
     var name: String
     var value: String
-    /// In a CIB that has no cluster behind it.
+    /// The nvpair ID, which exists only in a CIB file.
     var id: String?
     var isRemoved = false
-    /// Whether it says how much the node can bear.
+    /// Whether this is a utilization attribute.
     var isUtilization = false
 }

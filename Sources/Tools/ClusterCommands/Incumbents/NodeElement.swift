@@ -1,6 +1,6 @@
 internal import XMLTree
 
-/// A node as the configuration has it.
+/// A `node` element in the configuration.
 struct NodeElement {
     var id: String
     var name: String
@@ -12,6 +12,6 @@ struct NodeElement {
         name = element["uname"] ?? ""
     }
 
-    /// The values of its `instance_attributes` or `utilization`.
+    /// Returns the values in the node's `instance_attributes` or `utilization`.
     func values(in setName: String) -> [NameValue] { element.values(in: setName) }
 }

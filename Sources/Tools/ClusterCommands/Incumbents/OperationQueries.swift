@@ -4,16 +4,16 @@ internal import Scheduler
 internal import ToolReports
 internal import XMLTree
 
-/// What `crm_resource` is asked about operations: agents look there for what ran before them.
+/// The `crm_resource` options that list operation history. Agents use them to find out what ran earlier.
 ///
-/// - Source: crm_resource(8); output as Pacemaker 2.1.5 gives it.
+/// - Source: crm_resource(8); the output matches Pacemaker 2.1.5.
 let operationQueries =
     [
         CommandOption("list-operations", "O", "List operations of active resources; filter with -r and -N"),
         CommandOption("list-all-operations", "o", "Like -O, but include operations before the last start"),
     ] + formOptions
 
-/// Answers such a query; `false` when it is none.
+/// Handles an operation query. Returns `false` if the arguments contain none.
 func answerOperationQuery(_ session: Session, _ arguments: Arguments) throws(CommandFailure) -> Bool {
     guard arguments.has("list-operations") || arguments.has("list-all-operations") else { return false }
     let node = session.nodeOption(arguments)

@@ -3,16 +3,16 @@ internal import ClusterTypes
 internal import ToolReports
 internal import XMLTree
 
-/// Pacemaker's daemons as shells call them: `pacemaker-schedulerd metadata` tells which options of the cluster there are. The daemons'
-/// work is lockstepd's.
+/// Stand-ins for Pacemaker's daemons, which front ends run to list cluster options, as in `pacemaker-schedulerd
+/// metadata`. lockstepd does the daemons' real work.
 ///
-/// - Source: the documents of Pacemaker 2.1.5, with its names for the options.
+/// - Source: the metadata of Pacemaker 2.1.5, with its option names.
 let optionDocumentPrograms: [Command] = daemonOptions.map { daemon in
     Command(
         daemon.tool.rawValue, "Show the options of \(daemon.subject)", usage: ["metadata", "version"],
         options: commonIncumbentOptions
     ) { session, arguments in
-        // Shells that collect reports ask the controller for the version of everything.
+        // Front ends that collect reports get the Pacemaker version from the controller.
         if arguments.word(0) == "version" {
             return session.console.print("CRM Version: \(incumbentVersion) (lockstep)")
         }
@@ -24,7 +24,7 @@ let optionDocumentPrograms: [Command] = daemonOptions.map { daemon in
     }
 }
 
-/// The options of a daemon as if it were an agent, by the daemon's name since Pacemaker 2 or before; `nil` for other names.
+/// Returns a daemon's options as agent metadata, given its current or pre-2.0 name. Returns `nil` for other names.
 func daemonMetadata(_ name: String) -> AgentMetadata? {
     let daemon = daemonOptions.first { $0.tool.rawValue == name || $0.formerName == name }
     return daemon.flatMap { try? AgentMetadata(parsing: $0.document.compact()) }
@@ -37,7 +37,7 @@ private struct DaemonOptions: Sendable {
     var options: @Sendable () -> [ConfigurationOption]
 
     var document: XMLElement {
-        // Of fence devices the present names are those that 2.1.5 has, too.
+        // For fence device options, the current names are the same as in 2.1.5.
         optionDocument(
             name: tool.rawValue, title: "Options of " + subject, options(), usesPresentNames: tool == .pacemakerFenced)
     }
@@ -56,13 +56,13 @@ private let daemonOptions = [
     },
 ]
 
-/// Sets of options as shells ask for them since Pacemaker 2.1.8: `--list-options=cluster`.
+/// The option sets that front ends request since Pacemaker 2.1.8, as in `--list-options=cluster`.
 enum OptionList: String, CaseIterable {
     case cluster
     case primitive
     case fencing
 
-    /// The sets that a program knows.
+    /// The sets that `crm_attribute` and `crm_resource` support.
     static let ofAttributes: [OptionList] = [.cluster]
     static let ofResources: [OptionList] = [.primitive, .fencing]
 
@@ -81,7 +81,7 @@ enum OptionList: String, CaseIterable {
         }
     }
 
-    /// Answers `--list-options`; `false` when nobody asks.
+    /// Handles `--list-options`. Returns `false` if the option is not given.
     static func answer(
         _ known: [OptionList], _ arguments: Arguments, _ output: inout ToolOutput
     ) throws(CommandFailure) -> Bool {

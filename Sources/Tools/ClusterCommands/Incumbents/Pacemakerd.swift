@@ -2,7 +2,7 @@ internal import CIB
 internal import ToolReports
 internal import XMLTree
 
-/// `pacemakerd`: what scripts ask it. Its work is lockstepd's.
+/// `pacemakerd`: supports the options that scripts use. lockstepd does the daemon's real work.
 ///
 /// - Source: pacemakerd(8) of Pacemaker 2.1.5.
 let pacemakerdProgram = Command(

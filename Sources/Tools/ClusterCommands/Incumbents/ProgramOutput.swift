@@ -1,20 +1,20 @@
 internal import ToolReports
 
-/// The options of programs whose answers have forms.
+/// The options for tools that support several output formats.
 let formOptions = [
     CommandOption("output-as", value: "FORMAT", choices: ["text", "xml", "none"], "Output format: text, xml or none"),
     CommandOption("output-to", value: "FILE", "Write to a file; \"-\" is standard output"),
     CommandOption("text-fancy", "With --output-as=text: add list titles"),
 ]
 
-/// Of those that also write pages for browsers.
+/// The additional options for tools that support HTML output.
 let pageOptions = [
     CommandOption("html-title", value: "TITLE", "With --output-as=html: the page title"),
     CommandOption("html-stylesheet", value: "URI", "With --output-as=html: the stylesheet URI"),
 ]
 
 extension Session {
-    /// Where one of the incumbents' programs says what it has found.
+    /// Returns the output buffer for a Pacemaker-compatible tool, in the format that the options select.
     func toolOutput(_ arguments: Arguments) -> ToolOutput {
         let form: ToolOutput.Form =
             switch arguments.value("output-as") {
@@ -29,7 +29,7 @@ extension Session {
         return ToolOutput(form, isQuiet: arguments.has("quiet"), request: requestText(commandLine))
     }
 
-    /// Prints it, or writes it to the file that the options name, as all that the program says.
+    /// Finishes the output and prints it, or writes it to the file given by `--output-to`.
     func show(
         _ output: inout ToolOutput, _ arguments: Arguments, ending code: ExitCode = .ok
     ) throws(CommandFailure) {

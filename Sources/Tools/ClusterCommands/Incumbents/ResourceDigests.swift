@@ -4,17 +4,17 @@ internal import Scheduler
 internal import ToolReports
 internal import XMLTree
 
-/// The digests of the parameters that a resource would be started with on a node: by them the cluster sees whether it must be restarted.
-/// Shells write them into the CIB's history when a change is known to need no restart.
+/// The digests of the parameters that a resource would be started with on a node. The cluster compares them to decide
+/// whether a restart is needed. Front ends write them to the operation history to apply a change without a restart.
 ///
 /// - Source: `crm_resource --digests` of Pacemaker 2.1.5.
 struct ResourceDigests {
     private let id: String
     private let node: String
-    /// Between two runs of a recurring operation; zero for one that starts.
+    /// The interval of a recurring operation, or zero for a start.
     private let interval: Duration
     private let parameters: [String: String]
-    /// What the node recorded when the resource was last started there.
+    /// The history entry of the resource's last start on the node.
     private let entry: XMLElement?
 
     /// - Parameter overrides: `NAME=VALUE` for parameters, `CRM_meta_interval` and `CRM_meta_timeout`.

@@ -2,7 +2,7 @@ internal import Scheduler
 internal import ToolReports
 internal import XMLTree
 
-/// Whether resources run, and what simple reason there is when they do not; `lockstep explain` tells more.
+/// Reports whether resources are running, with simple reasons if they are not. `lockstep explain` gives more detail.
 ///
 /// - Source: `crm_resource --why` of Pacemaker 2.1.5.
 func reportReasons(

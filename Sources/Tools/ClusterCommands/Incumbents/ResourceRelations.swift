@@ -3,11 +3,11 @@ internal import Scheduler
 internal import ToolReports
 internal import XMLTree
 
-/// The constraints that say where a resource may be: its own, and those of what is placed with it.
+/// The location and colocation constraints that affect a resource, including those of colocated resources.
 ///
 /// - Source: `crm_resource --constraints` and `--stack` of Pacemaker 2.1.5.
 struct ResourceRelations {
-    /// Which node a resource likes how much, and the id of what says so.
+    /// A resource's score on a node, and the ID of the constraint or rule that sets it.
     private struct Preference {
         var resource: String
         var node: String
@@ -17,14 +17,14 @@ struct ResourceRelations {
 
     private let preferences: [Preference]
     private let colocations: [ColocatedPair]
-    /// Whether what is placed with the others is shown, too.
+    /// Whether to follow colocations recursively.
     private let isRecursive: Bool
 
     init(_ configuration: XMLElement, isRecursive: Bool, at time: WallTime) {
         let constraints = configuration.child("constraints")
         let rules = PresentRules(configuration, clock: CivilClock(now: time, offset: 0))
         let nodes = configuration.child("nodes")?.children.compactMap { $0["uname"] } ?? []
-        // The newest comes first, as the incumbent lists them.
+        // List the newest first, as Pacemaker does.
         let locations: [XMLElement] = (constraints?.children("rsc_location") ?? []).reversed()
         preferences = locations.flatMap { location -> [Preference] in
             var found: [Preference] = []
@@ -45,7 +45,7 @@ struct ResourceRelations {
         self.isRecursive = isRecursive
     }
 
-    /// The resources that a location constraint is about, by name, by pattern or in sets, each with its score.
+    /// Returns the resources that a location constraint applies to (by ID, pattern or set), each with its score.
     private static func resources(
         of location: XMLElement, in configuration: XMLElement
     ) -> [(resource: String, score: String)] {
@@ -67,9 +67,9 @@ struct ResourceRelations {
     }
 
     private enum Direction: CaseIterable {
-        /// What wants to be near the resource.
+        /// The resources that are colocated with this one.
         case dependents
-        /// What the resource wants to be near.
+        /// The resources that this one is colocated with.
         case primaries
 
         func own(_ pair: ColocatedPair) -> String { self == .dependents ? pair.primary : pair.dependent }
@@ -80,7 +80,8 @@ struct ResourceRelations {
         }
     }
 
-    /// The resources that want to be near one, or near one of those, each behind what it wants to be near.
+    /// Returns the resources that are directly or indirectly colocated with `id` by a positive score, each after its
+    /// primary.
     func dependents(of id: String) -> [String] {
         var found = [id]
         func follow(_ id: String) {

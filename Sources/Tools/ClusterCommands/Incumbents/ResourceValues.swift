@@ -1,16 +1,17 @@
 internal import ToolReports
 internal import XMLTree
 
-/// One value of a resource that `crm_resource` shows, sets or deletes: a parameter, a meta attribute, or a utilization value.
+/// A parameter, meta attribute or utilization value that `crm_resource` shows, sets or deletes.
 ///
-/// - Source: behaviour of `crm_resource --get-parameter`, `--set-parameter` and `--delete-parameter` of Pacemaker 2.1.5.
+/// - Source: the behaviour of `crm_resource --get-parameter`, `--set-parameter` and `--delete-parameter` in Pacemaker
+///   2.1.5.
 struct ResourceValue {
     var name: String
     /// `instance_attributes`, `meta_attributes` or `utilization`.
     var setName: String
-    /// The only set that is meant; `nil` for any.
+    /// The ID of the set to use, or `nil` for any.
     var setID: String?
-    /// The only entry that is meant; `nil` for any.
+    /// The ID of the nvpair to use, or `nil` for any.
     var pairID: String?
 
     init(name: String, setName: String) { (self.name, self.setName) = (name, setName) }
@@ -24,16 +25,16 @@ struct ResourceValue {
         pairID = arguments.value("nvpair")
     }
 
-    /// Where a resource itself says it.
+    /// Returns the matching entries that are set directly on a resource.
     func entries(in resource: XMLElement) -> [NameValue] {
         var meant = resource
         if let setID { meant.children.removeAll { $0.id != setID } }
         return meant.values(in: setName).filter { $0.name == name && (pairID == nil || $0.id == pairID) }
     }
 
-    /// Sets it, or with `nil` deletes it, and says where.
+    /// Sets the value, or deletes it if `value` is `nil`, and reports what was changed.
     ///
-    /// - Parameter isRecursive: whether what wants to be near the resource gets a meta attribute, too.
+    /// - Parameter isRecursive: Whether to also set a meta attribute on the resources colocated with this one.
     func change(
         to value: String?, of id: String, forces: Bool, isRecursive: Bool, _ session: Session,
         _ output: inout ToolOutput
@@ -50,16 +51,16 @@ struct ResourceValue {
         for line in lines { output.remark(line) }
     }
 
-    /// The same in a draft.
+    /// Sets or deletes the value in a draft.
     ///
-    /// - Returns: what `crm_resource` says of it, in lines.
+    /// - Returns: The lines that `crm_resource` prints for the change.
     @discardableResult func change(
         to value: String?, of id: String, forces: Bool, _ draft: inout ConfigurationDraft
     ) throws(CommandFailure) -> [String] {
         let holder = forces ? Holder(id) : try self.holder(id, isDeleting: value == nil, draft)
         var lines = holder.remarks
         let resource = try draft.requireResource(holder.id)
-        // What members of a group say themselves would hide what is said of the group.
+        // Also change values set on group members, which would override the group's value.
         let hasOnePlace = setID != nil || pairID != nil || resource.name != "group"
         let members = hasOnePlace ? [] : resource.children("primitive").filter { !entries(in: $0).isEmpty }
         for part in members + [resource] {
@@ -76,7 +77,7 @@ struct ResourceValue {
         if present.count > 1 {
             throw CommandFailure(.notUnique, ([matchTitle] + present.map(matchLine)).joined(separator: "\n"))
         }
-        // Something new has its place in the usual set, whatever other sets there are.
+        // A new value always goes in the default set, even if other sets exist.
         let usual = "\(id)-\(setName)"
         let isRuled = resource.children.contains { $0.id == usual && $0.child("rule") != nil }
         let holder = setID ?? (present.isEmpty && !isRuled ? usual : nil)
@@ -94,7 +95,7 @@ struct ResourceValue {
 
     private func matchLine(_ entry: NameValue) -> String { "  Value: \(entry.value) \t(id=\(entry.id ?? ""))" }
 
-    /// The resource that a change concerns, and what is said of that.
+    /// The resource on which to make a change, and the messages that explain that choice.
     private struct Holder {
         var id: String
         var remarks: [String] = []
@@ -102,7 +103,8 @@ struct ResourceValue {
         init(_ id: String) { self.id = id }
     }
 
-    /// A meta attribute or utilization value of a clone, or of what is in one, is changed where it is written already, else at the clone.
+    /// Chooses between a clone and its child. A meta attribute or utilization value is changed where it is already set,
+    /// and otherwise on the clone.
     private func holder(
         _ id: String, isDeleting: Bool, _ draft: ConfigurationDraft
     ) throws(CommandFailure) -> Holder {

@@ -5,9 +5,9 @@ internal import Fencing
 internal import ToolReports
 internal import XMLTree
 
-/// `stonith_admin`: fences nodes, vouches for them, and tells of devices and of what was fenced.
+/// `stonith_admin`: fences nodes, confirms that they are down, and shows fence devices and the fencing history.
 ///
-/// - Source: stonith_admin(8); output and exit codes as Pacemaker 2.1.5 gives them.
+/// - Source: stonith_admin(8); output and exit codes match Pacemaker 2.1.5.
 let stonithAdminProgram = Command(
     "stonith_admin", "Fence nodes, and show fence devices and fencing history",
     usage: ["-B|-F|-U|-C NODE", "-H NODE [-V] [-c]", "--last NODE", "-L | -l NODE | -s DEVICE | -I | -M -a AGENT"],
@@ -61,7 +61,7 @@ let stonithAdminProgram = Command(
     try session.show(&output, arguments)
 }
 
-/// Does what changes the state of a node; `false` when nothing of it is asked for.
+/// Handles the options that fence, unfence or confirm a node. Returns `false` if none is given.
 private func fence(_ session: Session, _ arguments: Arguments) throws(CommandFailure) -> Bool {
     if let node = arguments.value("confirm") {
         try session.connection().confirmFenced(node: node)
@@ -92,7 +92,7 @@ private func fence(_ session: Session, _ arguments: Arguments) throws(CommandFai
         do {
             try session.connection().fence(node: node, action: action, isTrial: false, timeout: timeout, delay: delay)
         } catch {
-            // Scripts tell a refusal from time that ran out by the status.
+            // Scripts use the exit status to distinguish a timeout from other failures.
             let spent = Duration.seconds(session.facilities.now().seconds - began.seconds)
             let isLate = timeout.map { spent >= $0 + (delay ?? .zero) } ?? false
             throw CommandFailure(
@@ -103,7 +103,7 @@ private func fence(_ session: Session, _ arguments: Arguments) throws(CommandFai
     return false
 }
 
-/// Tells what was fenced; `false` when nobody asks.
+/// Handles `--last` and `--history`. Returns `false` if neither is given.
 private func tellHistory(
     _ session: Session, _ arguments: Arguments, _ output: inout ToolOutput
 ) throws(CommandFailure) -> Bool {
@@ -150,7 +150,7 @@ private func tellHistory(
     return true
 }
 
-/// Tells of devices and agents; `false` when nobody asks.
+/// Handles the options that list devices and agents. Returns `false` if none is given.
 private func listDevices(
     _ session: Session, _ arguments: Arguments, _ output: inout ToolOutput
 ) throws(CommandFailure) -> Bool {
@@ -190,10 +190,10 @@ private func listDevices(
 
 private func counted(_ count: Int, _ what: String) -> String { "\(count) \(what)\(count == 1 ? "" : "s") found" }
 
-/// A fence device of the configuration, and whom it is for.
+/// A configured fence device and its targets.
 private struct FenceDeviceElement {
     var id: String
-    /// The nodes of `pcmk_host_list` and `pcmk_host_map`; `nil` when only the device itself knows.
+    /// The nodes in `pcmk_host_list` and `pcmk_host_map`, or `nil` if the device must be queried for its targets.
     var targets: [String]?
 
     init(_ element: XMLElement) {

@@ -2,15 +2,15 @@ internal import ClusterConfiguration
 internal import ClusterTypes
 internal import NetworkAddresses
 
-/// How a cluster takes in a machine that was invited.
+/// The change that the cluster must make to admit an invited host.
 enum Admission: Sendable, Equatable {
-    /// The node list has it: it comes again after an attempt that broke off, or in place of a machine that died.
+    /// The host is already in the node list: it is retrying an interrupted join, or replacing a failed host.
     case known
     case new(ClusterFileChange)
 
     /// - Parameters:
-    ///   - settings: of a member.
-    ///   - online: the names of the nodes that are there.
+    ///   - settings: The corosync.conf settings of a member.
+    ///   - online: The names of the online nodes.
     init(of request: JoinRequest, to settings: ClusterSettings, online: [String]) throws(JoinRefusal) {
         let name = request.name
         guard Self.isUsable(name) else {
@@ -40,24 +40,24 @@ enum Admission: Sendable, Equatable {
                 basis: settings.nodeListDigest))
     }
 
-    /// Names that other tools and files can hold, too.
+    /// Returns whether the name is valid as a node name in other tools and files too.
     static func isUsable(_ name: String) -> Bool {
         !name.isEmpty && name != "localhost" && name.utf8.count < 256
             && name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_.".contains($0)) }
     }
 
-    /// One that no node had before, as long as only these commands change the list: a machine that was removed and starts again must
-    /// not be taken for another. The version counts every change.
+    /// Returns a node ID that has never been used, so that a removed host that restarts is not mistaken for the new
+    /// node. This relies on `config_version`, which these commands increment on every change.
     private static func nextID(in settings: ClusterSettings) -> NodeID {
         let highest = settings.nodes.map(\.id.rawValue).max() ?? 0
         let next = max(highest, UInt32(clamping: settings.totem.configVersion)) &+ 1
-        // Somebody counts otherwise.
+        // Fall back to the lowest free ID if `config_version` uses another scheme, such as a date.
         if next > highest, next < 1_000_000 { return NodeID(next) }
         let free = (UInt32(1)...).first { id in settings.node(NodeID(id)) == nil }
         return NodeID(free ?? 1)
     }
 
-    /// An address for each link that the nodes have.
+    /// Returns the joining host's address for each of the cluster's links.
     private static func addresses(
         of request: JoinRequest, for settings: ClusterSettings
     ) throws(JoinRefusal) -> [String] {

@@ -3,9 +3,9 @@ internal import ClusterTypes
 internal import NetworkAddresses
 internal import ToolReports
 
-// What all nodes have alike in their files, and change together while services run.
+// Commands that change corosync.conf or the cluster key on all nodes while resources keep running.
 
-/// `cluster address`: a node moves to another network.
+/// `cluster address`: changes a node's address.
 let addressCommand = Command(
     "address", "Change the address of a node", usage: ["NODE ADDRESS …"],
     details: """
@@ -35,7 +35,7 @@ let addressCommand = Command(
             .exists, "that address is already used by node \(owner.name) (\(owner.addresses[0].address))")
     }
     for address in addresses {
-        // No daemon starts with a name that its machine does not know.
+        // The daemon cannot start with a host name that does not resolve.
         do { _ = try HostAddress.all(of: address) } catch {
             throw CommandFailure(
                 .dataError, "\"\(address)\" is neither an IP address nor a resolvable host name: \(error)")
@@ -58,7 +58,7 @@ let addressCommand = Command(
     }
 }
 
-/// `cluster rename`: another `cluster_name`.
+/// `cluster rename`: changes `cluster_name`.
 let renameCommand = Command(
     "rename", "Rename the cluster", usage: ["NAME"],
     details: """
@@ -73,7 +73,7 @@ let renameCommand = Command(
     session.console.note("renamed the cluster to \"\(name)\"")
 }
 
-/// `cluster key`: another secret for what nodes say to each other.
+/// `cluster key`: replaces the cluster's authentication key.
 let newKeyCommand = Command(
     "key", "Replace the cluster's authentication key", usage: ["--new"],
     details: """
@@ -91,9 +91,9 @@ let newKeyCommand = Command(
     session.console.note("the old key is no longer valid; unused invitations still work")
 }
 
-/// Has all members change their files; where no daemon runs, this machine's alone.
+/// Applies a change to the files on all members or, if the daemon is not running, on this host only.
 ///
-/// - Returns: whether the cluster has done it.
+/// - Returns: Whether the change was applied cluster-wide.
 @discardableResult private func changeFiles(
     _ step: ClusterFileChange.Step, _ session: Session
 ) throws(CommandFailure) -> Bool {

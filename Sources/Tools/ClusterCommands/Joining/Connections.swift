@@ -1,9 +1,9 @@
 internal import Glibc
 internal import NetworkAddresses
 
-/// TCP between two machines.
+/// Opens TCP connections and listening sockets for joining a cluster.
 enum Connections {
-    /// - Throws: why nobody answers at any address of the host.
+    /// - Throws: The last error, if no address of the host accepts the connection.
     static func open(to host: String, port: UInt16) throws(LineBreak) -> Int32 {
         var reason = "the host name has no address"
         for address in try addresses(of: host, port: port) {
@@ -17,15 +17,15 @@ enum Connections {
         throw LineBreak(reason)
     }
 
-    /// Gives up after 10 s, where connect(2) alone would wait for two minutes.
+    /// Waits up to 10 s for a connection, because connect(2) alone would wait for two minutes.
     ///
-    /// - Returns: why it failed; `nil` when there is a connection.
+    /// - Returns: The reason for the failure, or `nil` on success.
     private static func outcome(of descriptor: Int32) -> String? {
         var entry = pollfd(fd: descriptor, events: Int16(POLLOUT), revents: 0)
         return poll(&entry, 1, 10_000) > 0 ? HostAddress.failure(of: descriptor) : "connection timed out after 10 s"
     }
 
-    /// Listens at an address of this machine: at the port, or at any when somebody else has that.
+    /// Listens on a local address at `port`, or at a random port if that one is in use.
     static func listen(at host: String, port: UInt16) throws(LineBreak) -> (descriptor: Int32, port: UInt16) {
         guard let address = try addresses(of: host, port: port).first else {
             throw LineBreak("\(host) has no address")

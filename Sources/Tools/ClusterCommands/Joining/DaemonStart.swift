@@ -2,14 +2,14 @@ internal import ClusterConfiguration
 internal import Glibc
 internal import ToolReports
 
-// Bringing this node's daemon up, with systemd or without.
+// Starts this node's daemon, with or without systemd.
 
 private var isUnderSystemd: Bool { fileExists("/run/systemd/system") }
 
-/// Whether systemd runs the daemon: it knows nothing of a node in a directory of its own.
+/// Returns whether systemd manages the daemon. It never does for a node with its own root directory.
 func hasServiceManager(_ session: Session) -> Bool { session.root == nil && isUnderSystemd }
 
-/// Lets systemd do something with the daemon.
+/// Runs `systemctl VERB` for the daemon's unit.
 func runServiceManager(_ verb: String) throws(CommandFailure) {
     guard isUnderSystemd else {
         throw CommandFailure(
@@ -22,14 +22,14 @@ func runServiceManager(_ verb: String) throws(CommandFailure) {
     }
 }
 
-/// Starts the daemon and returns when it answers. Where systemd runs it, it also starts with the machine from now on if `enables`.
+/// Starts the daemon and waits until it responds. If `enables` is true and systemd is in use, also enables it at boot.
 func startDaemon(_ session: Session, enables: Bool) throws(CommandFailure) {
     if hasServiceManager(session) {
         try runServiceManager(enables ? "enable --now" : "start")
     } else {
         let program = try daemonProgram()
         let place = session.root.map { ["--root", $0] } ?? []
-        // The daemon in the background has no terminal.
+        // Check first, because the background daemon has no terminal for error messages.
         try requireStartableDaemon(session)
         _ = try BackgroundProcess.start([program] + place, program: program)
     }
@@ -39,21 +39,21 @@ func startDaemon(_ session: Session, enables: Bool) throws(CommandFailure) {
     guard session.activity(within: 30, where: { _ in true }) != nil else {
         throw CommandFailure(.timeout, "lockstepd was started but has not responded after 30 s", advice: advice)
     }
-    // What is typed next is about the cluster, and not only this node.
+    // Wait for a DC, because the next command probably needs a working cluster.
     if session.activity(within: 10, where: { $0.controller != nil }) != nil { return }
     guard (try? session.connection().activity()) != nil else {
         throw CommandFailure(.failure, "lockstepd exited shortly after starting", advice: advice)
     }
 }
 
-/// Has the daemon look at its files as it does when it starts, and say on this terminal what is wrong.
+/// Runs `lockstepd --check`, which prints any configuration errors to this terminal.
 func requireStartableDaemon(_ session: Session) throws(CommandFailure) {
     guard succeeds(try daemonProgram(), (session.root.map { ["--root", $0] } ?? []) + ["--check"]) else {
         throw CommandFailure(.configuration, "lockstepd cannot start with this configuration")
     }
 }
 
-/// The daemon that belongs to this program: beside it, or where `make install` puts it.
+/// Returns the path of lockstepd: in this program's directory, or where `make install` puts it.
 private func daemonProgram() throws(CommandFailure) -> String {
     let own = realpath("/proc/self/exe", nil)
     defer { free(own) }

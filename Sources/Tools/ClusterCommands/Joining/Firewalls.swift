@@ -1,5 +1,6 @@
 extension Session {
-    /// Warns of a firewall on this machine that is on and knows nothing of the cluster; the installation has a profile for each.
+    /// Warns if a local firewall is active and has no rule for the cluster. The package installs a profile for each
+    /// supported firewall.
     func warnOfFirewalls() {
         guard root == nil else { return }
         let firewalls = [

@@ -1,8 +1,8 @@
-/// The corosync.conf(5) of a cluster that begins with one node.
+/// The initial corosync.conf(5) of a new single-node cluster.
 struct FirstConfiguration: Sendable, Equatable {
     var clusterName: String
     var nodeName: String
-    /// By link, from 0.
+    /// The node's addresses, indexed by link number.
     var addresses: [String]
 
     var text: String {

@@ -1,6 +1,6 @@
 internal import ToolReports
 
-/// An option of the crm shell that is not carried out here: it is refused with what to do instead, never ignored.
+/// An unsupported crmsh option. It is rejected with advice on what to do instead, never silently ignored.
 struct ForeignOption: Sendable {
     var option: CommandOption
     var advice: String
@@ -19,11 +19,11 @@ extension Arguments {
             .unavailable, "cluster \(command): --\(given.option.long) is not supported", advice: given.advice)
     }
 
-    /// All values of an option that may be given more than once.
+    /// Returns all values of a repeatable option.
     func all(_ option: String) -> [String] { values.filter { $0.option == option }.map(\.value) }
 }
 
-/// Where this machine's node is, in `init` and `join` alike.
+/// The node name and address options shared by `init` and `join`.
 let addressOptions = [
     CommandOption("as", value: "NAME", "Node name (default: the host name)"),
     CommandOption("address", value: "ADDRESS", "Cluster address of this node (repeat for each link)"),
@@ -31,13 +31,13 @@ let addressOptions = [
 ]
 
 extension Session {
-    /// What the cluster calls this machine: what `--as` says, else its host name without the domain.
+    /// Returns this host's node name: the value of `--as`, or the host name without its domain.
     func nodeName(_ arguments: Arguments) -> String {
         arguments.value("as") ?? String(facilities.hostName.prefix { $0 != "." })
     }
 }
 
-/// What the crm shell's commands have in common.
+/// The `--quiet` and `--yes` options that crmsh's cluster commands share.
 let mannerOptions = [
     CommandOption("quiet", "q", "Print only essential output"),
     CommandOption("yes", "y", "Do not ask for confirmation"),

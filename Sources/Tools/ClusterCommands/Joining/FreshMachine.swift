@@ -2,11 +2,11 @@ internal import ClusterConfiguration
 internal import Glibc
 internal import ToolReports
 
-/// A machine that is in no cluster yet, and the files that put it into one.
+/// A host that is not yet in a cluster. Installs the files that make it a node.
 struct FreshMachine {
     private let directory: NodeDirectory
 
-    /// - Throws: `.exists` when this machine has, or has had, a part in a cluster that must not be disturbed.
+    /// - Throws: `.exists` if this host is running, or is configured for, a cluster that must not be disturbed.
     init(_ session: Session) throws(CommandFailure) {
         directory = NodeDirectory(root: session.root)
         let program = session.programName
@@ -32,7 +32,7 @@ struct FreshMachine {
         let text = String(decoding: try readFile(file), as: UTF8.self)
         let settings = try? ClusterSettings.parse(text, file: file).settings
         let addresses = settings?.nodes.flatMap(\.addresses).map(\.address) ?? []
-        // What Debian's corosync brings is an example, and no cluster.
+        // Debian's corosync package ships an example configuration, which is not a real cluster.
         let isExample = !addresses.isEmpty && addresses.allSatisfy { $0 == "127.0.0.1" }
         guard isExample else {
             let nodes = settings?.nodes.map(\.name).joined(separator: ", ") ?? ""
@@ -46,7 +46,7 @@ struct FreshMachine {
         }
     }
 
-    /// The name of a daemon of the incumbents that runs here.
+    /// The name of a Corosync or Pacemaker daemon that is running on this host, if any.
     private static var runningIncumbent: String? {
         for process in folderEntries("/proc") where process.allSatisfy(\.isNumber) {
             guard let name = try? readFile("/proc/\(process)/comm") else { continue }
@@ -60,7 +60,7 @@ struct FreshMachine {
 
     private static let draft = ".joining"
 
-    /// Writes everything beside its place: what fails, fails now.
+    /// Writes all files under temporary names, so that any write error occurs before the cluster is changed.
     func prepare(_ files: NodeFiles) throws(CommandFailure) {
         for (path, content, mode) in places(of: files) {
             try makeFolder(ofFile: path)
@@ -68,13 +68,13 @@ struct FreshMachine {
         }
     }
 
-    /// Puts what was prepared into place, and sets aside what a former life has left.
+    /// Renames the prepared files into place, and backs up any files left from a previous cluster.
     ///
-    /// - Returns: where that is now.
+    /// - Returns: The paths of the backups.
     func establish(_ files: NodeFiles) throws(CommandFailure) -> [String] {
         var former: [String] = []
         if !folderEntries(directory.cib).isEmpty { former.append(try setAside(directory.state)) }
-        // The configuration comes last: it is what makes a node.
+        // Install corosync.conf last, because its presence makes this host a node.
         for (path, _, _) in places(of: files).reversed() {
             if fileExists(path) { former.append(try setAside(path)) }
             guard rename(path + Self.draft, path) == 0 else {
@@ -96,9 +96,9 @@ struct FreshMachine {
     }
 }
 
-/// Renames a file or folder to a name that nobody has yet.
+/// Renames a file or directory to an unused backup name.
 ///
-/// - Returns: that name.
+/// - Returns: The new path.
 func setAside(_ path: String) throws(CommandFailure) -> String {
     var name = path + ".former"
     var number = 1
@@ -106,7 +106,7 @@ func setAside(_ path: String) throws(CommandFailure) -> String {
         number += 1
         name = "\(path).former-\(number)"
     }
-    // A folder that came with a container's image can be copied only.
+    // A directory in a container image layer cannot be renamed, only copied.
     guard rename(path, name) == 0 || errno == EXDEV && runShellLine("mv \"$@\"", path, name) else {
         throw CommandFailure(.cannotCreate, "cannot back up \(path): \(systemError())")
     }

@@ -3,7 +3,7 @@ internal import Glibc
 internal import NetworkAddresses
 internal import ToolReports
 
-/// `cluster init`: a machine becomes the first node of a new cluster.
+/// `cluster init`: makes this host the first node of a new cluster.
 let initCommand = Command(
     "init", "Create a new cluster with this host as its first node", usage: ["[OPTIONS]"],
     details: """
@@ -81,11 +81,12 @@ private func beginCluster(_ session: Session, _ arguments: Arguments) throws(Com
         try startDaemon(session, enables: true)
     } catch {
         machine.discard(files)
-        // What cannot start is no node: the command may be given again.
+        // If the daemon cannot start, remove the configuration so that the command can be run again.
         if error.code != .timeout { unlink(directory.configuration) }
         throw error
     }
-    // As the crm shell begins: a service stays where it is when a machine comes back, and goes elsewhere when it fails again and again.
+    // Use crmsh's initial defaults: resources do not fail back when a node returns, and they move after repeated
+    // failures.
     try session.edit { draft throws(CommandFailure) in
         try draft.add(
             try parseStatement(["rsc_defaults", "rsc-options:", "resource-stickiness=1", "migration-threshold=3"]))
@@ -100,7 +101,7 @@ private func beginCluster(_ session: Session, _ arguments: Arguments) throws(Com
     }
 }
 
-/// Puts a machine's files into place; a former life's stay beside them.
+/// Installs the node's files, and reports any backups of files from a previous cluster.
 func establish(_ files: NodeFiles, on machine: FreshMachine, _ session: Session) throws(CommandFailure) {
     for path in try machine.establish(files) {
         session.console.note("moved files from a previous cluster to \(path)")

@@ -2,10 +2,11 @@ internal import ClusterConfiguration
 internal import Glibc
 internal import ToolReports
 
-/// Who is invited to this node at one of its addresses: a file for each, with when it ends, its secret, and the machine that it is bound to.
+/// The open invitations for one address of this node. Each is a file with its expiry time, its secret, and the host
+/// that it is bound to.
 ///
-/// One process waits at that address for all of them, so that a firewall needs one open port. It ends when nobody is invited any more;
-/// whoever removes the folder withdraws every invitation.
+/// A single listener process serves all of them, so that a firewall needs only one open port. It exits when no
+/// invitations remain. Removing the directory withdraws them all.
 struct InvitationFolder {
     let path: String
 
@@ -13,13 +14,13 @@ struct InvitationFolder {
 
     init(root: String?, host: String) { path = Self.top(root: root) + "/" + host }
 
-    /// For all addresses of a node.
+    /// Returns the parent directory of the invitations for all addresses.
     static func top(root: String?) -> String { NodeDirectory(root: root).run + "/invitations" }
 
-    /// Invites somebody; `open` makes a door when there is none.
+    /// Adds an invitation, calling `open` to start a listener if none is running.
     ///
-    /// - Parameter limit: seconds from now.
-    /// - Returns: the port of the door.
+    /// - Parameter limit: The invitation's lifetime in seconds.
+    /// - Returns: The listener's port.
     func invite(
         _ secret: String, for limit: Int64, at port: UInt16?, open: () throws -> (process: pid_t, port: UInt16)
     ) throws -> UInt16 {
@@ -39,7 +40,7 @@ struct InvitationFolder {
         }
     }
 
-    /// The secret of an invitation that still holds, and that nobody is using.
+    /// Returns the secret of an invitation that is still valid and not in use.
     func secret(named name: String) -> String? {
         let isName = !name.isEmpty && name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber) }
         return isName && name != "door" ? secret(in: name) : nil
@@ -52,14 +53,14 @@ struct InvitationFolder {
         return String(words[1])
     }
 
-    /// Each invitation lets one machine in: false when another one is about to use it.
+    /// Claims an invitation, which admits only one host. Returns false if another host has claimed it.
     func take(_ name: String) -> Bool { rename(path + "/" + name, path + "/" + name + Self.takenMark) == 0 }
 
-    /// Binds an invitation that was taken to the machine that is about to get the cluster key, unless it is bound already.
+    /// Binds a claimed invitation to the host that is about to receive the cluster key, unless it is already bound.
     ///
-    /// - Parameter machine: its name and address.
-    /// - Returns: the machine that the invitation is bound to.
-    /// - Throws: when the invitation was withdrawn meanwhile, or cannot be written.
+    /// - Parameter machine: The host's name and address.
+    /// - Returns: The host that the invitation is bound to.
+    /// - Throws: If the invitation has been withdrawn or cannot be written.
     func bind(_ name: String, to machine: String) throws -> String {
         try alone {
             let file = path + "/" + name + Self.takenMark
@@ -71,14 +72,15 @@ struct InvitationFolder {
         }
     }
 
-    /// An attempt that failed does not use it up, but it stays bound.
+    /// Releases an invitation after a failed attempt. It remains bound to the same host.
     func giveBack(_ name: String) { rename(path + "/" + name + Self.takenMark, path + "/" + name) }
 
     func withdraw(_ name: String) { for mark in ["", Self.takenMark] { unlink(path + "/" + name + mark) } }
 
     private static let takenMark = ".taken"
 
-    /// Whether nobody is invited any more; then the door is gone for whoever invites next.
+    /// Deletes expired invitations and returns whether none remain. If so, the listener is unregistered, and the next
+    /// invitation starts a new one.
     func closesDoor() -> Bool {
         (try? alone {
             let names = folderEntries(path).filter { $0 != "door" && $0 != "lock" }
@@ -95,7 +97,7 @@ struct InvitationFolder {
         return String(decoding: bytes, as: UTF8.self).split(separator: " ").compactMap { Int($0) }
     }
 
-    /// While nobody else changes the folder.
+    /// Runs `body` with an exclusive lock on the directory.
     private func alone<Result>(_ body: () throws -> Result) throws -> Result {
         let lock = open(path + "/lock", O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
         guard lock >= 0 else { throw CommandFailure(.cannotCreate, "\(path): \(systemError())") }

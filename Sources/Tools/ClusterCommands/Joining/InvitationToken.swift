@@ -1,20 +1,21 @@
 internal import XMLTree
 
-/// What a machine needs to become a node: where to ask, and the secret that shows that it was invited.
+/// The token that lets a host join: the address to contact, and a secret that proves the invitation.
 ///
-/// People copy it, and sometimes type it: no letter looks like another, and a last one tells a slip from an old token.
+/// Users sometimes type it by hand, so its alphabet has no similar-looking characters. A final check character
+/// distinguishes a typo from an expired token.
 struct InvitationToken: Sendable, Equatable {
-    /// Where tools of the field administrate nodes (pcsd): firewalls know the service `high-availability` by it.
+    /// The port that pcsd uses, which the firewall service `high-availability` already opens.
     static let standardPort: UInt16 = 2224
     /// 120 random bits.
     static let secretLength = 24
     private static let groupLength = 5
     private static let letters = Array("0123456789abcdefghjkmnpqrstvwxyz")
-    /// What people type for letters that look like them.
+    /// Maps commonly confused characters to the ones in the alphabet.
     private static let lookalikes: [Character: Character] = ["o": "0", "i": "1", "l": "1"]
 
     var secret: String
-    /// An address or a name.
+    /// An IP address or host name.
     var host: String
     var port = standardPort
 
@@ -24,13 +25,13 @@ struct InvitationToken: Sendable, Equatable {
         self.port = port
     }
 
-    /// - Parameter random: as many bytes as the secret has letters.
+    /// - Parameter random: One random byte per character of the secret.
     static func secret(from random: [UInt8]) -> String { String(random.map { letters[Int($0 % 32)] }) }
 
     /// Identifies the invitation in the TLS handshake, unencrypted, and in logs: a short digest, so that it contains no part of the secret.
     static func name(of secret: String) -> String { String(md5Digest(of: Array(secret.utf8)).prefix(8)) }
 
-    /// As it is typed behind `crm cluster join`.
+    /// The token as it is passed to `crm cluster join`.
     var text: String {
         let letters = Array(secret + (Self.checkLetter(of: secret).map(String.init) ?? ""))
         let groups = stride(from: 0, to: letters.count, by: Self.groupLength).map {
@@ -40,7 +41,7 @@ struct InvitationToken: Sendable, Equatable {
         return groups.joined(separator: "-") + "@" + place + (port == Self.standardPort ? "" : ":\(port)")
     }
 
-    /// - Throws: `.usage`, saying what is wrong with the text.
+    /// - Throws: `.usage` with the reason why the token is invalid.
     init(reading text: String) throws(CommandFailure) {
         func wrong(_ reason: String) -> CommandFailure {
             .usage(
@@ -77,9 +78,10 @@ struct InvitationToken: Sendable, Equatable {
         return port
     }
 
-    /// Differs whenever a letter is another one, or two neighbours are swapped; `nil` for letters that no secret has.
+    /// Returns a check character that detects any single wrong character or swapped adjacent pair, or `nil` if the
+    /// secret has an invalid character.
     ///
-    /// With it the letters are the coefficients of a polynomial over GF(32) that is 0 at 2.
+    /// Together with it, the characters are the coefficients of a polynomial over GF(32) that is 0 at 2.
     private static func checkLetter(of secret: String) -> Character? {
         var sum = 0
         for letter in secret {

@@ -6,7 +6,7 @@ internal import NetworkAddresses
 internal import TLSSessions
 internal import ToolReports
 
-/// `cluster invite`: another machine may become a node.
+/// `cluster invite`: allows another host to join the cluster.
 let inviteCommand = Command(
     "invite", "Print a command that lets another host join the cluster", usage: ["[OPTIONS]"],
     details: """
@@ -31,10 +31,10 @@ let inviteCommand = Command(
     withdrawInvitations(session)
 }
 
-/// A process in the background with a machine that has called.
+/// The argument that marks a background process as the handler for one joining host.
 private let visitorWord = "visitor"
 
-/// Their doors notice it within a second, and close.
+/// Withdraws all invitations. Their listeners notice within a second and exit.
 func withdrawInvitations(_ session: Session) {
     let top = InvitationFolder.top(root: session.root)
     for host in folderEntries(top) {
@@ -52,7 +52,7 @@ private func invitationTime(_ arguments: Arguments) throws(CommandFailure) -> Du
     return time
 }
 
-/// Opens the door in the background and prints the way to it.
+/// Creates an invitation and prints the join command.
 func invite(_ session: Session, _ arguments: Arguments) throws(CommandFailure) {
     let time = try invitationTime(arguments)
     let token = try openInvitation(session, arguments, for: time)
@@ -85,7 +85,7 @@ extension Duration {
     }
 }
 
-/// Has a process in the background wait for whoever has the token.
+/// Creates an invitation, and starts a background listener for it if necessary.
 func openInvitation(
     _ session: Session, _ arguments: Arguments, for time: Duration
 ) throws(CommandFailure) -> InvitationToken {
@@ -123,7 +123,7 @@ func openInvitation(
     }
 }
 
-/// The configuration of the cluster that this machine is a node of, as it is right now.
+/// The current contents of this node's corosync.conf.
 struct PresentCluster {
     let directory: NodeDirectory
     let text: String
@@ -138,7 +138,7 @@ struct PresentCluster {
         }
     }
 
-    /// What a new node needs.
+    /// Returns the files that a new node needs.
     func files(configuration: String) throws(CommandFailure) -> NodeFiles {
         var files = NodeFiles(configuration: configuration)
         let crypto = settings.totem.crypto
@@ -156,7 +156,7 @@ struct PresentCluster {
     }
 }
 
-// MARK: - The member's side
+// MARK: - The inviting node's side
 
 private func startInBackground(
     _ words: [String], _ folder: InvitationFolder, _ input: Int32, _ session: Session
@@ -166,7 +166,7 @@ private func startInBackground(
         [session.programName] + place + ["cluster", "invite"] + words, input: input, secret: folder.path)
 }
 
-/// Waits at the socket that is standard input until nobody is invited any more.
+/// Accepts connections on the listening socket passed as standard input, until no invitations remain.
 private func keepDoor(_ folder: InvitationFolder, _ session: Session) {
     signal(SIGCHLD, SIG_DFL)
     var listener = JoinListener(STDIN_FILENO)
@@ -175,7 +175,8 @@ private func keepDoor(_ folder: InvitationFolder, _ session: Session) {
     }
 }
 
-/// Talks to a machine at the socket that is standard input, and logs the outcome. A peer without a token gets no answer.
+/// Handles one joining host on the socket passed as standard input, and logs the outcome. A peer without a token gets
+/// no reply.
 private func serveVisitor(_ folder: InvitationFolder, _ session: Session) {
     let address = HostAddress.other(of: STDIN_FILENO)?.text ?? "an unknown address"
     var name = ""
@@ -209,13 +210,13 @@ private func serveVisitor(_ folder: InvitationFolder, _ session: Session) {
     }
 }
 
-/// Takes a machine in.
+/// Runs the join protocol to add a host to the cluster.
 ///
-/// - Parameter authorize: called with the machine's node name before the key is sent to it; throws to prevent that.
-/// - Throws: why it has not become a node.
+/// - Parameter authorize: Called with the host's node name before the key is sent. It throws to prevent that.
+/// - Throws: The reason why the host did not join.
 private func receive(_ line: SecureLine, _ session: Session, authorize: (String) throws -> Void) throws {
     let request = try JoinRequest(try line.receive(within: .seconds(30)))
-    // Another machine may join, or leave, before this one is ready.
+    // Retry, because another host may join or leave before this one is ready.
     let patience = Patience(.seconds(45))
     while !patience.isOver {
         let present = try PresentCluster(session)

@@ -5,7 +5,7 @@ internal import NetworkAddresses
 internal import TLSSessions
 internal import ToolReports
 
-/// `cluster join`: this machine becomes a node of a running cluster.
+/// `cluster join`: adds this host to a running cluster.
 let joinCommand = Command(
     "join", "Add this host to a running cluster", usage: ["TOKEN", "-", "-c HOST"],
     details: """
@@ -21,7 +21,7 @@ let joinCommand = Command(
     try arguments.refuse(foreignOptions, of: "join")
     let typed = arguments.word(0) == "-" ? session.console.readSecret(prompt: "Token: ") ?? "" : arguments.word(0)
     if let typed { hideFromProcessList(typed) }
-    // An attempt that was interrupted had come so far that only the start was missing.
+    // If an interrupted attempt already installed the files, only the daemon remains to be started.
     if let word = typed, let token = try? InvitationToken(reading: word),
         (try? session.connection().activity()) == nil, let present = try? PresentCluster(session).settings,
         present.node(named: session.nodeName(arguments)) != nil,
@@ -84,7 +84,7 @@ private func join(
                 try line.send(.object(["ready": .bool(true)]))
             case .welcome:
                 guard let prepared else { throw LineBreak("received replies in an unexpected order") }
-                // The cluster counts on this machine from now on.
+                // The cluster now counts this host as a node, so finish even if interrupted.
                 session.facilities.interruptions.hold()
                 defer { session.facilities.interruptions.release() }
                 do throws(CommandFailure) {
@@ -126,7 +126,7 @@ private func call(_ token: InvitationToken, _ session: Session) throws(CommandFa
     }
 }
 
-/// Looks whether this machine could live with what it is offered, before anybody counts on it.
+/// Checks that this host can use the offered configuration, before the cluster adds it as a node.
 private func check(_ files: NodeFiles, clock: Int64, name: String, _ session: Session) throws(CommandFailure) {
     let settings: ClusterSettings
     do { settings = try ClusterSettings.parse(files.configuration, file: "corosync.conf").settings } catch {
@@ -155,7 +155,7 @@ private func check(_ files: NodeFiles, clock: Int64, name: String, _ session: Se
     }
 }
 
-/// Starts the new node and waits until it has met the others.
+/// Starts the new node and waits until it has joined the others with quorum.
 private func begin(_ session: Session, _ name: String, isQuiet: Bool) throws(CommandFailure) {
     try startDaemon(session, enables: true)
     guard let activity = session.activity(within: 30, where: { $0.members.count > 1 && $0.isQuorate }) else {
@@ -168,16 +168,16 @@ private func begin(_ session: Session, _ name: String, isQuiet: Bool) throws(Com
     if isQuiet { return }
     let others = activity.members.filter { $0 != activity.node }
     session.console.note("\(activity.node) has joined the cluster with \(list(others, last: "and"))")
-    // What is still to be done before anything starts; a moment later the status says the same.
+    // Report anything that still prevents resources from starting, as `status` would.
     if let status = try? session.status() {
         for obstacle in session.obstacles(status, activity) { session.console.note(obstacle) }
     }
     if let clocks = session.clockWarning(activity) { session.console.note(clocks) }
 }
 
-// MARK: - By ssh
+// MARK: - Over SSH
 
-/// Asks a node of the cluster for an invitation.
+/// Fetches an invitation from a cluster node over SSH.
 private func invitation(of host: String) throws(CommandFailure) -> InvitationToken {
     let lines = try shellOutput(on: host, "crm cluster invite --quiet")
     guard let word = lines.split(whereSeparator: \.isWhitespace).last else {
@@ -186,17 +186,17 @@ private func invitation(of host: String) throws(CommandFailure) -> InvitationTok
     return try InvitationToken(reading: String(word))
 }
 
-/// Invites another machine and has it join.
+/// Invites another host and runs the join command on it over SSH.
 func addByShell(_ host: String, _ session: Session) throws(CommandFailure) {
     let token = try openInvitation(session, Arguments(words: []), for: .seconds(120))
     _ = try shellOutput(on: host, "crm cluster join -", input: token.text)
 }
 
-/// What a command prints on another machine, as root; questions and errors of ssh come to this terminal.
+/// Runs a command as root on another host and returns its output. SSH prompts and errors go to this terminal.
 ///
 /// - Parameters:
-///   - isPatient: whether the user may be asked for a password. Else a machine that does not let us in at once has not answered.
-///   - input: a line for its standard input. It appears in no process's arguments.
+///   - isPatient: Whether SSH may prompt for a password. If false, the call fails unless login succeeds immediately.
+///   - input: A line for the command's standard input. It does not appear in any process's arguments.
 func shellOutput(
     on host: String, _ command: String, isPatient: Bool = true, input: String? = nil
 ) throws(CommandFailure) -> String {

@@ -2,27 +2,27 @@ internal import CLinux
 internal import Glibc
 internal import NetworkAddresses
 
-/// Accepts connections of machines that want to join, and bounds what peers without a token can use up.
+/// Accepts connections from joining hosts, and limits the resources that unauthenticated peers can consume.
 ///
-/// A connection gets a process only once it has sent something, and only a few are served at a time.
+/// A connection gets a process only after it has sent data, and only a few are served at a time.
 struct JoinListener {
-    /// Connections that wait for a process; beyond this, the oldest one of the address with the most is closed.
+    /// The maximum number of waiting connections. Beyond it, the oldest one from the address with the most is closed.
     static let waitingLimit = 64
-    /// Processes at a time, in all and for one address.
+    /// The maximum number of concurrent processes, in total and per address.
     static let (processLimit, processLimitPerAddress) = (6, 2)
-    /// After each new process, in milliseconds: each of them writes to the log.
+    /// The delay after starting each process, in milliseconds. It limits the rate of log messages.
     private static let pause: Int32 = 100
 
     private let listener: Int32
-    /// Oldest first.
+    /// The connections that are waiting for a process, oldest first.
     private var waiting: [(descriptor: Int32, address: String)] = []
     private var processes: [pid_t: String] = [:]
 
     init(_ listener: Int32) { self.listener = listener }
 
-    /// Waits for up to a second, and deals with what has happened.
+    /// Waits for up to a second, then accepts or serves a connection.
     ///
-    /// - Parameter serve: starts a child process for a connection, whose descriptor is closed afterwards.
+    /// - Parameter serve: Starts a child process for a connection. The descriptor is closed afterwards.
     mutating func runOnce(serve: (Int32) -> pid_t?) {
         processes = processes.filter { process, _ in waitpid(process, nil, WNOHANG) == 0 }
         let eligible = waiting.filter { mayServe($0.address) }.map(\.descriptor)

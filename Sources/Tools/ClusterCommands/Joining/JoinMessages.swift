@@ -1,14 +1,14 @@
 internal import JSONText
 internal import NetworkAddresses
 
-/// What a machine says that wants to become a node.
+/// The request that a joining host sends.
 struct JoinRequest: Sendable, Equatable {
-    /// Raised when the two sides would not understand each other.
+    /// Increment this for incompatible protocol changes.
     static let protocolVersion: Int64 = 1
 
     var version = lockstepVersion
     var name: String
-    /// Those that a person chose, or all, the likeliest first.
+    /// The addresses that the user chose, or else all addresses, the most likely first.
     var addresses: [MachineAddress]
     var isChosen: Bool
 
@@ -32,7 +32,7 @@ struct JoinRequest: Sendable, Equatable {
         self.isChosen = isChosen
     }
 
-    /// - Throws: what the machine is to be told.
+    /// - Throws: The refusal to send to the host.
     init(_ json: JSON) throws(JoinRefusal) {
         version = json["version"]?.string ?? "unknown"
         guard json["protocol"] == .integer(Self.protocolVersion) else {
@@ -56,17 +56,18 @@ struct JoinRequest: Sendable, Equatable {
     }
 }
 
-/// Why a machine does not become a node, in words for the person who sits at it.
+/// The reason why a host may not join, worded for the user on that host.
 struct JoinRefusal: Error, Sendable, Equatable, CustomStringConvertible {
     let description: String
     init(_ description: String) { self.description = description }
 }
 
-/// What a member answers.
+/// A cluster node's reply to a joining host.
 enum JoinAnswer: Sendable, Equatable {
-    /// What the new node needs, and which units of systemd the cluster runs. It is none yet: it says first that it can.
+    /// The files that the new node needs, and the systemd units that the cluster manages. The host must confirm that it
+    /// is ready before it is added.
     case offer(NodeFiles, clock: Int64, units: [String] = [])
-    /// All members know the new node: it may start.
+    /// All members have added the new node, so it may start.
     case welcome
     case refusal(String)
 
@@ -100,12 +101,12 @@ enum JoinAnswer: Sendable, Equatable {
     }
 }
 
-/// What makes a machine a node of a cluster.
+/// The files that make a host a cluster node.
 struct NodeFiles: Sendable, Equatable {
-    /// corosync.conf(5).
+    /// The contents of corosync.conf(5).
     var configuration: String
-    /// What the nodes share; `nil` when the configuration says it itself.
+    /// The cluster key, or `nil` if it is embedded in the configuration.
     var key: [UInt8]?
-    /// What they share with the daemons of remote nodes, where that is another one.
+    /// The key for Pacemaker Remote connections, if there is a separate one.
     var remoteKey: [UInt8]?
 }

@@ -3,7 +3,7 @@ internal import NetworkAddresses
 extension MachineAddress {
     var isIPv6: Bool { address.contains(":") }
 
-    /// Whether another address is in the same net; of IPv6 nobody can tell here.
+    /// Returns whether another IPv4 address is in the same subnet. Always false for IPv6.
     func isNeighbour(of other: String) -> Bool {
         guard let own = Self.number(address), let other = Self.number(other), (1...32).contains(prefixLength) else {
             return false
@@ -18,21 +18,21 @@ extension MachineAddress {
     }
 }
 
-/// What a person says of the addresses that a node shall have.
+/// The addresses or interfaces that the user selected for a node.
 struct AddressWish: Sendable, Equatable {
-    /// Given as they are: one a link.
+    /// Explicit addresses, one per link.
     var addresses: [String] = []
-    /// Those of interfaces: one a link.
+    /// Interface names, one per link.
     var interfaces: [String] = []
     var wantsIPv6 = false
 
     var isEmpty: Bool { addresses.isEmpty && interfaces.isEmpty }
 
-    /// The addresses that the wish names, in its order.
+    /// Returns the selected addresses in order, or a default address if none were selected.
     ///
     /// - Parameters:
-    ///   - machine: all addresses that this machine has, but those of loopback.
-    ///   - usual: the one from which the machine talks to the world, when there is one.
+    ///   - machine: All of this host's addresses, except loopback.
+    ///   - usual: The source address of the default route, if there is one.
     func chosen(from machine: [MachineAddress], usual: String?) throws(CommandFailure) -> [MachineAddress] {
         let known = machine.map { "\($0.address) (\($0.interface))" }.joined(separator: ", ")
         let fitting = machine.filter { $0.isIPv6 == wantsIPv6 }

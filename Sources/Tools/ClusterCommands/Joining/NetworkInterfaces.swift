@@ -1,13 +1,13 @@
 internal import Glibc
 internal import NetworkAddresses
 
-/// How this machine stands in its networks.
+/// Queries this host's routing and port usage.
 enum NetworkInterfaces {
-    /// The address from which this machine would talk to a place; nothing is sent.
+    /// Returns the source address that this host would use to reach a destination. Nothing is sent.
     ///
-    /// - Parameter place: an IP address; by default one that only a default route leads to.
+    /// - Parameter place: An IP address. The default is one that only the default route reaches.
     static func address(towards place: String? = nil, isIPv6: Bool = false) -> String? {
-        // Addresses for documentation, which nobody has.
+        // These addresses are reserved for documentation, so no real host has them.
         let usual = isIPv6 ? "2001:db8::1" : "192.0.2.1"
         guard let target = (try? HostAddress.all(of: place ?? usual, port: 9))?.first else { return nil }
         let descriptor = socket(target.family, Int32(SOCK_DGRAM.rawValue), 0)
@@ -17,7 +17,7 @@ enum NetworkInterfaces {
         return HostAddress.own(of: descriptor)?.text
     }
 
-    /// Whether nobody has this UDP port at an address; `nil` when it cannot be told.
+    /// Returns whether a UDP port is free on an address, or `nil` if that cannot be determined.
     static func isFree(port: UInt16, at address: String) -> Bool? {
         guard let own = (try? HostAddress.all(of: address, port: port, isNumber: true))?.first else { return nil }
         let descriptor = socket(own.family, Int32(SOCK_DGRAM.rawValue), 0)

@@ -4,7 +4,7 @@ internal import Fencing
 internal import Glibc
 internal import ToolReports
 
-/// `cluster remove`: a node leaves for good.
+/// `cluster remove`: permanently removes a node.
 let removeCommand = Command(
     "remove", ["delete"], "Permanently remove a node from the cluster", usage: ["NODE", "--force"],
     details: """
@@ -52,7 +52,8 @@ private func remove(_ name: String, _ session: Session, isQuiet: Bool) throws(Co
     }
     let change = ClusterFileChange(.remove(NamedNode(id: node.id, name: node.name)), basis: settings.nodeListDigest)
     do throws(CommandFailure) { try session.connection().changeFiles(change) } catch {
-        // Nothing is stopped for a change that could not be made anyway: what the cluster then still minds is that the node runs.
+        // Stop the node only if the change was rejected because it is still running, never for a change that would fail
+        // anyway.
         guard error.code == .dataError, activity.members.contains(node.name) else { throw error }
         try session.askToLeave(node.name)
         try session.waitForDeparture(of: node.name)
@@ -72,16 +73,16 @@ private func remove(_ name: String, _ session: Session, isQuiet: Bool) throws(Co
     )
 }
 
-/// Takes the node out of the CIB, which other members may just do as well.
+/// Removes the node from the CIB. Another member may already have done so.
 private func forget(_ name: String, _ session: Session) throws(CommandFailure) {
     do throws(CommandFailure) { try removeNode(name, session, isForced: true) } catch {
         guard error.code == .noSuchObject else { throw error }
     }
-    // That it could not be fenced is nobody's trouble any more.
+    // Failed attempts to fence a removed node no longer matter.
     try? session.connection().forgetFencing(node: name)
 }
 
-/// Makes this machine one that is in no cluster.
+/// Discards this host's cluster configuration, keeping backups.
 private func giveUp(_ session: Session) throws(CommandFailure) {
     if let activity = try? session.connection().activity() {
         throw CommandFailure(

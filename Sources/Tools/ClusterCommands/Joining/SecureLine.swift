@@ -2,17 +2,18 @@ internal import ClusterTypes
 internal import JSONText
 internal import TLSSessions
 
-/// A conversation between two machines that know the same secret: one message of JSON a line, under TLS. Blocks, up to a limit.
+/// A blocking TLS connection between two hosts that share a secret, carrying one JSON message per line. All calls have
+/// timeouts.
 final class SecureLine {
-    /// A configuration and its keys are a few kilobytes.
+    /// The maximum message size. A configuration with its keys needs only a few kilobytes.
     private static let limit = 4 << 20
 
     private let session: PatientSession
     private var received: [UInt8] = []
 
-    /// To whoever has invited this machine.
+    /// Connects as the client to the node that issued the invitation.
     ///
-    /// - Parameter descriptor: a connected socket, which is closed with the line.
+    /// - Parameter descriptor: A connected socket, which is closed with this object.
     convenience init(_ descriptor: Int32, secret: String) throws(LineBreak) {
         try self.init(descriptor) { () throws(SecurityFailure) in
             try SecureSession(
@@ -21,14 +22,14 @@ final class SecureLine {
         }
     }
 
-    /// To a visitor with one of these secrets.
+    /// Accepts a joining host, looking up its secret by invitation name.
     convenience init(_ descriptor: Int32, secretNamed: @escaping (String) -> String?) throws(LineBreak) {
         try self.init(descriptor) { () throws(SecurityFailure) in
             try SecureSession(descriptor: descriptor, security: .strict) { secretNamed($0).map { Array($0.utf8) } }
         }
     }
 
-    /// Makes sure that the other end knows the secret.
+    /// Performs the handshake, which verifies that the peer knows the secret.
     private init(
         _ descriptor: Int32, _ open: () throws(SecurityFailure) -> SecureSession
     ) throws(LineBreak) {
@@ -44,7 +45,7 @@ final class SecureLine {
         }
     }
 
-    /// The next message.
+    /// Returns the next message.
     func receive(within limit: Duration) throws(LineBreak) -> JSON {
         let patience = Patience(limit)
         while true {
@@ -59,21 +60,21 @@ final class SecureLine {
     }
 }
 
-/// How long something may take altogether.
+/// A deadline on the monotonic clock.
 struct Patience {
     private let end: ContinuousClock.Instant
 
     init(_ limit: Duration) { end = ContinuousClock.now + limit }
 
     var isOver: Bool { ContinuousClock.now >= end }
-    /// What is left.
+    /// The time remaining.
     var rest: Duration { max(.zero, ContinuousClock.now.duration(to: end)) }
 }
 
-/// Why a conversation went no further.
+/// An error on a join connection.
 struct LineBreak: Error, Sendable, CustomStringConvertible {
     let description: String
-    /// The other end does not know the secret.
+    /// Whether the peer does not know the secret.
     var isForeign = false
 
     init(_ description: String, isForeign: Bool = false) {

@@ -2,7 +2,7 @@ internal import ClusterConfiguration
 internal import Glibc
 internal import ToolReports
 
-/// `keygen`: the secret that the nodes of a cluster share.
+/// `keygen`: generates the key that the cluster nodes share.
 let keygenCommand = Command(
     "keygen", "Generate the cluster's authentication key",
     usage: ["[FILE]"],
@@ -31,7 +31,7 @@ let keygenCommand = Command(
 
 func newClusterKey() -> [UInt8] { randomBytes(256) }
 
-/// Bytes from the system's generator, which is fit for secrets.
+/// Returns bytes from the system's cryptographically secure random number generator.
 func randomBytes(_ count: Int) -> [UInt8] {
     var generator = SystemRandomNumberGenerator()
     return (0..<count).map { _ in UInt8.random(in: .min ... .max, using: &generator) }

@@ -2,7 +2,7 @@ internal import ClusterTypes
 internal import Scheduler
 internal import ToolReports
 
-/// `cluster …`: which machines it consists of, the daemon of this node, and whether the cluster is well.
+/// `cluster …`: adds and removes nodes, controls the daemon, and checks cluster health.
 let clusterLevel = CommandLevel(
     "cluster", [], "Create a cluster; add, remove, start and stop nodes",
     [
@@ -47,7 +47,7 @@ let clusterLevel = CommandLevel(
             "To watch a failover in a demo cluster, run: lockstep demo. To test a fence device, run: crm node fence NODE",
     ])
 
-/// `maintenance …`: hands off, of everything or of one resource.
+/// `maintenance …`: turns maintenance mode on or off for the cluster or for one resource.
 let maintenanceLevel = CommandLevel(
     "maintenance", [], "Turn maintenance mode on or off",
     [
@@ -84,7 +84,7 @@ private func setMaintenance(_ word: String, _ session: Session, _ arguments: Arg
         return session.console.note(
             "the cluster is in maintenance mode, and all resources are unmanaged until you run: \(remedy)")
     }
-    // What was said of one resource holds on its own.
+    // A resource's own `maintenance` meta attribute stays in effect.
     let draft = try session.currentDraft()
     for id in draft.resourceIDs {
         let own = draft.resource(id)?.values(in: "meta_attributes").first { $0.name == "maintenance" }?.value

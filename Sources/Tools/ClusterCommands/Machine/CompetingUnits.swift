@@ -3,10 +3,10 @@ internal import ClusterClient
 internal import ToolReports
 internal import XMLTree
 
-// A service that the cluster runs must not be started by systemd as well: it would run where it must not.
+// A service that the cluster manages must not also be started by systemd, or it would run on the wrong nodes.
 
 extension AgentReference {
-    /// Units of systemd that start the same service as a resource with this agent, under the names that distributions have for it.
+    /// The systemd units that start the same service as this agent, under the names that distributions use.
     package var competingUnits: [String] {
         switch standard {
         case .systemd, .service, .lsb: [type]
@@ -25,7 +25,7 @@ extension AgentReference {
 }
 
 extension ConfigurationDraft {
-    /// The units that compete with a resource of the cluster.
+    /// The systemd units that compete with the configured resources.
     var competingUnits: [String] {
         resourceIDs.compactMap(resource).filter { $0.name == "primitive" }.compactMap(agent).flatMap(\.competingUnits)
             .uniqued
@@ -33,10 +33,11 @@ extension ConfigurationDraft {
 }
 
 extension Session {
-    /// Has the machines start units no more that the cluster runs from now on. Other members are asked by ssh, and named when they cannot be.
+    /// Disables units that the cluster now manages. Other members are changed over SSH, with a warning for each that
+    /// fails.
     func leaveToCluster(_ units: [String]) throws(CommandFailure) {
         guard !units.isEmpty, hasServiceManager(self), let activity = try connection().activity() else { return }
-        // What runs here goes on: the cluster finds it.
+        // Leave a local service running; the cluster will find it by probing.
         let ours = stopStarting(units, endsThem: false)
         for member in activity.members where member != activity.node {
             for unit in ours {
@@ -50,7 +51,7 @@ extension Session {
         }
     }
 
-    /// A sentence for each of these units that this machine starts by itself.
+    /// Returns a warning for each of these units that is enabled at boot on this host.
     func doubleStarts(_ units: [String]) -> [String] {
         guard !units.isEmpty, hasServiceManager(self), place == .cluster else { return [] }
         return units.filter(startsWithMachine).map {
@@ -58,14 +59,15 @@ extension Session {
         }
     }
 
-    /// A unit that is static or an alias counts as enabled by the exit status, and cannot be disabled.
+    /// Compares the output, because `is-enabled` also exits with 0 for static and alias units, which cannot be
+    /// disabled.
     private func startsWithMachine(_ unit: String) -> Bool {
         runShellLine("[ \"$(systemctl is-enabled \"$1\" 2>/dev/null)\" = enabled ]", unit)
     }
 
-    /// Has this machine start units no more.
+    /// Disables units on this host, and also stops them if `endsThem` is true.
     ///
-    /// - Returns: those that it did start.
+    /// - Returns: The units that were enabled.
     @discardableResult func stopStarting(_ units: [String], endsThem: Bool) -> [String] {
         let found = units.filter(startsWithMachine)
         for unit in found {

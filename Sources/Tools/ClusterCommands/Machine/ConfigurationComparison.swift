@@ -2,7 +2,7 @@ internal import ClusterConfiguration
 internal import Glibc
 internal import LocalServices
 
-/// What a corosync.conf says where all nodes must say the same, by key: `totem.token`, `nodelist.alpha.ring0_addr`.
+/// The corosync.conf settings that must be identical on all nodes, by key: `totem.token`, `nodelist.alpha.ring0_addr`.
 struct SharedConfiguration: Equatable {
     private var values: [String: String] = [:]
 
@@ -14,17 +14,17 @@ struct SharedConfiguration: Equatable {
         }
         for section in ["totem.", "nodelist.", "quorum."] {
             for entry in keys.entries(withPrefix: section) {
-                // The network is each node's own, and a number of the file says nothing of what is in it.
+                // `bindnetaddr` is specific to each node, and `config_version` is only a counter.
                 if entry.key.hasSuffix(".bindnetaddr") || entry.key == "totem.config_version" { continue }
                 var parts = entry.key.split(separator: ".").map(String.init)
-                // Nodes may stand in any order.
+                // Key nodes by name, because they may be listed in any order.
                 if parts.count > 3, parts[0] == "nodelist", let name = names[parts[2][...]] { parts[1...2] = [name] }
                 values[parts.joined(separator: ".")] = entry.value.rendered
             }
         }
     }
 
-    /// A phrase for each key that another node has otherwise.
+    /// Returns a phrase for each key whose value differs on the other node.
     func differences(from other: SharedConfiguration) -> [String] {
         Set(values.keys).union(other.values.keys).sorted().compactMap { key in
             let (here, there) = (values[key], other.values[key])
@@ -35,11 +35,11 @@ struct SharedConfiguration: Equatable {
 }
 
 extension Session {
-    /// What other members have in their corosync.conf that this node has otherwise, asked by ssh.
+    /// Compares this node's corosync.conf with those of other members, fetched over SSH.
     ///
-    /// - Returns: a sentence for each node that differs, and the nodes that could not be asked.
+    /// - Returns: A sentence for each node that differs, and the nodes that could not be reached.
     func comparedConfigurations(_ members: [String]) -> (differences: [String], silent: [String]) {
-        // Several nodes on one machine, each with a root of its own, are nowhere to be asked.
+        // Nodes that share one host under separate root directories cannot be reached over SSH.
         guard root == nil, let present = try? PresentCluster(self) else { return ([], []) }
         let file = present.directory.configuration
         let own = SharedConfiguration(present.text, file: file)

@@ -1,7 +1,7 @@
 internal import ClusterConfiguration
 internal import ToolReports
 
-/// `corosync …`: the file that the messaging is configured in, and how it stands.
+/// `corosync …`: manages corosync.conf and shows the state of the messaging layer.
 let corosyncLevel = CommandLevel(
     "corosync", [], "Manage corosync.conf and the messaging layer",
     [

@@ -22,9 +22,9 @@ let clusterCopyCommand = Command(
     }
 }
 
-/// Does something for the nodes that are named behind the first word, or for all.
+/// Runs an action for the nodes named after the first argument, or for all nodes.
 ///
-/// - Throws: the names of those for which it was not done.
+/// - Throws: An error that lists the nodes where it failed.
 private func onEach(_ arguments: Arguments, _ session: Session, _ act: (String, Bool) -> Bool) throws {
     let (isHereToo, others) = try session.nodes(Array(arguments.words.dropFirst()))
     var failed = others.filter { !act($0, false) }

@@ -4,7 +4,8 @@ internal import Scheduler
 internal import ToolReports
 internal import XMLTree
 
-/// `maintenance action RESOURCE ACTION [ssh]`: the agent does it on this machine, with what the cluster would tell it.
+/// `maintenance action RESOURCE ACTION [ssh]`: runs an agent action on this node with the resource's configured
+/// parameters.
 func callAgent(_ session: Session, _ arguments: Arguments) throws {
     let words = arguments.words
     guard words.count == 2 || (words.count == 3 && words[2] == "ssh") else {
@@ -22,7 +23,7 @@ func callAgent(_ session: Session, _ arguments: Arguments) throws {
             advice: "First run: \(session.programName) maintenance on \(id)")
     }
     let here = try session.localNodeName()
-    // What changes something happens in one place.
+    // Actions such as start and promote run on this node only, even with `ssh`.
     if words.count == 3, !["start", "promote", "demote", "recover", "meta-data"].contains(action) {
         for node in status.nodes.filter(\.isOnline).map(\.name) where node != here {
             session.console.print("\(node):")

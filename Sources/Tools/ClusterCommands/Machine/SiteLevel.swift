@@ -1,7 +1,7 @@
 internal import Scheduler
 internal import ToolReports
 
-/// `site …`: what this cluster may run of the services that several sites share.
+/// `site …`: manages the tickets that decide which site runs shared resources.
 let siteLevel = CommandLevel(
     "site", [], "Manage tickets for multi-site clusters",
     [

@@ -23,7 +23,7 @@ let clusterStopCommand = Command(
     let names = others + (local ? ["this node"] : [])
     let fate = arguments.has("all") ? "stopped" : "moved away"
     try confirm(session, "The resources on \(list(names, last: "and")) will be \(fate), and then the daemon will stop.")
-    // All at once, so that nothing moves to a node that is next.
+    // Shut all nodes down at once, so that no resource moves to a node that is about to stop.
     for node in others { try session.askToLeave(node) }
     if local { try session.connection().shutDown() }
     if local { return try waitForEnd(session) }
@@ -33,7 +33,7 @@ let clusterStopCommand = Command(
 let clusterRestartCommand = Command(
     "restart", "Stop this node cleanly, then start it again"
 ) { session, _ in
-    // Nothing is stopped that could not come back.
+    // Check first that the daemon can start again.
     try requireStartableDaemon(session)
     try confirm(session, "Resources will be moved off this node while its daemon restarts.")
     if hasServiceManager(session) { return try runServiceManager("restart") }
@@ -42,13 +42,13 @@ let clusterRestartCommand = Command(
     try startDaemon(session, enables: false)
 }
 
-/// Whether this node is meant, and which others are: those named, with `--all` every one, else this node alone.
+/// Returns whether this node is selected, and which other nodes are. The default is this node only.
 private func chosenNodes(_ arguments: Arguments, _ session: Session) throws(CommandFailure) -> (Bool, [String]) {
     if arguments.has("all") { return try session.nodes([]) }
     return arguments.words.isEmpty ? (true, []) : try session.nodes(arguments.words)
 }
 
-/// Returns when the daemon has let go of this node.
+/// Waits until the daemon has released its lock file.
 private func waitForEnd(_ session: Session) throws(CommandFailure) {
     let path = NodeDirectory(root: session.root).lock
     while isLocked(path) {
@@ -67,7 +67,7 @@ private func isLocked(_ path: String) -> Bool {
 }
 
 extension Session {
-    /// Whether this node is among those named, or among all when none is, and which others are.
+    /// Returns whether this node is among `names`, and the other nodes among them. An empty list means all nodes.
     func nodes(_ names: [String]) throws(CommandFailure) -> (isHereToo: Bool, others: [String]) {
         let known = (try? PresentCluster(self))?.settings.nodes.map(\.name) ?? []
         let names = names.isEmpty ? known : names.map { NodeName($0).spelling(among: known) }
@@ -79,13 +79,14 @@ extension Session {
         return (names.contains(own), names.filter { $0 != own })
     }
 
-    /// Has another node leave, as if it had been asked to stop there: its resources move away first.
+    /// Requests a clean shutdown of another node, which moves its resources away first.
     func askToLeave(_ node: String) throws(CommandFailure) {
         try connection().setAttribute(
             node: node, name: "shutdown", value: String(facilities.now().seconds), lifetime: .reboot)
     }
 
-    /// Agents may take long to stop a service; who waits may interrupt.
+    /// Waits until a node has left. There is no time limit, because resources may be slow to stop, but the user can
+    /// interrupt.
     func waitForDeparture(of node: String) throws(CommandFailure) {
         while let activity = try connection().activity(), activity.members.contains(node) {
             console.progress("Stopping \(node): \(activity.progressText)")
@@ -99,9 +100,9 @@ extension Session {
     }
 }
 
-/// Looks whether the daemon would take its configuration as it is now.
+/// Checks that corosync.conf is valid, if it exists.
 ///
-/// - Throws: `.configuration`, with the line.
+/// - Throws: `.configuration`, with the line number.
 func checkConfigurationFile(_ session: Session) throws(CommandFailure) {
     if fileExists(NodeDirectory(root: session.root).configuration) { _ = try PresentCluster(session) }
 }

@@ -6,7 +6,7 @@ internal import LocalServices
 internal import ToolReports
 internal import XMLTree
 
-/// `messaging`: links, ring, quorum, groups, map and statistics of a node.
+/// `messaging`: shows a node's links, ring, quorum, process groups, configuration map and statistics.
 let messagingCommand = Command(
     "messaging", ["ring"], "Show links, membership, quorum and process groups",
     usage: ["", "--map[=PREFIX]", "--statistics[=PREFIX]"],
@@ -35,7 +35,7 @@ let messagingCommand = Command(
         guard arguments.has("map") || arguments.has("statistics") else {
             let width = console.isTerminal ? console.width : nil
             console.write(MessagingText(snapshot: snapshot, width: width) { console.styled($0, $1) }.render())
-            // Below corosync's services nobody tells; where a resource manager runs, it has heard.
+            // Corosync's APIs do not report key mismatches, so ask the resource manager if it is running.
             if let activity = try? session.connection().activity() {
                 for other in session.otherKeys(activity) { console.warning(other) }
             }
@@ -52,13 +52,13 @@ let messagingCommand = Command(
     }
 }
 
-/// Asks the daemon of the node in a directory, or of this machine.
+/// Queries the messaging layer of the node with this root directory (`nil` for the system paths).
 func observeMessaging(root: String?) throws(CommandFailure) -> MessagingSnapshot {
     var observation = MessagingObservation(root: root)
     do { return try observation.snapshot() } catch { throw CommandFailure(messaging: error, root: root) }
 }
 
-/// Has that daemon have quorum although it has not seen all nodes since it started.
+/// Cancels `wait_for_all`, so that the node can gain quorum without having seen all nodes since it started.
 func endWaitingForAll(root: String?) throws(CommandFailure) {
     let place = root.map { ServicePlace.folder(NodeDirectory(root: $0).run) } ?? .machine
     do { try MapClient(at: place).set("quorum.cancel_wait_for_all", .uint8(1)) } catch {

@@ -2,7 +2,7 @@ internal import JSONText
 internal import XMLTree
 
 extension MessagingSnapshot {
-    /// Everything, as one JSON object.
+    /// The whole snapshot as a JSON object.
     var json: JSON {
         .object([
             "cluster": .string(clusterName), "transport": .string(transport), "encrypted": .bool(isEncrypted),
@@ -23,7 +23,7 @@ extension MessagingSnapshot {
             })
     }
 
-    /// Everything, as one XML element with attributes.
+    /// Returns the whole snapshot as XML.
     func xml(request: String) -> XMLElement {
         var root = XMLElement("pacemaker-result", ["api-version": "2.25", "request": request])
         var messaging = XMLElement(

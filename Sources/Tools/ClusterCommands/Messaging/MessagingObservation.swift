@@ -3,13 +3,13 @@ internal import CorosyncClient
 internal import CorosyncIPC
 internal import LocalServices
 
-/// Asks a running daemon, lockstepd or corosync, for everything that its messaging tells programs.
+/// Collects a `MessagingSnapshot` from a running lockstepd or corosync through the Corosync client APIs.
 struct MessagingObservation {
     private let place: ServicePlace
     private var map: [String: MapValue] = [:]
     private var statistics: [String: MapValue] = [:]
 
-    /// - Parameter root: the node's directory, `nil` for the system's places.
+    /// - Parameter root: The node's root directory, or `nil` for the system paths.
     init(root: String?) {
         place = root.map { ServicePlace.folder(NodeDirectory(root: $0).run) } ?? .machine
     }
@@ -38,7 +38,7 @@ struct MessagingObservation {
     private func entries(_ chosen: MapClient.Map) throws(ServiceError) -> [(String, MapValue)] {
         let client = try MapClient(chosen, at: place)
         var entries: [(String, MapValue)] = []
-        // What vanishes meanwhile is left out.
+        // Skip keys that are deleted during the iteration.
         for entry in try client.entries(withPrefix: "") {
             if let value = try? client.get(entry.key) { entries.append((entry.key, value)) }
         }

@@ -1,7 +1,7 @@
-/// What the messaging of a node is like at a moment: links, ring, quorum, groups, map and statistics.
+/// The state of a node's messaging layer at one moment: links, ring, quorum, groups, configuration map and statistics.
 package struct MessagingSnapshot: Sendable, Equatable {
     package struct Ring: Sendable, Equatable {
-        /// As corosync-quorumtool(8) shows it: representative and sequence, hexadecimal.
+        /// The ring ID as corosync-quorumtool(8) shows it: representative and sequence number, in hexadecimal.
         package var id: String
         package var members: [UInt32]
     }
@@ -11,7 +11,7 @@ package struct MessagingSnapshot: Sendable, Equatable {
         package var isQuorate: Bool
         package var expectedVotes: UInt32
         package var totalVotes: UInt32
-        /// So many votes make a partition quorate.
+        /// The number of votes needed for quorum.
         package var quorum: UInt32
         /// `2Node`, `WaitForAll`, …
         package var flags: [String]
@@ -22,11 +22,11 @@ package struct MessagingSnapshot: Sendable, Equatable {
         package var source: String
         package var destination: String
         package var isConnected: Bool
-        /// In bytes, without the headers below; 0 while it is not known.
+        /// The MTU in bytes, excluding lower-layer headers, or 0 if not yet known.
         package var mtu: UInt32
-        /// Mean, in microseconds.
+        /// The mean latency in microseconds.
         package var latency: Int64?
-        /// Times that the link went down.
+        /// The number of times that the link went down.
         package var downCount: Int64?
         package var sentBytes: Int64?
         package var receivedBytes: Int64?
@@ -35,13 +35,13 @@ package struct MessagingSnapshot: Sendable, Equatable {
 
     package struct Node: Sendable, Equatable {
         package var id: UInt32
-        /// `nil` when the configuration has none.
+        /// The node name, or `nil` if the configuration has none.
         package var name: String?
         package var isLocal: Bool
         package var isMember: Bool
         package var isReachable: Bool
         package var votes: UInt32?
-        /// Times that it came into a ring with this node.
+        /// The number of times that the node joined a ring with this node.
         package var joinCount: Int64?
         package var links: [Link]
     }
@@ -56,7 +56,7 @@ package struct MessagingSnapshot: Sendable, Equatable {
         package var members: [Member]
     }
 
-    /// A key of the map or the statistics with its value as it is shown.
+    /// A configuration map or statistics key, with its value for display.
     package struct Entry: Sendable, Equatable {
         package var key: String
         package var value: Value
@@ -90,7 +90,7 @@ package struct MessagingSnapshot: Sendable, Equatable {
     package var map: [Entry]
     package var statistics: [Entry]
 
-    /// How a node is called: by its name, else by its id.
+    /// Returns a node's name, or its ID if it has no name.
     func name(of node: UInt32) -> String { nodes.first { $0.id == node }?.name ?? String(node) }
 
     func statistic(_ key: String) -> Int64? {

@@ -1,9 +1,9 @@
 internal import Explanation
 
-/// The messaging of a node on one page, for people.
+/// Formats a `MessagingSnapshot` as a one-page text report.
 struct MessagingText {
     let snapshot: MessagingSnapshot
-    /// Columns at which lines break; `nil` for lines of any length.
+    /// The width at which to wrap lines, or `nil` for no wrapping.
     var width: Int?
     let styled: (String, TextStyle) -> String
 
@@ -16,7 +16,7 @@ struct MessagingText {
         return lines.map { Self.broken($0, at: width) }.joined(separator: "\n") + "\n"
     }
 
-    /// A line in as many as it needs, the others further in than the first.
+    /// Wraps a line with a hanging indent.
     private static func broken(_ line: String, at width: Int?) -> String {
         guard let width else { return line }
         let indent = line.prefix { $0 == " " || $0 == "*" }.count + 2
@@ -76,7 +76,7 @@ struct MessagingText {
         if let sent = link.sentBytes, let received = link.receivedBytes {
             words.append("\(Self.size(sent)) out, \(Self.size(received)) in")
         }
-        // Kronosnet counts the state at the start as the first time.
+        // Kronosnet counts the link's initial state as one down event.
         if let count = link.downCount, count > 1 { words.append("went down \(count) times") }
         if let count = link.errorCount, count > 0 { words.append(styled("\(count) errors", .yellow)) }
         return "      " + words.joined(separator: ", ")
@@ -94,7 +94,7 @@ struct MessagingText {
         return lines
     }
 
-    /// Processes under `lockstep supervise` or libsam: `resources.process`.
+    /// The processes under `lockstep supervise` or libsam, from the `resources.process` keys.
     private var supervised: [String] {
         let prefix = "resources.process."
         let keys = snapshot.map.filter { $0.key.hasPrefix(prefix) }

@@ -3,7 +3,7 @@ internal import Scheduler
 internal import ToolReports
 internal import XMLTree
 
-/// `node …`: the machines of the cluster.
+/// `node …`: manages cluster nodes.
 let nodeLevel = CommandLevel(
     "node", ["nodes"], "Manage nodes: standby, online, maintenance, fence",
     [
@@ -61,7 +61,7 @@ let nodeLevel = CommandLevel(
         },
     ])
 
-/// The node that is meant when none is named.
+/// Returns the name of the local node, which is the default target.
 private func localNode(_ session: Session) throws -> String {
     if let activity = try session.connection().activity() { return activity.node }
     return session.facilities.hostName
@@ -97,7 +97,7 @@ private func setStandby(_ isStandby: Bool, _ session: Session, _ arguments: Argu
         }
         return try session.settle()
     }
-    // What was to last until the node leaves counts more than what is permanent, and would go on.
+    // Remove any transient standby attribute, which would override the permanent one.
     for attribute in try session.transientAttributes(node: nil)
     where attribute.name == "standby" && finished.contains(attribute.node) {
         try session.connection().setAttribute(node: attribute.node, name: "standby", value: nil, lifetime: .reboot)
@@ -152,12 +152,12 @@ private func clearNode(_ session: Session, _ arguments: Arguments) throws {
             advice: "To fence it, run: \(session.programName) node fence \(name)")
     }
     try confirm(session, "If \(name) is not really powered off, its resources will run twice, which can corrupt data.")
-    // A node that has yet to see the others has no quorum, and would go on waiting.
+    // A node blocked by `wait_for_all` has no quorum and would otherwise keep waiting.
     if activity?.isWaitingForAll == true { try session.facilities.endWaiting(session.root) }
     try session.connection().confirmFenced(node: name)
 }
 
-/// Asks on a terminal, unless forced; elsewhere goes on.
+/// Asks for confirmation on a terminal, unless forced. Without a terminal, proceeds without asking.
 func confirm(_ session: Session, _ warning: String) throws {
     guard session.console.isTerminal, !session.options.forces else { return }
     guard session.console.confirms(warning + " Continue?") else { throw CommandFailure(.failure, "nothing was done") }
@@ -219,14 +219,14 @@ private func deleteNode(_ session: Session, _ arguments: Arguments) throws {
 }
 
 extension ConfigurationDraft {
-    /// The address of a remote node when its connection has one, else the node's name.
+    /// Returns a remote node's `server` parameter if it is set, and otherwise the node name.
     fileprivate func serverName(of node: XMLElement) -> String {
         let name = node["uname"] ?? node.id ?? ""
         return resource(name)?.values(in: "instance_attributes").first { $0.name == "server" }?.value ?? name
     }
 }
 
-/// Takes a node that is gone for good out of the configuration and the status.
+/// Removes a node from the configuration and status sections of the CIB.
 func removeNode(_ name: String, _ session: Session, isForced: Bool) throws(CommandFailure) {
     let document = try session.connection().document()
     let element = try ConfigurationDraft(document).requireNode(name)

@@ -4,7 +4,7 @@ internal import Glibc
 internal import RegularExpressions
 internal import XMLTree
 
-/// Removes passwords and keys from what goes into a report: by the name that they have, and by value wherever else they appear.
+/// Removes passwords and keys from a report, both by parameter name and wherever their values appear.
 final class Redaction {
     private static let mask = "******"
     private static let sensitiveWords = ["pass", "pwd", "secret", "key", "token", "community", "credential", "psk"]
@@ -14,15 +14,15 @@ final class Redaction {
     private var values: Set<String>
 
     /// - Parameters:
-    ///   - extraNames: a regular expression for further names whose values are hidden.
-    ///   - secrets: older documents may have their names with plain values, and agents may have printed them anywhere.
+    ///   - extraNames: A regular expression for additional names whose values are hidden.
+    ///   - secrets: The stored secrets. Older CIBs may contain them in plain text, and agents may have logged them.
     init(extraNames: String? = nil, secrets: [Secret] = []) {
         if let extraNames { self.extraNames = PatternExpression(extraNames) } else { self.extraNames = nil }
         secretNames = Set(secrets.map(\.parameter))
         values = Set(secrets.compactMap(\.value))
     }
 
-    /// Whether a parameter is called like a password or key, in any case and anywhere in its name.
+    /// Returns whether a name contains a word such as "pass" or "key", ignoring case.
     static func isSensitive(_ name: some StringProtocol) -> Bool {
         name.lowercased().withCString { name in sensitiveWords.contains { strstr(name, $0) != nil } }
     }
@@ -33,7 +33,8 @@ final class Redaction {
 
     // MARK: Values to look for
 
-    /// Remembers a value, to hide it where it appears without its name. Flags and short numbers would match all over a log.
+    /// Remembers a value so that it is also hidden where it appears without its name. Booleans and short numbers are
+    /// skipped, because they would match throughout a log.
     func learn(value: String) {
         guard value.count > 3, value != Secret.placeholder, Bool(flagText: value) == nil,
             value.count > 5 || Int(value) == nil
@@ -41,7 +42,7 @@ final class Redaction {
         values.insert(value)
     }
 
-    /// Remembers the hidden values of a CIB.
+    /// Remembers the sensitive values in a CIB.
     func learn(from element: XMLElement) {
         if element.name == "nvpair", let name = element["name"], let value = element["value"], isHidden(name) {
             learn(value: value)
@@ -51,7 +52,7 @@ final class Redaction {
 
     // MARK: Hiding
 
-    /// Hides the values of a CIB, also where they are part of another value or of an agent's message.
+    /// Hides the sensitive values in a CIB, including inside other values and exit reasons.
     func hide(in element: inout XMLElement) {
         for attribute in ["value", "exit-reason", "description"] {
             guard let value = element[attribute] else { continue }
@@ -62,7 +63,7 @@ final class Redaction {
         for index in element.children.indices { hide(in: &element.children[index]) }
     }
 
-    /// A corosync.conf without its keys, commented-out ones included. Its `token` settings are timeouts, and stay.
+    /// Returns corosync.conf with its keys hidden, even in comments. The `token` settings are timeouts and are kept.
     func configuration(_ text: String) -> String {
         text.split(separator: "\n", omittingEmptySubsequences: false).map { line in
             guard let colon = line.firstIndex(of: ":") else { return String(line) }
@@ -72,7 +73,8 @@ final class Redaction {
         }.joined(separator: "\n")
     }
 
-    /// A log or a command's output. Where a hidden value begins, the rest of the line goes: its end cannot be known.
+    /// Redacts a log or command output. The rest of the line after a sensitive name is removed, because the end of the
+    /// value is unknown.
     func text(_ text: String) -> String {
         let lines = Array(conceal(text).utf8).split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
         let cut = lines.map { line in
@@ -81,7 +83,7 @@ final class Redaction {
         return String(decoding: Array(cut.joined(separator: [UInt8(ascii: "\n")])), as: UTF8.self)
     }
 
-    /// Only the known values are replaced, so that a line of JSON stays one.
+    /// Replaces only the known values, so that a line of JSON remains valid.
     func conceal(_ text: String) -> String {
         let present = text.withCString { text in values.filter { strstr(text, $0) != nil } }
         return Secret.conceal(Array(present), in: text)

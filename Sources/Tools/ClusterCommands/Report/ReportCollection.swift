@@ -6,9 +6,9 @@ internal import RegularExpressions
 internal import ToolReports
 internal import XMLTree
 
-/// Writes what one node knows into a folder. What cannot be had is missing, and named in `missing.txt`.
+/// Collects one node's part of a report in a directory. Anything that cannot be collected is listed in `missing.txt`.
 final class ReportCollection {
-    /// Of each log only the end is taken, in bytes.
+    /// The maximum number of bytes taken from the end of each log.
     private static let logLimit = 32 << 20
 
     private let session: Session
@@ -50,10 +50,10 @@ final class ReportCollection {
 
     // MARK: Configuration
 
-    /// Comes first: it finds the values that are hidden in everything else.
+    /// Must run first, because it finds the sensitive values that are hidden in all other files.
     private func takeConfiguration() {
         let store = DocumentStore(directory: directory.cib)
-        // Of a node whose daemon is down, the last copy on its disk.
+        // If the daemon is down, use the last CIB saved on disk.
         let live = try? session.connection().root()
         for number in store.copies { if let copy = store.copy(number) { redaction.learn(from: copy.root) } }
         if let key = (try? PresentCluster(session))?.settings.totem.crypto.key { redaction.learn(value: key) }
@@ -78,7 +78,7 @@ final class ReportCollection {
         }
     }
 
-    // MARK: What the commands say
+    // MARK: Command output
 
     private func takeOwnWords() {
         let root = session.root.map { ["--root", $0] } ?? []

@@ -2,7 +2,7 @@ internal import ClusterTypes
 internal import Glibc
 internal import ToolReports
 
-/// `report`: everything that somebody needs who is to find out what went wrong, from all nodes, in one file.
+/// `report`: collects troubleshooting information from all nodes in one archive.
 let reportCommand = Command(
     "report", "Collect logs, status and configuration for troubleshooting",
     usage: ["[--from TIME] [--to TIME] [DEST]"],
@@ -14,7 +14,7 @@ let reportCommand = Command(
         whose names contain pass, pwd, secret, key, token, community, credential or psk.
         """, options: reportOptions, words: [.file], run: makeReport)
 
-/// `crm_report`: the same in the incumbents' words.
+/// `crm_report`: the Pacemaker-compatible form of `report`.
 ///
 /// - Source: crm_report(8) of Pacemaker 2.1.5.
 let crmReportProgram = Command(
@@ -56,7 +56,7 @@ private func makeReport(_ session: Session, _ arguments: Arguments) throws {
     try makeFolder(folder)
     let collection = ReportCollection(session, order, folder: "\(folder)/\(order.localNode)")
     try collection.collect()
-    // Another node asked for this one's part, and unpacks it.
+    // Another node requested this node's part, and unpacks the stream.
     if order.destination == "-" {
         guard runShellLine("tar -C '\(folder)' -cf - .") else { throw CommandFailure(.ioError, "tar failed") }
         return

@@ -4,22 +4,22 @@ internal import RegularExpressions
 internal import ToolReports
 internal import XMLTree
 
-/// What a report is to hold, and where it goes.
+/// The contents and destination of a report, parsed from the command line.
 struct ReportOrder {
     var period: Period
-    /// Of the folder within the archive.
+    /// The name of the top-level directory in the archive.
     var name: String
-    /// Without the ending; `-` for a stream on standard output.
+    /// The output path without an extension, or `-` to stream to standard output.
     var destination: String
     var localNode: String
     var otherNodes: [String]
-    /// Matches further names of parameters whose values are hidden; `nil` for none.
+    /// A regular expression for additional parameter names whose values are hidden.
     var hidden: String?
-    /// What makes a line of a log remarkable: a regular expression; `nil` for nothing more than usual.
+    /// A regular expression for additional log lines to include in `analysis.txt`.
     var sought: String?
     var furtherLogs: [String]
     var takesOwnLog: Bool
-    /// The options that every node that collects must know.
+    /// The options that are forwarded to the other nodes.
     private var commonOptions: [String] = []
     private var isFolder: Bool
     private var shell: String
@@ -50,7 +50,7 @@ struct ReportOrder {
             commonOptions += arguments.all(option).flatMap { ["--\(option)", $0] }
         }
         if !takesOwnLog { commonOptions.append("--no-logs") }
-        // A cluster that is down is what many reports are about.
+        // Ignore errors, because reports are often made while the cluster is down.
         let members = try? session.connection().query(xpath: "/cib/configuration/nodes/node").compactMap { $0["uname"] }
         let local = (try? session.connection().activity())?.node ?? session.facilities.hostName
         localNode = local
@@ -59,7 +59,7 @@ struct ReportOrder {
         }
         otherNodes = (named.isEmpty ? members ?? [] : named).filter { $0 != local }
         if arguments.has("single-node") || arguments.has("sos-mode") { otherNodes = [] }
-        // They become words of a shell's command.
+        // These names are used in shell commands, so restrict their characters.
         for word in otherNodes + [name, localNode, user] where !word.allSatisfy(Self.isHarmless) || word.hasPrefix("-")
         {
             throw .usage(
@@ -70,7 +70,8 @@ struct ReportOrder {
         }
     }
 
-    /// One that matches what any of these does. A wrong one is refused: what it was to hide would be shown.
+    /// Combines patterns into one regular expression. An invalid pattern is an error, because ignoring it could expose
+    /// sensitive values.
     private static func expression(_ patterns: [String]) throws(CommandFailure) -> String {
         for pattern in patterns where PatternExpression(pattern) == nil {
             throw .usage("report: \"\(pattern)\" is not a valid regular expression, such as \"secret|.*key\"")
@@ -82,18 +83,18 @@ struct ReportOrder {
         character.isASCII && (character.isLetter || character.isNumber || "-_.:@".contains(character))
     }
 
-    /// Has another node collect its part, and unpacks it.
+    /// Collects another node's part of the report and unpacks it. Returns whether that succeeded.
     func fetch(_ node: String, into folder: String) -> Bool {
         var words = ["lockstep", "report", "--single-node", "--from", "@\(Int64(period.begin))"]
         if period.end.isFinite { words += ["--to", "@\(Int64(period.end))"] }
         words += commonOptions + ["--dest", "-"]
-        // The status of a pipe is that of tar, which an empty stream does not please.
+        // The pipeline's status is that of tar, which fails on an empty stream.
         return runShellLine(
             "\(shell) \"$1\" \"$2\" 2>/dev/null | tar -C \"$3\" -xf - 2>/dev/null", "\(user)@\(node)",
             words.map(shellWord).joined(separator: " "), folder)
     }
 
-    /// Puts the folder where it is wanted; the path of what came of it.
+    /// Copies or archives the directory to the destination, and returns the resulting path.
     func deliver(_ folder: String) throws(CommandFailure) -> String {
         if isFolder {
             guard runShellLine("cp -r '\(folder)' '\(destination)'") else {

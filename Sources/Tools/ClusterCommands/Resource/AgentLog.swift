@@ -4,7 +4,7 @@ internal import ClusterTypes
 internal import ToolReports
 internal import XMLTree
 
-/// `resource log RESOURCE`: what its agent printed last, or those of what is in it, from the log of this node.
+/// `resource log RESOURCE`: shows the recent output of the agents of a resource and its children, from this node's log.
 func showAgentLog(_ session: Session, _ arguments: Arguments) throws {
     guard let id = arguments.word(0) else { throw CommandFailure.usage("resource log: no resource specified") }
     var ids: Set<String> = [id]
@@ -23,7 +23,7 @@ func showAgentLog(_ session: Session, _ arguments: Arguments) throws {
         _ = try draft.requireResource(id)
         session.console.note("this node's log contains no output from the agent of \(id)")
     }
-    // Each node has the words of its own agents.
+    // Each node logs only the output of the agents that it ran.
     let here = try session.localNodeName()
     let elsewhere = try session.status().places(of: id).map(\.node).filter { $0 != here }.uniqued
     for node in elsewhere {
@@ -39,7 +39,7 @@ private struct AgentLogLine {
     var operation: OperationName
     var text: String
 
-    /// Reads `TIME NODE lockstepd[PID] LEVEL: OPERATION printed: TEXT`, where the time may be missing.
+    /// Parses `TIME NODE lockstepd[PID] LEVEL: OPERATION printed: TEXT`, where the time is optional.
     init?(_ line: Substring) {
         guard let printed = PrintedLine(logLine: line), let operation = OperationName(printed.operation) else {
             return nil
@@ -53,7 +53,7 @@ private struct AgentLogLine {
 }
 
 extension Session {
-    /// The end of what the daemon of this node has written, or where it writes no file, what the journal has of agents' words.
+    /// Returns the end of the daemon's log file or, if there is no file, the agent output in the journal.
     fileprivate func daemonLog() throws(CommandFailure) -> [UInt8] {
         let file = logFile
         if fileExists(file) { return Array(try readFile(file).suffix(32 << 20)) }
@@ -64,7 +64,7 @@ extension Session {
         return journal.text
     }
 
-    /// Where the daemon of this node writes its log.
+    /// The path of this node's daemon log.
     var logFile: String {
         (try? PresentCluster(self))?.settings.logging.logFile ?? NodeDirectory(root: root).logFile
     }

@@ -40,7 +40,7 @@ func manageFailCount(_ session: Session, _ arguments: Arguments) throws {
         names = ["\(prefix)\(words[4])_\(wanted.milliseconds)"]
     }
     let value = words[3] == "0" ? nil : words[3]
-    // Each operation has a count of its own.
+    // Each operation has its own fail count.
     guard names.count == 1 || value == nil else {
         throw CommandFailure.usage(
             "resource failcount: \(words[0]) has \(names.isEmpty ? "no fail count" : "\(names.count) fail counts") on \(node); "
@@ -52,7 +52,7 @@ func manageFailCount(_ session: Session, _ arguments: Arguments) throws {
 }
 
 extension Session {
-    /// Says what happens when failures of a resource, or of all, no longer count on a node, or on all.
+    /// Reports the effects of clearing fail counts. A `nil` resource or node means all.
     func announceForgiveness(of resource: String?, on node: String?, _ draft: ConfigurationDraft) throws {
         guard commandLine.isEmpty, try connection().isLive else { return }
         var prefixes = ["fail-count-"]

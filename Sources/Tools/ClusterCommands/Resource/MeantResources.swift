@@ -1,15 +1,15 @@
 internal import XMLTree
 
 extension ConfigurationDraft {
-    /// Whose meta attributes change when these are started, stopped, managed or left alone: a tag stands for what it names, and what is
-    /// cloned for its clone, so that the two never contradict each other. A member of a group stands for itself.
+    /// Resolves the targets of start, stop, manage and similar commands. A tag expands to its members. A cloned
+    /// resource resolves to its clone, so that their meta attributes never conflict. A group member resolves to itself.
     ///
-    /// - Source: behaviour of `crm resource start`, `manage` and `maintenance` of crmsh 4.4.1.
+    /// - Source: the behaviour of `crm resource start`, `manage` and `maintenance` in crmsh 4.4.1.
     func meantResources(_ ids: [String]) -> [String] {
         ids.flatMap(expandTag).map { clone(around: $0)?.id ?? $0 }.uniqued
     }
 
-    /// The values of a kind that a resource has together with its clone, or a clone with what it holds: those of the inner one first.
+    /// Returns the values in `setName` of both a clone and its child, given either ID. The child's values come first.
     func sharedValues(of id: String, in setName: String) throws(CommandFailure) -> [NameValue] {
         let own = try requireResource(id)
         let outer = clone(around: id) ?? own

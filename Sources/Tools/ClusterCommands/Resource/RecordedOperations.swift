@@ -4,7 +4,7 @@ internal import Scheduler
 internal import ToolReports
 internal import XMLTree
 
-/// `resource operations`: what ran last on each node, as crm_resource(8) lists it.
+/// `resource operations`: lists the most recent operations on each node, as crm_resource(8) does.
 func listOperations(_ session: Session, _ arguments: Arguments) throws {
     let (resource, node) = (arguments.word(0), arguments.word(1))
     let document = try session.connection().document()
@@ -37,14 +37,15 @@ extension ResourceCondition {
 }
 
 extension XMLElement {
-    /// What an `lrm_resource` tells of operations, the oldest first.
+    /// Returns the operation history in an `lrm_resource` element, oldest first.
     ///
-    /// - Parameter sinceStart: only those that count since the resource was started: none when it was stopped after that.
+    /// - Parameter sinceStart: Whether to return only the operations since the last start. There are none if the
+    ///   resource was stopped afterwards.
     func recordedOperations(sinceStart: Bool) -> [XMLElement] {
         let all = children("lrm_rsc_op").sorted { $0.call < $1.call }
         if !sinceStart { return all }
         let stop = all.lastIndex { $0["operation"] == "stop" && $0["op-status"] == "0" } ?? -1
-        // Who was found running began to run before anybody looked.
+        // A resource that a probe found running has no recorded start.
         let start =
             all.lastIndex { ["start", "migrate_from"].contains($0["operation"]) }
             ?? all.lastIndex { ["promote", "demote"].contains($0["operation"]) }
@@ -54,10 +55,10 @@ extension XMLElement {
         return start < stop ? [] : Array(all.dropFirst(max(0, start)))
     }
 
-    /// The number of an `lrm_rsc_op`: later ones have higher ones.
+    /// The call ID of an `lrm_rsc_op`, which increases with each operation.
     var call: Int { self["call-id"].flatMap { Int($0) } ?? 0 }
 
-    /// What an `lrm_rsc_op` says of an operation: `web_start_0 (node=n1, call=5, rc=0, …): complete`.
+    /// Describes an `lrm_rsc_op`, as in `web_start_0 (node=n1, call=5, rc=0, …): complete`.
     func operationText(on node: String) -> String {
         var parts = ["node=\(node)", "call=\(self["call-id"] ?? "")", "rc=\(self["rc-code"] ?? "")"]
         if let time = self["last-rc-change"].flatMap({ Int64($0) }) {

@@ -4,7 +4,7 @@ internal import Scheduler
 internal import ToolReports
 internal import XMLTree
 
-/// `resource …`: what runs where, and changing it.
+/// `resource …`: shows and controls resources.
 let resourceLevel = CommandLevel(
     "resource", ["rsc"], "Manage resources: start, stop, move, clean up",
     [
@@ -127,7 +127,7 @@ private let targetDetails = """
       resource stop web --wait
     """
 
-/// Sets `target-role` of each resource named, and removes it from what is inside.
+/// Sets `target-role` on each named resource, and removes it from their children.
 private func setTargetRole(_ role: String, _ session: Session, _ arguments: Arguments) throws {
     try requireWords(arguments, session, "RESOURCE …")
     if ["Promoted", "Unpromoted"].contains(role) {
@@ -145,7 +145,7 @@ private func setTargetRole(_ role: String, _ session: Session, _ arguments: Argu
     }
     try setMeta("target-role", role, session, arguments.words)
     if let obstacle {
-        // Who waits goes on as if it were done.
+        // With `--wait`, fail, because the caller would otherwise assume that the action was completed.
         if session.options.waits { throw obstacle }
         session.console.warning(obstacle.message)
         if let advice = obstacle.advice { session.console.hint(advice) }
@@ -153,7 +153,7 @@ private func setTargetRole(_ role: String, _ session: Session, _ arguments: Argu
     if role == "Started", session.options.waits { try requireRunning(arguments.words, session) }
 }
 
-/// Fails when the cluster has settled and a resource that was to start runs nowhere, and says why.
+/// Throws, with the reason, if a resource that should have started is not running after the cluster has settled.
 private func requireRunning(_ ids: [String], _ session: Session) throws(CommandFailure) {
     let document = try session.connection().document()
     let status = try session.status(of: document)
@@ -169,11 +169,11 @@ private func requireRunning(_ ids: [String], _ session: Session) throws(CommandF
     }
 }
 
-/// Sets a meta attribute of the resources that are meant, and removes it from what is inside them.
+/// Sets a meta attribute on the target resources, and removes it from their children.
 private func setMeta(_ name: String, _ value: String, _ session: Session, _ ids: [String]) throws {
     guard !ids.isEmpty else { throw CommandFailure.usage("no resource specified") }
     let resources = try session.currentDraft().meantResources(ids)
-    // Who gives a resource a role knows what happens to it. Managing it again may do anything.
+    // The effect of `target-role` on the targets is obvious, but managing a resource again can have any effect.
     let consequences: Announcement = name == "target-role" ? .toldOfOthers(resources) : .told
     try session.edit(checks: false, consequences: consequences) { draft throws(CommandFailure) in
         for id in resources {
@@ -206,10 +206,10 @@ private func restartResources(_ session: Session, _ arguments: Arguments) throws
     try restartResources(arguments.words, session, wantedAsBefore: false)
 }
 
-/// Stops, waits, starts again.
+/// Stops the resources, waits, and starts them again.
 ///
-/// - Parameter wantedAsBefore: `target-role` is then configured as it was, and not as `Started`. That is one change, because each has
-///   the cluster decide anew where everything belongs.
+/// - Parameter wantedAsBefore: Whether to restore the previous `target-role` values instead of setting `Started`. They
+///   are restored in a single change, because every change triggers a new scheduler run.
 func restartResources(_ ids: [String], _ session: Session, wantedAsBefore: Bool) throws {
     let before = session.options.waits
     guard try session.connection().isLive else {
@@ -229,22 +229,22 @@ func restartResources(_ ids: [String], _ session: Session, wantedAsBefore: Bool)
         session.facilities.interruptions.release()
     }
     do { try setTargetRole("Stopped", session, Arguments(words: ids)) } catch {
-        // However long stopping takes, and whoever loses patience: nobody wanted them to stay off.
+        // Even after a timeout or an interruption, the resources must not be left stopped.
         throw startAgain(after: error, ids, roles, session)
     }
     do { try start(ids, roles, session) } catch {
-        // Wanted started, and not there yet: that is told as it is.
+        // If `target-role` was restored and only the start is incomplete, report the error unchanged.
         session.forgetDocument()
         if let draft = try? session.currentDraft(), !draft.isAnyStopped(ids) { throw error }
         throw startAgain(after: error, ids, roles, session)
     }
-    // Something else may have taken the place of a member meanwhile.
+    // Another resource may have displaced a member in the meantime.
     try requireRunning(Set(running).subtracting(runningMembers()).sorted(), session)
 }
 
-/// Wants resources started, or as they were wanted before.
+/// Sets `target-role` to `Started`, or restores its previous values.
 ///
-/// - Parameter roles: the `target-role` that each of them had, and whatever is in them; `nil`: `Started` for all.
+/// - Parameter roles: The previous `target-role` of each resource and its children, or `nil` to use `Started` for all.
 private func start(_ ids: [String], _ roles: [String: String]?, _ session: Session) throws {
     guard let roles else { return try setTargetRole("Started", session, Arguments(words: ids)) }
     session.forgetDocument()
@@ -260,7 +260,7 @@ private func start(_ ids: [String], _ roles: [String: String]?, _ session: Sessi
 }
 
 extension ConfigurationDraft {
-    /// Whether one of the resources is wanted stopped.
+    /// Returns whether any of the resources has `target-role=Stopped`.
     fileprivate func isAnyStopped(_ ids: [String]) -> Bool {
         meantResources(ids).contains { id in
             resource(id)?.values(in: "meta_attributes").contains { $0.name == "target-role" && $0.value == "Stopped" }
@@ -268,7 +268,7 @@ extension ConfigurationDraft {
         }
     }
 
-    /// How resources, and whatever is in them, are configured to be; nothing of those that are not.
+    /// Returns the `target-role` of the resources and their children, omitting those that have none.
     fileprivate func targetRoles(of ids: [String]) -> [String: String] {
         var roles: [String: String] = [:]
         for resource in meantResources(ids).compactMap(resource) {
@@ -281,7 +281,8 @@ extension ConfigurationDraft {
     }
 }
 
-/// Wants resources started that a restart may have left stopped; the failure to tell, with what else there is to know.
+/// Restores `target-role` after a failed restart, and returns the failure to report, with advice if restoring failed
+/// too.
 private func startAgain(
     after error: any Error, _ ids: [String], _ roles: [String: String]?, _ session: Session
 ) -> CommandFailure {
@@ -289,7 +290,7 @@ private func startAgain(
     session.options.waits = false
     let names = list(ids, last: "and")
     do { try start(ids, roles, session) } catch {
-        // What was refused in the first place has stopped nothing.
+        // If the stop itself was rejected, nothing was stopped.
         guard failure.code != .noSuchObject, failure.code != .insufficientPrivileges else { return failure }
         var failure = failure
         failure.advice =
@@ -302,7 +303,7 @@ private func startAgain(
     return failure
 }
 
-/// Reads `[RESOURCE [NODE]] [force]`.
+/// Parses `[RESOURCE [NODE]] [force]`.
 private func forgetHistory(_ kind: HistoryKind, _ session: Session, _ words: [String]) throws {
     let names = words.filter { $0 != "force" }
     try forgetHistory(
@@ -310,16 +311,17 @@ private func forgetHistory(_ kind: HistoryKind, _ session: Session, _ words: [St
         isAlone: names.count < words.count)
 }
 
-/// Forgets failures, or all history, of one resource or all, on one node or all, and waits until the cluster has looked again.
+/// Clears failures or the whole history, and waits until the cluster has probed again. A `nil` resource or node means
+/// all.
 ///
-/// - Parameter isAlone: only of the resource itself, and not of the whole group or clone that it is in.
+/// - Parameter isAlone: Whether to clear only this resource, instead of the whole group or clone that contains it.
 func forgetHistory(
     _ kind: HistoryKind, _ session: Session, resource: String?, node: String?, isAlone: Bool
 ) throws {
     let draft = try session.currentDraft()
     let resource = isAlone || session.options.forces ? resource : resource.map(draft.outermost)
     if let resource {
-        // A resource that is no longer configured may have left a history, so only a typing error is refused.
+        // A deleted resource may still have history, so reject only IDs that are completely unknown.
         if draft.resource(resource) == nil,
             try session.status(of: draft.base, withDetails: true).agents[resource] == nil
         {
@@ -332,7 +334,8 @@ func forgetHistory(
     if session.options.waits {
         try session.settle()
     } else if try session.connection().isLive {
-        // Nobody knows now what runs. Agents are asked at once; who looks next wants to see what they say.
+        // Resource states are unknown until the probes finish. Wait briefly, so that the next command shows their
+        // results.
         session.facilities.pause(.milliseconds(100))
         _ = session.activity(within: 3, where: \.isSettled)
     }

@@ -35,7 +35,8 @@ extension ClusterStatus {
         var isPromoted: Bool
     }
 
-    /// Where a resource is active, whatever is in it; of a bundle the nodes that its containers are on.
+    /// Returns the nodes where a resource or its children are active. For a bundle, these are the nodes that host its
+    /// containers.
     func places(of name: String) -> [OccupiedPlace] {
         var places: [OccupiedPlace] = []
         for resource in resources(named: name) {
@@ -49,9 +50,9 @@ extension ClusterStatus {
         return places.uniqued
     }
 
-    /// The nodes that a resource leaves when it moves: a clone that is promoted somewhere is there, wherever else it runs.
+    /// Returns the nodes that a move takes a resource away from. For a clone with promoted instances, only those count.
     ///
-    /// - Parameter isPromoted: only promoted instances are meant, even if there are none.
+    /// - Parameter isPromoted: Whether to consider only promoted instances, even if there are none.
     func seats(of name: String, isPromoted: Bool) -> [String] {
         let places = places(of: name)
         let promoted = places.filter(\.isPromoted)
@@ -78,14 +79,14 @@ func showConstraints(_ session: Session, _ arguments: Arguments) throws {
 struct NameValue: Sendable, Equatable {
     var name: String
     var value: String
-    /// Of the element that says so.
+    /// The ID of the nvpair element.
     var id: String?
-    /// The id of the set that it is in, where that matters.
+    /// The ID of the containing set, if needed.
     var set: String?
 }
 
 extension Sequence where Element: Hashable {
-    /// The elements without repetitions, in their order.
+    /// The elements without duplicates, in their original order.
     var uniqued: [Element] {
         var seen: Set<Element> = []
         return filter { seen.insert($0).inserted }
@@ -102,7 +103,8 @@ func valueCommand(_ name: String, _ setName: String, _ what: String) -> Command 
         let isParameter = setName == "instance_attributes"
         try runValueCommand(
             session, arguments, subject: "resource \(name)", wording: .ofResource,
-            // Agents know their parameters; everything else is named when it has no effect.
+            // Parameters are validated against agent metadata. Other values only cause a warning if they have no
+            // effect.
             checks: isParameter,
             values: { draft, id throws(CommandFailure) in
                 try isParameter
@@ -115,12 +117,13 @@ func valueCommand(_ name: String, _ setName: String, _ what: String) -> Command 
     }
 }
 
-/// What is printed about a value, as crm_resource(8) and crm_attribute(8) do; `nil` for nothing.
+/// The output formats for showing, setting and deleting a value, as in crm_resource(8) and crm_attribute(8). A `nil`
+/// result prints nothing.
 struct ValueWording: Sendable {
     var shown: @Sendable (NameValue) -> String
     var set: @Sendable (_ owner: String, NameValue) -> String?
     var deleted: @Sendable (_ owner: String, NameValue) -> String?
-    /// Whether it is a failure to ask for what is not set.
+    /// Whether showing an unset value is an error.
     var failsWithoutValue = false
 
     static let ofResource = ValueWording(
@@ -133,7 +136,7 @@ struct ValueWording: Sendable {
         deleted: { "Deleted nodes attribute: id=\($1.id ?? "") name=\($1.name)" }, failsWithoutValue: true)
 }
 
-/// The part that resources and nodes have in common: `WHAT set NAME VALUE`, `show [NAME]`, `delete NAME`.
+/// Implements `ID set NAME VALUE`, `ID show [NAME]` and `ID delete NAME` for both resources and nodes.
 func runValueCommand(
     _ session: Session, _ arguments: Arguments, subject: String, wording: ValueWording, checks: Bool = false,
     values: (ConfigurationDraft, String) throws(CommandFailure) -> [NameValue],
@@ -152,7 +155,7 @@ func runValueCommand(
         if let text = present.flatMap({ wording.set(words[0], $0) }) { session.console.print(text) }
     case ("delete", 3), ("unset", 3):
         let present = try values(session.currentDraft(), words[0])
-        // Scripts delete what may be there.
+        // Deleting an unset value succeeds, because scripts delete values without checking first.
         guard let pair = present.first(where: { $0.name == words[2] }) else {
             return session.console.note("\"\(words[2])\" is not set for \(words[0])")
         }
@@ -179,7 +182,7 @@ func runValueCommand(
 }
 
 extension XMLElement {
-    /// Names and values in the sets of one kind, those without rules.
+    /// Returns the name/value pairs in all child sets named `setName`.
     func values(in setName: String) -> [NameValue] {
         children(setName).flatMap { set in
             set.children("nvpair").map { NameValue(name: $0["name"] ?? "", value: $0["value"] ?? "", id: $0.id) }
@@ -188,7 +191,7 @@ extension XMLElement {
 }
 
 extension ConfigurationDraft {
-    /// The ids that a tag names, or the id itself.
+    /// Returns the members of a tag, or the ID itself if it is not a tag.
     func expandTag(_ id: String) -> [String] {
         guard resource(id) == nil, let tag = configuration.child("tags")?.children.first(where: { $0.id == id }) else {
             return [id]

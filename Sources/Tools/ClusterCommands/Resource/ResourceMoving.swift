@@ -4,16 +4,16 @@ internal import Scheduler
 internal import ToolReports
 internal import XMLTree
 
-/// What `move` and `ban` were asked.
+/// The parsed arguments of `move` and `ban`.
 private struct MoveRequest {
     var resource: String
     var node: String?
     var lifetime: String?
     var forces: Bool
-    /// Only promoted instances are meant.
+    /// Whether the request applies only to promoted instances.
     var isPromoted: Bool
 
-    /// Until when it holds; the command that ends it follows.
+    /// The phrase for how long the constraint lasts, to be followed by the command that removes it.
     var end: String { lifetime.map { "for \($0), or until you run" } ?? "until you run" }
 
     init(_ session: Session, _ arguments: Arguments) throws(CommandFailure) {
@@ -24,7 +24,7 @@ private struct MoveRequest {
         isPromoted = arguments.has("promoted")
         resource = words.removeFirst()
         _ = try draft.requireResource(resource)
-        // What cannot be a node's name must be a lifetime.
+        // A word that starts with "P" and is not a node name is the lifetime.
         if let word = words.first, draft.nodeNames.contains(where: NodeName(word).matches) || !word.hasPrefix("P") {
             node = try draft.requireNode(word)["uname"]
             words.removeFirst()
@@ -47,7 +47,7 @@ func moveResource(_ session: Session, _ arguments: Arguments) throws {
     try session.edit(checks: false, consequences: .told) { draft throws(CommandFailure) in
         draft.removeMoves(of: request.resource, onNode: nil, preferencesOnly: true)
         draft.removeMoves(of: request.resource, onNode: node, preferencesOnly: false)
-        // With force, the node it leaves is forbidden as well. What runs on several nodes leaves none for sure.
+        // With force, also ban the current node, but only if the resource is running on exactly one.
         if request.forces, seats.count == 1, seats[0] != node {
             try draft.addMove(request, node: seats[0], isBan: true, session)
         }
@@ -62,7 +62,7 @@ func moveResource(_ session: Session, _ arguments: Arguments) throws {
 }
 
 extension NodeCondition {
-    /// Why nothing can come to the node now, if nothing can.
+    /// The reason why the node cannot accept resources now, if any.
     fileprivate var obstacle: String? {
         if !isOnline { return "is not online" }
         return isStandby || isStandbyAfterFailure ? "is in standby" : nil
@@ -88,7 +88,7 @@ private func ban(_ request: MoveRequest, _ session: Session) throws {
     }
     try session.edit(checks: false, consequences: .told) { draft throws(CommandFailure) in
         try draft.addMove(request, node: node, isBan: true, session)
-        // Who calls an incumbents' program has it as the incumbent does it.
+        // `crm_resource` skips this safety check, as it does in Pacemaker.
         guard !request.forces, session.commandLine.isEmpty, draft.isChanged else { return }
         guard try !draft.leavesNode(for: request.resource, present, session) else { return }
         let resource = "\(session.programName) resource"
@@ -111,7 +111,7 @@ func clearResource(_ session: Session, _ arguments: Arguments) throws {
     let now = arguments.has("expired") ? session.facilities.now() : nil
     try session.edit(checks: false, consequences: .told) { draft throws(CommandFailure) in
         draft.removeMoves(of: id, onNode: node, preferencesOnly: false, expiredBy: now)
-        // With force, the node is only that of the bans.
+        // With force, the node restricts only which bans are removed.
         if arguments.has("force"), now == nil { draft.removeMoves(of: id, onNode: nil, preferencesOnly: true) }
         isInForce = draft.isChanged
     }
@@ -119,7 +119,7 @@ func clearResource(_ session: Session, _ arguments: Arguments) throws {
         isInForce ? "Removed migration constraints for \(id)" : "\(id) has no move or ban constraints to remove")
 }
 
-/// Restarts what a clone or bundle has on one node: kept off it for a moment, it stops there, and elsewhere it runs on.
+/// Restarts the instance of a clone or bundle on one node by banning it briefly. The other instances keep running.
 func restartInstance(of id: String, on node: String, _ session: Session) throws {
     let (before, place) = (session.options.waits, Arguments(words: [id, node]))
     session.options.waits = true
@@ -129,7 +129,7 @@ func restartInstance(of id: String, on node: String, _ session: Session) throws 
         session.facilities.interruptions.release()
     }
     do { try banResource(session, place) } catch {
-        // Nobody wanted it to stay away, whatever went wrong.
+        // Always remove the temporary ban, even after an error.
         session.options.waits = false
         try? clearResource(session, place)
         throw error
@@ -139,16 +139,16 @@ func restartInstance(of id: String, on node: String, _ session: Session) throws 
 }
 
 extension ConfigurationDraft {
-    /// Whether a resource may still run somewhere, and goes on to do so when it runs now.
+    /// Returns whether the resource still has an allowed node and, if it is running, would keep running somewhere.
     ///
-    /// - Parameter present: the nodes that it is on.
+    /// - Parameter present: The nodes where it is running now.
     fileprivate func leavesNode(
         for id: String, _ present: [String], _ session: Session
     ) throws(CommandFailure) -> Bool {
         let banned = configuration.child("constraints")?.children("rsc_location").filter {
             $0["rsc"] == id && $0["score"] == "-INFINITY" && ["Started", nil].contains($0["role"])
         }
-        // Remote nodes need not be configured as nodes.
+        // Remote nodes may have no entry in the `nodes` section.
         let nodes = try session.status(of: base).nodes.map(\.name) + nodeNames
         guard !Set(nodes).subtracting(banned?.compactMap { $0["node"] } ?? []).isEmpty else { return false }
         guard try session.connection().isLive, !present.isEmpty else { return true }
@@ -160,7 +160,7 @@ extension ConfigurationDraft {
         return !left.isSuperset(of: present)
     }
 
-    /// Adds `cli-prefer-RESOURCE` or `cli-ban-RESOURCE-on-NODE`, as crm_resource names them.
+    /// Adds a location constraint named `cli-prefer-RESOURCE` or `cli-ban-RESOURCE-on-NODE`, as crm_resource does.
     fileprivate mutating func addMove(
         _ request: MoveRequest, node: String, isBan: Bool, _ session: Session
     ) throws(CommandFailure) {
@@ -174,7 +174,7 @@ extension ConfigurationDraft {
                     "invalid lifetime \"\(lifetime)\", expected an ISO 8601 duration such as PT30M, PT1H or P1D")
             }
             let end = CivilTime(epoch: session.facilities.now().seconds).adding(duration).text()
-            // Pacemaker's names, by which other tools find the parts.
+            // Use Pacemaker's IDs, because other tools look for them.
             let part = { (ban: String, preference: String) in
                 isBan ? "\(id)-\(ban)" : "cli-prefer-\(preference)-\(resource)"
             }
@@ -203,9 +203,9 @@ extension ConfigurationDraft {
         }
     }
 
-    /// Removes what `move` and `ban` have set for a resource, on one node or on all.
+    /// Removes the constraints that `move` and `ban` created for a resource, on one node or on all.
     ///
-    /// - Parameter time: only what no longer holds then; `nil`: whatever holds.
+    /// - Parameter time: If set, only constraints that have expired by this time are removed.
     fileprivate mutating func removeMoves(
         of resource: String, onNode node: String?, preferencesOnly: Bool, expiredBy time: WallTime? = nil
     ) {

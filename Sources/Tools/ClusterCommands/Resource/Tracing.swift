@@ -3,15 +3,15 @@ internal import ClusterTypes
 internal import ToolReports
 internal import XMLTree
 
-/// What is traced: which operations of a resource, and where to.
+/// The operations of a resource to trace, and the directory for the traces.
 struct TraceRequest {
     var resource: String
-    /// `nil` for all operations.
+    /// The operation name, or `nil` for all operations.
     var operation: String?
     var interval: Duration?
     var folder: String?
 
-    /// Reads `RESOURCE [OPERATION [INTERVAL] [FOLDER]]`; a probe is a monitor that runs once.
+    /// Parses `RESOURCE [OPERATION [INTERVAL] [DIRECTORY]]`. A probe is a monitor with an interval of zero.
     init(_ words: [String], usage: String) throws(CommandFailure) {
         guard let first = words.first, words.count <= 4 else { throw .usage("expected \(usage)") }
         resource = first
@@ -44,7 +44,7 @@ func traceResource(_ session: Session, _ arguments: Arguments) throws {
             .unavailable, "\(agent) does not support tracing, which requires an OCF agent that uses ocf-shellfuncs",
             advice: "Nothing was changed. To enable tracing anyway, use --force.")
     }
-    // Services that are restarted for it are named here.
+    // This reports any resources that the change restarts.
     try session.edit(checks: false, consequences: .told) { draft throws(CommandFailure) in try draft.trace(request) }
     let what = request.resource + (request.operation.map { ":" + $0 } ?? "")
     let folder = request.folder ?? "/var/lib/heartbeat/trace_ra"
@@ -70,9 +70,9 @@ extension ConfigurationDraft {
         return element
     }
 
-    /// Gives the operations the parameters that make agents write down what they do.
+    /// Adds the tracing parameters to the selected operations.
     ///
-    /// Of what is configured a monitor needs to be; starting and stopping happen in any case.
+    /// A recurring monitor must already be configured. Other operations are added if they are missing.
     fileprivate mutating func trace(_ request: TraceRequest) throws(CommandFailure) {
         let present = try requirePrimitive(request.resource).child("operations")?.children("op") ?? []
         var missing: [String] = []
@@ -100,7 +100,7 @@ extension ConfigurationDraft {
         }
     }
 
-    /// Takes the parameters away again, and operations that say nothing without them.
+    /// Removes the tracing parameters, and any operations that have no other settings.
     fileprivate mutating func untrace(_ request: TraceRequest) throws(CommandFailure) {
         edit(request.resource) { resource in
             guard let list = resource.childIndex("operations") else { return }
@@ -132,7 +132,7 @@ extension ConfigurationDraft {
 }
 
 extension XMLElement {
-    /// Gives a value of this set another one, or adds it, without an id yet.
+    /// Updates a value in this set, or appends it without an ID.
     mutating func setPair(_ name: String, _ value: String) {
         if let index = children.firstIndex(where: { $0["name"] == name }) {
             children[index]["value"] = value
@@ -141,6 +141,6 @@ extension XMLElement {
         }
     }
 
-    /// How often an `op` recurs; zero for once.
+    /// The interval of an `op` element, or zero if it is not recurring.
     var operationInterval: Duration { self["interval"].flatMap { Duration(intervalText: $0) } ?? .zero }
 }

@@ -3,10 +3,10 @@ internal import Scheduler
 internal import ToolReports
 
 extension Session {
-    /// What keeps the cluster from stopping resources that run: it leaves them alone, and why, and what to type.
+    /// Returns an error, with the reason and remedy, if any of the running resources is unmanaged.
     ///
-    /// - Parameter what: what is not done to them, such as `stopped`.
-    /// - Returns: `nil` when nothing does.
+    /// - Parameter what: The blocked action as a past participle, such as `stopped`.
+    /// - Returns: `nil` if all are managed.
     func unmanaged(_ ids: [String], for what: String) throws(CommandFailure) -> CommandFailure? {
         guard try connection().isLive else { return nil }
         let draft = try currentDraft()
@@ -20,7 +20,7 @@ extension Session {
         return nil
     }
 
-    /// Why the cluster leaves a resource alone, and how that ends.
+    /// Returns the reason why a resource is unmanaged, and the remedy.
     private func abstention(
         from instance: ResourceCondition, _ id: String, _ status: ClusterStatus
     ) -> (reason: String, remedy: String) {

@@ -3,7 +3,7 @@ internal import ClusterTypes
 internal import ToolReports
 internal import XMLTree
 
-/// `script …`: services that many people want, by one line.
+/// `script …`: sets up common services with a single command.
 let scriptLevel = CommandLevel(
     "script", [], "Set up common services, such as a web server or database",
     [
@@ -74,11 +74,11 @@ private func runServiceScript(_ session: Session, _ arguments: Arguments) throws
     try session.leaveToCluster(agents.flatMap(\.competingUnits).uniqued)
 }
 
-/// Refuses a service whose agent misses a program on this machine, unless it is forced.
+/// Rejects a resource if its agent reports that required software is not installed on this node, unless forced.
 private func requireSoftware(of resource: XMLElement, _ session: Session) throws(CommandFailure) {
     guard !session.options.forces, let agent = AgentReference(of: resource), agent.standard == .ocf else { return }
     let parameters = resource.values(in: "instance_attributes").map { ($0.name, $0.value) }
-    // Other complaints may end when what it needs has started.
+    // Ignore other validation errors, which may go away once the resource's dependencies have started.
     guard let answer = session.agents.ask(agent, "validate-all", parameters: parameters),
         ResultCode(rawValue: answer.status) == .notInstalled
     else { return }

@@ -1,24 +1,24 @@
-/// A service with what starts before it, from one line: what the crm shell has as scripts.
+/// A template for a service and its dependencies, equivalent to a crmsh script.
 ///
-/// - Source: what crmsh 4.4.1 writes for the scripts of these names.
+/// - Source: the configuration that crmsh 4.4.1 generates for the scripts with these names.
 struct ServiceScript: Sendable {
-    /// Another script whose resource comes first, in one group with this one.
+    /// A dependency: another script whose resource starts earlier in the same group.
     struct Need: Sendable {
         var script: String
-        /// What is put behind the id of the service: `web-vip`.
+        /// The suffix appended to the service's ID, as in `web-vip`.
         var ending: String
-        /// Whether it is left out when nothing is said of it.
+        /// Whether the dependency is omitted if no parameters are given for it.
         var isOptional = true
     }
 
     var name: String
     var summary: String
-    /// `ocf:heartbeat:apache`
+    /// The agent, such as `ocf:heartbeat:apache`.
     var agent: String
-    /// What stands behind the parameters in the line that defines the resource.
+    /// The clauses that follow the parameters in the `primitive` statement.
     var settings: String
     var needs: [Need] = []
-    /// What must be said, as in an example.
+    /// Example values for the required parameters.
     var example: String
 
     static let all = [
@@ -63,7 +63,7 @@ struct ServiceScript: Sendable {
         )
     }
 
-    /// The configuration lines, for answers such as `id=web` and `virtual-ip:ip=10.0.0.10`.
+    /// Returns the configuration statements for arguments such as `id=web` and `virtual-ip:ip=10.0.0.10`.
     func lines(_ answers: [String]) throws(CommandFailure) -> [[String]] {
         var values: [String: [String]] = [:]
         var ids: [String: String] = [:]

@@ -5,11 +5,11 @@ internal import ClusterTypes
 internal import Scheduler
 internal import XMLTree
 
-/// Something that the cluster leaves alone until it is told otherwise.
+/// The cluster, a node or a resource that is in maintenance mode.
 private struct Maintenance: Hashable {
     /// `The cluster`, or the name of a node or a resource.
     var subject: String
-    /// What ends it, without the name of the shell.
+    /// The command that ends maintenance mode, without the program name.
     var remedy: String
 
     static func all(in status: ClusterStatus) -> [Maintenance] {
@@ -22,7 +22,7 @@ private struct Maintenance: Hashable {
             + status.resources.flatMap(outermost).uniqued
     }
 
-    /// Members inherit it, and it ends where it was said.
+    /// Returns the outermost resources in maintenance mode. Children inherit the setting, so it must be cleared there.
     private static func outermost(_ resource: ResourceCondition) -> [Maintenance] {
         guard Bool(flagText: resource.meta["maintenance"] ?? "") == true else {
             return resource.parts.flatMap(outermost)
@@ -32,8 +32,8 @@ private struct Maintenance: Hashable {
 }
 
 extension Session {
-    /// A sentence for each maintenance that has lasted for a day or more, as far as the copies of the configuration on this node's disk
-    /// tell; root alone may read them.
+    /// Returns a warning for everything that has been in maintenance mode for a day or more, according to the CIB
+    /// versions saved on this node. Only root can read those.
     func forgottenMaintenance(_ present: PresentState) -> [String] {
         let all = Maintenance.all(in: present.status)
         guard !all.isEmpty else { return [] }

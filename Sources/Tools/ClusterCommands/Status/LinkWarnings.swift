@@ -6,7 +6,7 @@ internal import CorosyncIPC
 internal import Glibc
 internal import NetworkAddresses
 
-/// One of several links of this node, as its daemon sees it.
+/// The state of one of this node's redundant links, as reported by its daemon.
 struct LinkCondition: Equatable {
     var number: Int
     /// This node's address on the link, when no interface has it.
@@ -14,7 +14,7 @@ struct LinkCondition: Equatable {
     /// The members of the cluster that are not reachable over this link.
     var unreachable: [String] = []
 
-    /// `nil` when the link works.
+    /// Returns a warning, or `nil` if the link is working.
     func warning(on node: String, programName: String) -> String? {
         if let missingAddress {
             return
@@ -28,7 +28,8 @@ struct LinkCondition: Equatable {
 }
 
 extension Session {
-    /// The links that are down while others keep the cluster together. Only root may ask the messaging layer about them.
+    /// Returns a warning for each link that is down while other links keep the cluster connected. Only root can query
+    /// link states.
     func linkWarnings(_ activity: ClusterActivity) -> [String] {
         guard root != nil || geteuid() == 0, let settings = try? PresentCluster(self).settings,
             settings.links.count > 1, let own = settings.node(named: activity.node),
@@ -50,6 +51,6 @@ extension Session {
         }
     }
 
-    /// Where this node's messaging layer is reached.
+    /// The location of this node's messaging layer sockets.
     var servicePlace: ServicePlace { root.map { .folder(NodeDirectory(root: $0).run) } ?? .machine }
 }

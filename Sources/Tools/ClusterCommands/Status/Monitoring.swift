@@ -1,10 +1,10 @@
 internal import ClusterTypes
 
-/// One run of `crm_mon`: where its answers go, how often it asks again, and what it runs when something happened.
+/// One run of `crm_mon`: its output destination, update interval and external agent.
 struct Monitoring {
     private let session: Session
     private var request: StatusRequest
-    /// `nil` for the standard output.
+    /// The output file, or `nil` for standard output.
     private let file: String?
     private let interval: Duration
     private let isOnce: Bool
@@ -30,7 +30,7 @@ struct Monitoring {
         isDaemon = arguments.has("daemonize")
         pidFile = arguments.value("pid-file") ?? "/tmp/ClusterMon.pid"
         let isForPrograms = request.format == .xml || request.format == .json || request.format == .none
-        // Only a terminal, a page and a program want to hear again of what they know.
+        // Only a terminal, an HTML file or an external agent needs repeated updates.
         let isAwaited = agent != nil || (file == nil ? session.console.isTerminal : request.format == .html)
         let isLive = try session.connection().isLive
         isOnce = arguments.has("one-shot") || !isLive || (!isDaemon && (isForPrograms || !isAwaited))
@@ -46,7 +46,7 @@ struct Monitoring {
         guard BackgroundProcess.isThisOne(session.environment) else {
             return try BackgroundProcess.start(session.commandLine, pidFile: pidFile)
         }
-        // The cluster may stop and start again meanwhile.
+        // Reconnect, because the cluster may stop and start again.
         while true {
             try? follow()
             session.facilities.pause(interval)

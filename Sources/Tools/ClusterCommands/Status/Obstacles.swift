@@ -8,7 +8,8 @@ internal import Scheduler
 internal import ToolReports
 
 extension Session {
-    /// All that a status says above the rest: what is wrong now, else what will be on a bad day; and what people may have forgotten.
+    /// Returns the warnings for the "Attention" section of the status: current problems or, if there are none, risks in
+    /// a future failure, followed by reminders.
     func attention(_ present: PresentState, _ activity: ClusterActivity) throws(CommandFailure) -> [String] {
         var lines = obstacles(present.status, activity)
         if lines.isEmpty {
@@ -25,7 +26,7 @@ extension Session {
         return lines + forgottenMaintenance(present)
     }
 
-    /// The last failure of each resource, in its agent's words; of the three that failed last.
+    /// Returns the latest failure, with its exit reason, of each of the three most recently failed resources.
     func failureLines(_ status: ClusterStatus) -> [String] {
         var seen: Set<String> = []
         let last = status.failures.sorted { $0.changed ?? 0 > $1.changed ?? 0 }.filter {
@@ -40,7 +41,7 @@ extension Session {
         }
     }
 
-    /// What keeps the whole cluster from its work, and what to type: a sentence or two each.
+    /// Returns the problems that block the whole cluster, each with the command that fixes it.
     func obstacles(_ status: ClusterStatus, _ activity: ClusterActivity?) -> [String] {
         guard let activity else { return [] }
         // Advice about fencing and quorum would be wrong, or dangerous, while another cluster manager is running.
@@ -59,7 +60,7 @@ extension Session {
         ] + obstacles(among: status.nodes, activity)
     }
 
-    /// Why nodes are not together: what no schedule can know.
+    /// Returns the membership problems, which the scheduler cannot know about.
     func obstacles(among nodes: [NodeCondition], _ activity: ClusterActivity) -> [String] {
         if !activity.pacemakerNodes.isEmpty { return [pacemakerWarning(activity.pacemakerNodes)] }
         var obstacles = activity.excludedNodes.sorted { $0.key < $1.key }.map(\.value) + otherKeys(activity)
@@ -70,7 +71,7 @@ extension Session {
         }.map(\.name)
         if activity.isWaitingForAll, !missing.isEmpty {
             let commands = missing.map { "\(programName) node clearstate \($0)" }.joined(separator: "; ")
-            // The wait begins with the daemon, as its socket does.
+            // The wait began when the daemon started, which is when its socket was created.
             let time = DurableFile.time(of: NodeDirectory(root: root).socket).map {
                 "; waiting for \(roughly(facilities.now().seconds - Int64($0))) so far"
             }
@@ -97,7 +98,7 @@ extension Session {
             + "\(names): systemctl disable --now pacemaker corosync; lockstep cluster start"
     }
 
-    /// That the members do not agree on the time; `nil` when they do.
+    /// Returns a warning if the members' clocks differ.
     func clockWarning(_ activity: ClusterActivity) -> String? {
         let clocks = activity.wrongClocks
         guard !clocks.isEmpty else { return nil }
@@ -106,7 +107,7 @@ extension Session {
             + "and time-based rules may misfire. On each node with a wrong clock, run: apt install chrony; chronyc makestep"
     }
 
-    /// That too few are together, where nothing else says why.
+    /// Returns a general warning about missing quorum, for use when no specific cause is known.
     private func lostQuorum(_ status: ClusterStatus, _ activity: ClusterActivity) -> [String] {
         let missing = status.nodes.filter { $0.kind == .member && !activity.members.contains($0.name) }.map(\.name)
         guard !activity.isQuorate, status.summary.options.quorumPolicy != "ignore", !missing.isEmpty else { return [] }
@@ -116,7 +117,7 @@ extension Session {
         ]
     }
 
-    /// Who is lost, and not certainly off because no device could do it: what ran there stands still.
+    /// Returns a warning for each unclean node whose fencing failed, which blocks the recovery of its resources.
     private func vainFencings(_ nodes: [NodeCondition]) -> [String] {
         let lost = nodes.filter { $0.kind == .member && $0.isUnclean && !$0.isOnline }
         guard !lost.isEmpty, let events = try? connection().fencing(),
@@ -139,7 +140,7 @@ extension Session {
         return obstacles
     }
 
-    /// Who cannot be understood, and what mends that.
+    /// Returns a warning, with its remedy, for each node that uses a different cluster key.
     func otherKeys(_ activity: ClusterActivity) -> [String] {
         activity.unreadableNodes.map { name in
             "\(name) is using a different cluster key. \(NodeDirectory(root: root).authKey) must be identical on "
@@ -149,8 +150,8 @@ extension Session {
 }
 
 extension ClusterActivity {
-    /// Whose clock differs from that of the node that answered; or that this one does from all others. Who is not named may agree with
-    /// it, or have said nothing yet.
+    /// A phrase for each node whose clock differs from the responding node's, or a single phrase if that node differs
+    /// from all others. Unlisted nodes either agree or have not reported their time yet.
     fileprivate var wrongClocks: [String] {
         func sentence(_ subject: String, _ lead: Int64, _ other: String) -> String {
             "\(subject) is \(roughly(lead)) \(lead > 0 ? "ahead of" : "behind") \(other)"
@@ -164,8 +165,7 @@ extension ClusterActivity {
         return leads.map { sentence($0.node, $0.seconds, node) }
     }
 
-    /// Whether the node that answered is not in the cluster yet, or no controller has written down yet who is: then not even that
-    /// node counts as there.
+    /// Returns whether the responding node is still joining, or the DC has not yet recorded it as online in the CIB.
     func isJoining(_ nodes: [NodeCondition]) -> Bool {
         let isWrittenDown = nodes.contains { $0.name == node && $0.isOnline }
         return work == .joining || nodes.isEmpty || work == .computing && !isWrittenDown

@@ -4,14 +4,14 @@ internal import Glibc
 internal import ToolReports
 internal import XMLTree
 
-/// Runs somebody's program for each operation of a resource that ended, and on request for each node that was fenced.
+/// Runs the external agent of `crm_mon` for each completed resource operation and, optionally, each fencing action.
 ///
-/// - Source: crm_mon(8), `--external-agent`; the variables are those that such programs read (`CRM_notify_…`).
+/// - Source: crm_mon(8), `--external-agent`, which defines the `CRM_notify_…` variables.
 struct OperationAgent {
     let path: String
     let recipient: String?
     let hearsOfFencing: Bool
-    /// What was recorded when it was looked at last; `nil` before the first time, which is no news.
+    /// The results seen at the previous check, or `nil` before the first check, which reports nothing.
     private var operations: [String: String]?
     private var fencing: [FencingEvent]?
 
@@ -21,7 +21,7 @@ struct OperationAgent {
         self.hearsOfFencing = hearsOfFencing
     }
 
-    /// What the program is told.
+    /// The event details passed to the program.
     struct Notice: Equatable {
         var node: String
         var resource: String?
@@ -32,7 +32,7 @@ struct OperationAgent {
         var status = 0
     }
 
-    /// Looks what happened since the last time, and runs the program for each thing.
+    /// Runs the program once for each event since the previous check.
     mutating func look(at session: Session) throws(CommandFailure) {
         var notices = self.notices(try session.connection().document())
         if hearsOfFencing {
@@ -50,7 +50,7 @@ struct OperationAgent {
         for notice in notices { run(notice) }
     }
 
-    /// The operations whose results are new in a document.
+    /// Returns the operations whose results are new in this CIB.
     mutating func notices(_ document: CIBDocument) -> [Notice] {
         var present: [String: String] = [:]
         var notices: [Notice] = []
@@ -89,7 +89,7 @@ struct OperationAgent {
 }
 
 extension OperationAgent.Notice {
-    /// `nil` for an operation that is not over, and for one that found nothing running, as expected.
+    /// Returns `nil` for a pending operation, and for one that found the resource stopped as expected.
     init?(_ record: XMLElement, node: String) {
         let judgement = OperationJudgement(recorded: record)
         guard judgement.status != .pending, let name = OperationName(record["operation_key"] ?? record.id ?? "") else {

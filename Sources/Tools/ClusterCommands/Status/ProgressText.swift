@@ -4,7 +4,7 @@ internal import ClusterClient
 extension ClusterActivity {
     package var isSettled: Bool { work == .idle && pendingActions.isEmpty && fencing.isEmpty }
 
-    /// One line for people: what everything else waits for, if there is something.
+    /// A one-line progress description. Fencing takes precedence, because all other actions wait for it.
     package var progressText: String {
         fencing.isEmpty ? workText : fencing.joined(separator: "; ")
     }

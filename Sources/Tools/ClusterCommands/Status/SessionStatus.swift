@@ -4,7 +4,7 @@ internal import Scheduler
 internal import ToolReports
 internal import XMLTree
 
-/// How a cluster stands: its document as the scheduler gets it, and what that says, worked out once for all who ask.
+/// The scheduler input for a cluster and the status derived from it, calculated once and shared.
 struct PresentState {
     let input: SchedulerInput
     let status: ClusterStatus
@@ -16,9 +16,9 @@ struct PresentState {
 }
 
 extension Session {
-    /// The present state of the cluster, or as a CIB in a file has it.
+    /// Returns the status of the live cluster or the CIB file.
     ///
-    /// - Parameter withDetails: also what few ask for, as `ClusterStatus` names it.
+    /// - Parameter withDetails: Whether to include the rarely needed details; see `ClusterStatus`.
     func status(withDetails: Bool = false) throws(CommandFailure) -> ClusterStatus {
         try status(of: connection().document(), withDetails: withDetails)
     }
@@ -32,7 +32,7 @@ extension Session {
         return PresentState(try schedulerInput(document, options))
     }
 
-    /// A document as the scheduler gets it now: that of a running cluster as the cluster itself reads it.
+    /// Returns the scheduler input for a CIB at the current time. A live CIB is interpreted as the daemon does.
     func schedulerInput(
         _ document: CIBDocument, _ options: SchedulerOptions = SchedulerOptions()
     ) throws(CommandFailure) -> SchedulerInput {
@@ -50,7 +50,7 @@ extension Session {
 }
 
 extension StatusView {
-    /// A view with colours where the console shows them.
+    /// Creates a view that uses colours if the console supports them.
     init(_ console: Console) {
         self.init()
         guard console.usesColour else { return }
@@ -68,7 +68,7 @@ extension StatusView {
     }
 }
 
-/// A status as people read it, with a final newline.
+/// Formats a status as text, with a final newline.
 func statusText(_ status: ClusterStatus, _ view: StatusView, now: WallTime) -> String {
     var output = ToolOutput(.text(isFancy: true))
     output.report(status, view, now: now.seconds, clock: .local)

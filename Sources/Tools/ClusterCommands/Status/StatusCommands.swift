@@ -1,6 +1,6 @@
 internal import ToolReports
 
-/// `status`: nodes, resources, failures.
+/// `status`: shows nodes, resources and failures.
 let statusCommand = Command(
     "status", ["st"], "Show the state of nodes and resources", usage: ["[SECTION …]"],
     details: """
@@ -43,7 +43,7 @@ let statusCommand = Command(
     try watchStatus(session, request)
 }
 
-/// The words that the crm shell takes, with the options that they stand for.
+/// The section keywords that crmsh accepts, each with its equivalent options.
 private let statusWords: [String: [String]] = [
     "bynode": ["group-by-node"], "inactive": ["inactive"], "ops": ["operations"], "operations": ["operations"],
     "timing": ["timing-details"], "failcounts": ["failcounts"], "fail": ["failcounts"], "tickets": ["tickets"],
@@ -52,14 +52,14 @@ private let statusWords: [String: [String]] = [
     "full": ["operations", "show-node-attributes", "tickets", "neg-locations"],
 ]
 
-/// Shows the status again whenever it differs, until the daemon goes away.
+/// Redisplays the status whenever it changes, until the daemon stops.
 private func watchStatus(_ session: Session, _ request: StatusRequest) throws {
     try request.follow(session, every: .milliseconds(250)) { text in
         session.console.write(session.console.isTerminal ? "\u{1b}[H\u{1b}[2J" + text : text + "\n")
     }
 }
 
-/// `verify`: what is wrong with the configuration.
+/// `verify`: checks the configuration for errors.
 let verifyCommand = Command("verify", "Check the configuration for errors") { session, _ in
     try verify(session, try session.currentDraft())
 }

@@ -1,6 +1,6 @@
 internal import ToolReports
 
-/// What `status` and `crm_mon` have in common: the choice of what is shown.
+/// The display options shared by `status` and `crm_mon`.
 ///
 /// - Source: crm_mon(8).
 let statusViewOptions: [CommandOption] = [
@@ -27,7 +27,7 @@ let statusViewOptions: [CommandOption] = [
 extension StatusView {
     /// Applies the options in the order in which they were given.
     ///
-    /// - Parameter everything: what `all` stands for.
+    /// - Parameter everything: The sections that `all` selects.
     mutating func apply(
         _ arguments: Arguments, usual: StatusSections, everything: StatusSections
     ) throws(CommandFailure) {

@@ -4,34 +4,34 @@ internal import Scheduler
 internal import ToolReports
 internal import XMLTree
 
-/// The forms in which a status is written.
+/// The output formats for the status.
 enum StatusFormat: String {
     case text, xml, html, json, none
 
-    /// What is shown without being asked for.
+    /// The sections shown by default.
     var usualSections: StatusSections { self == .xml ? .all : .usual }
 
-    /// What `all` stands for. The options are no news for people.
+    /// The sections that `all` selects. Text output omits the cluster options.
     var allSections: StatusSections { self == .text ? StatusSections.all.subtracting(.options) : .all }
 }
 
-/// A question about the state of the cluster, which can be asked again.
+/// A repeatable query for the cluster status.
 struct StatusRequest {
     var view: StatusView
     var format: StatusFormat
-    /// As documents repeat it.
+    /// The command line to include in XML output.
     var commandLine: [String]
-    /// What documents are called instead of `pacemaker-result`.
+    /// The XML root element to use instead of `pacemaker-result`.
     var root: XMLElement?
-    /// How often browsers ask for a page again, in seconds; `nil` for never.
+    /// The refresh interval of HTML output in seconds, or `nil` for no refresh.
     var refreshSeconds: Int64?
-    /// What a page is called, and the address of its stylesheet.
+    /// The title and stylesheet URI of HTML output.
     var title = "Cluster Status"
     var stylesheet: String?
-    /// Whether documents begin with the daemon that answers, as those of `crm_mon`.
+    /// Whether XML output begins with the daemon's status, as in `crm_mon`.
     var namesDaemon = false
 
-    /// The status as it is now, as text in the format.
+    /// Returns the current status in the requested format.
     func answer(_ session: Session) throws(CommandFailure) -> String {
         let now = session.facilities.now()
         let document = try session.connection().document()
@@ -43,7 +43,7 @@ struct StatusRequest {
         var obstacles: [String] = []
         if speaksPlainly || format == .json, let activity { obstacles = try session.attention(present, activity) }
         if format == .json { return json(status, activity, obstacles, now.seconds) }
-        // Programs have these as fields.
+        // Structured formats already have these as fields.
         if speaksPlainly, let activity, !activity.isJoining(status.nodes) {
             obstacles = activity.fencing + obstacles + session.failureLines(status)
         }
@@ -61,15 +61,15 @@ struct StatusRequest {
             output.begin(view.emphasis("Attention", .bad), .init("obstacles"))
             for obstacle in obstacles { output.item(obstacle) }
             output.end()
-            // What a node knows that is not in the cluster yet is old, and mostly wrong.
+            // A node that is still joining has a stale and mostly wrong CIB, so show nothing more.
             if activity?.isJoining(status.nodes) == true { return finished(output, session) }
             output.spacer()
         }
-        // That nobody decides is worth a line however little is asked for.
+        // Always show that there is no DC, regardless of the selected sections.
         if status.controller == nil { view.sections.insert(.controller) }
         let fencing = view.sections.isDisjoint(with: .fencing) ? [] : try session.connection().fencing()
         output.report(status, view, fencing: fencing, now: now.seconds, clock: .local)
-        // Fencing, for which everything else waits, is said on top already.
+        // Pending fencing is already shown in the "Attention" section.
         if format == .text, let activity, !activity.isSettled, activity.fencing.isEmpty || !speaksPlainly {
             output.spacer()
             output.begin(view.emphasis("In progress", .busy), .init("activity"))
@@ -86,12 +86,12 @@ struct StatusRequest {
         return format == .text && session.console.isTerminal ? wrapped(text, to: session.console.width) : text
     }
 
-    /// Answers now and whenever the answer has become another one, until the cluster can no longer be asked.
+    /// Passes the status to `receive` now and whenever it changes, until the connection fails.
     func follow(_ session: Session, every interval: Duration, _ receive: (String) throws -> Void) throws {
         var last = ""
         var seen: ClusterActivity?
         while true {
-            // What the cluster is doing is a short answer, and has the version of the document.
+            // Poll the activity, which is cheap and includes the CIB version.
             let activity = try session.connection().activity()
             if let activity, activity == seen {
                 session.facilities.pause(interval)
@@ -99,7 +99,7 @@ struct StatusRequest {
             }
             seen = activity
             let text = try answer(session)
-            // The time of day alone is no news.
+            // Ignore changes that affect only the timestamp.
             let content = text.split(separator: "\n").filter { !$0.contains("Last updated:") }.joined(separator: "\n")
             if content != last { try receive(text) }
             last = content
@@ -123,7 +123,7 @@ struct StatusRequest {
 
     private var asksForTags: Bool { view.nodes != nil || view.resources != nil }
 
-    /// The view with tags replaced by what they stand for.
+    /// Returns the view with tags expanded to their members.
     private func resolvingTags(_ status: ClusterStatus) -> StatusView {
         var view = view
         view.nodes = view.nodes.map { names in

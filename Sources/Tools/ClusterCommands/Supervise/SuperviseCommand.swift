@@ -5,7 +5,7 @@ internal import Glibc
 internal import ProcessSupervision
 package import Supervision
 
-/// `supervise -- COMMAND`: what the library sam gives to programs written for it, for any command.
+/// `supervise -- COMMAND`: provides the features of Corosync's SAM library for any command.
 let superviseCommand = Command(
     "supervise", "Run a command, monitor it, and restart it if it fails",
     usage: ["[OPTIONS] -- COMMAND [ARGUMENT …]"],
@@ -47,11 +47,11 @@ let superviseCommand = Command(
     throw ProgramEnd(status: session.facilities.supervise(order))
 }
 
-/// A command to be supervised.
+/// A command to supervise, with its settings.
 package struct SupervisionOrder: Sendable, Equatable {
     package var command: [String]
     package var settings: SupervisionSettings
-    /// The directory of the node whose daemon is told, `nil` for the system's places.
+    /// The root directory of the node to report to, or `nil` for the system paths.
     package var root: String?
 }
 
@@ -60,7 +60,7 @@ func superviseOnThisMachine(_ order: SupervisionOrder, _ environment: [String: S
         order.command, order.settings, environment: environment,
         place: order.root.map { .folder(NodeDirectory(root: $0).run) } ?? .machine,
         complain: { text in
-            // Not the console, which ends the program when nobody reads any more.
+            // Bypass the console, which would exit the program if the output were closed.
             let line = Array("lockstep supervise: \(text)\n".utf8)
             _ = Glibc.write(STDERR_FILENO, line, line.count)
         })
@@ -119,7 +119,7 @@ private func restartLimit(
     }
 }
 
-/// `TERM`, `SIGTERM` or `15`.
+/// Parses a signal such as `TERM`, `SIGTERM` or `15`.
 private func signalNumber(_ text: String) throws(CommandFailure) -> Int32 {
     let names = [
         "HUP": SIGHUP, "INT": SIGINT, "QUIT": SIGQUIT, "ABRT": SIGABRT, "KILL": SIGKILL, "USR1": SIGUSR1,

@@ -22,7 +22,8 @@ func drawConfiguration(_ session: Session, _ arguments: Arguments) throws {
     }
 }
 
-/// The configuration as a graph for Graphviz: orderings as arrows, groups as frames, preferences for nodes as dashed lines.
+/// Returns the configuration as a Graphviz graph, with orderings as arrows, groups as frames, and location constraints
+/// as dashed lines.
 func configurationGraph(_ configuration: XMLElement) -> String {
     var lines = ["digraph configuration {", "\tcompound=true;", "\tnode [shape=box, fontname=Helvetica, fontsize=11];"]
     let nodes = configuration.child("nodes")?.children("node").compactMap { $0["uname"] } ?? []
@@ -39,7 +40,7 @@ private func dotName(_ text: String) -> String {
     "\"" + text.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"") + "\""
 }
 
-/// A primitive as a box, a group as a frame with its members in a row.
+/// Returns the DOT lines for a resource: a box for a primitive, or a frame around the members of a group.
 private func resourceLines(_ resource: XMLElement, _ kind: String, _ indent: String) -> [String] {
     let id = resource.id ?? ""
     switch resource.name {
@@ -50,7 +51,7 @@ private func resourceLines(_ resource: XMLElement, _ kind: String, _ indent: Str
     case "group":
         let members = resource.children("primitive")
         let chain = members.compactMap(\.id).map(dotName).joined(separator: " -> ")
-        // Step by step: the compiler takes seconds for one long sum.
+        // Built in steps, because one long `+` expression takes seconds to type-check.
         var lines = ["\(indent)subgraph \(dotName("cluster_" + id)) {", "\(indent)\tlabel=\(dotName(kind + id));"]
         for member in members { lines += resourceLines(member, "", indent + "\t") }
         if members.count > 1 { lines.append("\(indent)\t\(chain);") }
@@ -61,7 +62,7 @@ private func resourceLines(_ resource: XMLElement, _ kind: String, _ indent: Str
 }
 
 private func constraintLines(_ constraint: XMLElement, _ resources: [XMLElement]) -> [String] {
-    /// The primitives at the beginning and the end of a resource: an arrow ends at a box.
+    /// Returns the first and last primitive of a resource, because arrows must attach to boxes.
     func ends(_ id: String?) -> (first: String, last: String)? {
         guard let id, let found = resources.lazy.compactMap({ $0.firstDescendant(id: id) }).first else { return nil }
         var boxes: [String] = []

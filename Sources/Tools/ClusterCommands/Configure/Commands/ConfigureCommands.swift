@@ -4,7 +4,7 @@ internal import Scheduler
 internal import ToolReports
 internal import XMLTree
 
-/// `configure …`: the cluster's configuration in the crm shell's language.
+/// `configure …`: shows and edits the configuration in crmsh syntax.
 let configureLevel = CommandLevel(
     "configure", ["cfg"], "Configure resources, constraints and cluster options",
     objectCommands + [
@@ -120,7 +120,7 @@ let configureLevel = CommandLevel(
         "template": "To share settings between resources, use \"crm configure rsc_template\".",
     ])
 
-/// One command a kind of object; each hands its words to the parser.
+/// One command per object type. Each passes its arguments to the statement parser.
 private let objectCommands: [Command] = [
     objectCommand(
         "primitive", "Define a resource",
@@ -232,7 +232,7 @@ private func optionCommand(_ name: String, _ section: CIBSection, _ summary: Str
 }
 
 extension Session {
-    /// Reads a configuration line and adds what it stands for.
+    /// Parses a configuration statement and adds the object that it defines.
     fileprivate func addObject(_ words: [String]) throws(CommandFailure) {
         var statement = try parseStatement(words)
         try resolveAgent(&statement)
@@ -244,12 +244,12 @@ extension Session {
             console.warning(
                 "\"ms\" is deprecated; use: clone \(rest)\(rest.contains(" meta ") ? "" : " meta") promotable=true")
         }
-        // One more resource takes nothing from those that run; scripts add them by the hundred.
+        // Adding a resource does not disturb running ones, and scripts add hundreds, so skip the simulation.
         let isHarmless = ["primitive", "rsc_template", "tag"].contains(words.first)
         try edit(consequences: isHarmless ? .none : .told) { draft throws(CommandFailure) in try draft.add(finished) }
     }
 
-    /// Fails when one of the resources is active on a running cluster, unless forced.
+    /// Fails if any of the resources is active in a live cluster, unless forced.
     func requireStopped(_ ids: [String], for what: String) throws(CommandFailure) {
         guard !options.forces, try connection().isLive else { return }
         let status = try self.status()
@@ -263,7 +263,7 @@ extension Session {
                         "To retry the stop, run: \(programName) resource cleanup \(id). To proceed anyway, use --force."
                 )
             }
-            // What the cluster leaves alone goes on as it is.
+            // An unmanaged resource is not affected.
             guard active.contains(where: { $0.any(\.isManaged) }) else { continue }
             throw CommandFailure(
                 .unsafe, "resource \"\(id)\" cannot be \(what) while it is running",
@@ -274,21 +274,21 @@ extension Session {
 
 private func deleteObjects(_ session: Session, _ arguments: Arguments) throws {
     guard !arguments.words.isEmpty else { throw CommandFailure.usage("configure delete: no objects specified") }
-    // What is made from a template goes with it.
+    // Deleting a template also deletes the resources that use it.
     let draft = try session.currentDraft()
     let users = draft.resourceIDs.filter { draft.resource($0)?["template"].map(arguments.words.contains) == true }
-    // The members of a group run on without it.
+    // The members of a deleted group keep running.
     let ending = (arguments.words + users).filter { draft.resource($0)?.name != "group" }
     try session.requireStopped(ending, for: "deleted")
     try session.edit(checks: false, consequences: .told) { draft throws(CommandFailure) in
         for id in arguments.words {
-            // What went with an object deleted before needs no second deletion.
+            // Skip objects that were already deleted as dependents of an earlier one.
             if draft.object(id) == nil, ConfigurationDraft(draft.base).object(id) != nil { continue }
             for gone in try draft.delete(id) {
                 session.once("also deleting \(gone), which depends on \(id)", session.console.note)
             }
         }
-        // To take it out would be worse: the other devices of the level may not be enough to switch a node off.
+        // Removing the device from the level would be worse: the remaining devices may not be enough to fence the node.
         for level in draft.configuration.child("fencing-topology")?.children ?? [] {
             for id in arguments.words where level["devices"]?.split(separator: ",").contains(id[...]) == true {
                 session.once(
@@ -329,9 +329,9 @@ private func eraseConfiguration(_ session: Session, _ arguments: Arguments) thro
     try session.edit(checks: false, consequences: .asked) { draft throws(CommandFailure) in draft.erase() }
 }
 
-/// Prints what is wrong with a configuration.
+/// Prints the errors and warnings in a configuration.
 ///
-/// - Throws: `.configuration` when there are errors.
+/// - Throws: `.configuration` if there are errors.
 func verify(_ session: Session, _ draft: ConfigurationDraft) throws {
     let document = try CIBDocument(draft.edited)
     var errors = 0

@@ -5,10 +5,10 @@ internal import ToolReports
 internal import XMLTree
 
 extension Session {
-    /// Has the nodes keep the secrets of a resource under its new id, too: they are found by it. Under the old one they stay, so that the
-    /// change can be taken back.
+    /// Copies a renamed resource's secrets to its new ID on all nodes. The secrets under the old ID are kept, so that
+    /// the rename can be reverted.
     ///
-    /// - Parameter draft: with the new id.
+    /// - Parameter draft: The configuration after the rename.
     func copySecrets(of old: String, to new: String, in draft: ConfigurationDraft) throws(CommandFailure) {
         let folder = SecretFolder(path: NodeDirectory(root: root).secrets)
         for pair in draft.resource(new)?.values(in: "instance_attributes") ?? [] where pair.value == Secret.placeholder

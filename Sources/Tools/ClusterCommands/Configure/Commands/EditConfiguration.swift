@@ -35,7 +35,7 @@ func editConfiguration(_ session: Session, _ arguments: Arguments) throws {
         do { return try present.replace(by: try readFile(path), from: "the edited text", session) } catch let failure
             as CommandFailure where session.console.isTerminal && failure.code != .failure
         {
-            // What was typed is not lost for a mistake in it.
+            // Offer to edit again, so that a mistake does not lose the user's edits.
             _ = report(session) { throw failure }
             guard session.console.confirms("Edit it again?") else {
                 throw CommandFailure(.failure, "nothing was changed")
@@ -44,7 +44,8 @@ func editConfiguration(_ session: Session, _ arguments: Arguments) throws {
     }
 }
 
-/// `configure filter PROGRAM [xml] [ID …]`: each object on a line goes through a program, and what comes out takes its place.
+/// `configure filter PROGRAM [xml] [ID …]`: pipes the objects through a program, one per line, and replaces them with
+/// its output.
 func filterConfiguration(_ session: Session, _ arguments: Arguments) throws {
     var words = arguments.words
     guard !words.isEmpty else { throw CommandFailure.usage("configure filter: expected PROGRAM [xml] [ID …]") }
@@ -67,7 +68,7 @@ private func temporaryFile(_ purpose: String, _ ending: String, _ session: Sessi
     (session.environment["TMPDIR"] ?? "/tmp") + "/lockstep-\(purpose).\(getpid()).\(ending)"
 }
 
-/// Some objects as text that people or programs change.
+/// The text form of selected objects, for editing or filtering.
 private struct ObjectText {
     let objects: [ConfigurationObject]
     let text: String
@@ -87,7 +88,7 @@ private struct ObjectText {
         }
     }
 
-    /// Puts changed text in the place of the objects: those that it no longer has are deleted.
+    /// Replaces the objects with the edited text, deleting any that it omits.
     func replace(by edited: [UInt8], from source: String, _ session: Session) throws {
         if edited == Array(text.utf8) { return session.console.note("nothing was changed") }
         guard edited.contains(where: { $0 > 0x20 }) else {
@@ -96,13 +97,13 @@ private struct ObjectText {
                 advice: "To delete everything, run: \(session.programName) configure erase")
         }
         try session.edit(consequences: .asked) { draft throws(CommandFailure) in
-            // Options are merged into their sets, so that those that are missing now must go first.
+            // Loading merges options into their sets, so clear the sets first to remove deleted options.
             for object in objects where isSetOfOptions(object) { draft.clear(object) }
             let kept = try draft.load(edited, from: source, session)
             for object in objects where !kept.contains(object.id) {
-                // Nodes are what the cluster consists of, not what somebody has written down.
+                // Nodes reflect cluster membership, so omitting one does not delete it.
                 guard object.section != "nodes", draft.object(object.id) != nil else { continue }
-                // A set of options that lost its name is the usual one.
+                // An option set without an ID refers to the default set.
                 if isSetOfOptions(object), kept.contains(object.element.name) { continue }
                 _ = try draft.delete(object.id)
             }
@@ -124,5 +125,6 @@ extension ConfigurationDraft {
     }
 }
 
-/// Runs `EDITOR FILE` by the shell, as editors with options in `$EDITOR` need; true when it ended with status 0.
+/// Runs `EDITOR FILE` through the shell, because `$EDITOR` may include options. Returns whether it exited with status
+/// 0.
 func runEditor(_ editor: String, _ path: String) -> Bool { runShellLine(editor + " \"$1\"", path) }

@@ -17,14 +17,15 @@ func loadConfiguration(_ session: Session, _ arguments: Arguments) throws {
         if words[0] == "replace" { draft.restoreOrder() }
         guard words[0] == "push" else { return }
         for object in present where !named.contains(object.id) && !named.contains(object.element.name) {
-            // It may have gone with another one.
+            // The object may already have been deleted as a dependent of another one.
             if draft.object(object.id) != nil { _ = try draft.delete(object.id) }
         }
     }
 }
 
 extension ConfigurationDraft {
-    /// Puts what was there before where it stood: the order of resources decides between equal nodes, and a file has another one.
+    /// Restores the original order of existing objects. Resource order breaks placement ties, and a file may use a
+    /// different order.
     fileprivate mutating func restoreOrder() {
         for index in configuration.children.indices {
             let before = base.configuration.child(configuration.children[index].name)?.children ?? []
@@ -36,9 +37,9 @@ extension ConfigurationDraft {
         }
     }
 
-    /// Adds what a file holds, configuration lines or XML; objects of the same id are replaced.
+    /// Adds the objects in a file of crmsh statements or XML, replacing objects with the same ID.
     ///
-    /// - Returns: the ids that the file speaks of; of what has none the names of the elements.
+    /// - Returns: The IDs in the file, and the element names of objects that have no ID.
     @discardableResult
     mutating func load(
         _ bytes: [UInt8], from source: String, _ session: Session
@@ -77,7 +78,7 @@ extension ConfigurationDraft {
         do { root = try XMLElement(parsing: bytes) } catch { throw CommandFailure(.dataError, "\(source): \(error)") }
         var given = root
         if root.name == "cib", !isFormerSchema(base.root), isFormerSchema(root) {
-            // In the words of an older schema things may mean something else.
+            // Convert first, because settings may have a different meaning in an older schema.
             do throws(CIBFailure) {
                 let (readable, warnings) = try CIBDocument.readableForm(of: root)
                 given = readable
@@ -102,7 +103,7 @@ extension ConfigurationDraft {
         return ids
     }
 
-    /// Objects of a section take the place of those with their ids, others are added; ids are as in the file.
+    /// Merges a section: objects replace those with the same ID, and others are added. IDs are kept as in the file.
     private mutating func mergeSection(_ section: XMLElement) {
         if !section.commentsAtEnd.isEmpty {
             configuration.withChild(section.name) { $0.commentsAtEnd = section.commentsAtEnd }
@@ -114,7 +115,7 @@ extension ConfigurationDraft {
         for child in section.children {
             configuration.withChild(section.name) { present in
                 if isResource(child) {
-                    // The file may hold a resource in another group than it is in now.
+                    // The file may put a resource in a different group than its current one.
                     child.forEachDescendant { inner in
                         if isResource(inner), inner.id != child.id { _ = present.removeResource(inner.id ?? "") }
                     }

@@ -3,7 +3,7 @@ internal import ClusterTypes
 internal import ToolReports
 internal import XMLTree
 
-/// `configure set OBJECT.[OPERATION.][INTERVAL.]NAME VALUE`: another value for what is configured.
+/// `configure set OBJECT.[OPERATION.][INTERVAL.]NAME VALUE`: changes an existing value.
 func setConfiguredValue(_ session: Session, _ arguments: Arguments) throws {
     guard let path = arguments.word(0), let value = arguments.word(1), arguments.words.count == 2 else {
         throw CommandFailure.usage("configure set: expected OBJECT.[OPERATION.][INTERVAL.]NAME VALUE")
@@ -14,7 +14,7 @@ func setConfiguredValue(_ session: Session, _ arguments: Arguments) throws {
 extension ConfigurationDraft {
     fileprivate mutating func set(_ path: String, to value: String) throws(CommandFailure) {
         let parts = path.split(separator: ".", omittingEmptySubsequences: false).map(String.init)
-        // Ids may have dots of their own: the longest that there is counts.
+        // IDs may contain dots, so use the longest prefix that names an object.
         let lengths = (1..<max(2, parts.count)).reversed()
         guard parts.count > 1, parts.allSatisfy({ !$0.isEmpty }) else {
             throw .usage("invalid path \"\(path)\", expected OBJECT.[OPERATION.][INTERVAL.]NAME, such as vip.ip")
@@ -71,7 +71,7 @@ extension ConfigurationDraft {
         }
     }
 
-    /// Gives operations the timeouts that the agent advises; starting and stopping are added where they are missing.
+    /// Sets operation timeouts to the agent's advised values, adding start and stop operations if they are missing.
     fileprivate mutating func takeTimeouts(of metadata: AgentMetadata, for id: String) throws(CommandFailure) {
         _ = try requirePrimitive(id)
         var identifiers = IdentifierMaker(configuration)
@@ -115,7 +115,7 @@ func takeDefaultTimeouts(_ session: Session, _ arguments: Arguments) throws {
     }
 }
 
-/// `configure validate-all RESOURCE`: the agent checks the parameters that the resource has.
+/// `configure validate-all RESOURCE`: validates the resource's parameters with its agent.
 func validateParameters(_ session: Session, _ arguments: Arguments) throws {
     guard let id = arguments.word(0) else {
         throw CommandFailure.usage("configure validate-all: no resource specified")
@@ -132,7 +132,7 @@ func validateParameters(_ session: Session, _ arguments: Arguments) throws {
         agent, inherited.filter { pair in !own.contains { $0.name == pair.name } } + own, id, session)
 }
 
-/// Lets an agent check parameters, and shows what it says.
+/// Runs an agent's `validate-all` action and prints its output.
 func validate(_ agent: AgentReference, _ values: [NameValue], _ subject: String, _ session: Session) throws {
     let parameters = values.map { ($0.name, $0.value) }
     guard let answer = session.agents.ask(agent, "validate-all", parameters: parameters) else {
@@ -150,7 +150,7 @@ func validate(_ agent: AgentReference, _ values: [NameValue], _ subject: String,
 func showProperties(_ session: Session, _ arguments: Arguments) throws {
     let table = OptionTable.cluster
     guard !arguments.words.isEmpty else {
-        // By the names that people have in their configurations.
+        // List the legacy names, which existing configurations use.
         return printColumns(table.options.map { $0.names[$0.names.count - 1] }, session.console)
     }
     let draft = try session.currentDraft()

@@ -27,7 +27,7 @@ func showConfiguration(_ session: Session, _ arguments: Arguments) throws {
     }
 }
 
-/// A configuration that has nothing but these objects, as `load xml update` takes it back.
+/// Returns a `configuration` element with only these objects, in the form that `load xml update` accepts.
 private func configuration(of objects: [ConfigurationObject]) -> XMLElement {
     var configuration = XMLElement(
         "configuration", children: ["crm_config", "nodes", "resources", "constraints"].map { XMLElement($0) })
@@ -44,8 +44,8 @@ private func configuration(of objects: [ConfigurationObject]) -> XMLElement {
     return configuration
 }
 
-/// The objects that words like `vip`, `vip-*`, `type:group`, `related:vip` or `changed` select; all for none. Each word adds to those before
-/// it, but behind `and` it narrows them down.
+/// Returns the objects that match selectors such as `vip`, `vip-*`, `type:group`, `related:vip` or `changed`, or all
+/// objects if there are none. Selectors are combined as a union, or as an intersection after `and`.
 func select(_ words: [String], in draft: ConfigurationDraft) throws(CommandFailure) -> [ConfigurationObject] {
     let all = orderedObjects(of: draft.configuration)
     guard !words.isEmpty else { return all }
@@ -80,19 +80,19 @@ private func isSelected(_ object: ConfigurationObject, by word: String, _ draft:
     if word == "changed" {
         return !orderedObjects(of: draft.base.configuration).contains(object)
     }
-    // What has no id goes by its keyword.
+    // An object without an ID is matched by its keyword.
     let names = [object.id, object.element["uname"] ?? object.element.id ?? object.keyword]
     return names.contains { fnmatch(word, $0, 0) == 0 }
 }
 
 extension XMLElement {
-    /// Puts stars in the place of values whose names are not to be shown.
+    /// Replaces the values of hidden attributes with asterisks.
     mutating func obscure(_ isHidden: (String) -> Bool) {
         if name == "nvpair", let own = self["name"], isHidden(own) { self["value"] = "******" }
         for index in children.indices { children[index].obscure(isHidden) }
     }
 
-    /// Whether an attribute here or below has this value.
+    /// Returns whether this element or a descendant has an attribute with this value.
     fileprivate func mentions(_ id: String) -> Bool {
         attributes.contains { $0.value == id } || children.contains { $0.mentions(id) }
     }

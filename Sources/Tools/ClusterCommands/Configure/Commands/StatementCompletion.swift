@@ -3,12 +3,12 @@ internal import CIB
 internal import ClusterTypes
 internal import XMLTree
 
-/// What may follow in a line of the configuration.
+/// Returns the completions within a configuration statement.
 ///
 /// - Parameters:
-///   - keyword: the first word of the line.
-///   - words: those between it and the one that is being typed.
-///   - word: that one, as far as it is there.
+///   - keyword: The first word of the statement.
+///   - words: The complete words after the keyword.
+///   - word: The partial word being typed.
 func statementCompletions(_ keyword: String, _ words: [String], _ word: String, _ session: Session) -> [String] {
     switch keyword {
     case "property": return OptionTable.cluster.completions(of: word, after: words)
@@ -24,7 +24,7 @@ func statementCompletions(_ keyword: String, _ words: [String], _ word: String, 
     }
 }
 
-/// The parts of a resource, and what each can hold.
+/// Completes the clauses of a primitive (`params`, `meta`, …) and their contents.
 private func partCompletions(_ words: [String], _ word: String, _ session: Session) -> [String] {
     let parts = ["params", "meta", "utilization", "op"]
     guard let place = words.dropFirst(2).lastIndex(where: parts.contains) else { return parts }
@@ -44,7 +44,7 @@ private func partCompletions(_ words: [String], _ word: String, _ session: Sessi
     case "op": offers = OptionTable.operationMeta.completions(of: word, after: inside)
     default: offers = []
     }
-    // A part that has something in it may be over.
+    // A clause that is not empty may be followed by another clause.
     return offers + (inside.isEmpty ? [] : parts)
 }
 
@@ -64,20 +64,20 @@ private func bundleCompletions(_ words: [String], _ word: String, _ session: Ses
     }
 }
 
-/// The agent that a line means by `IPaddr2`, `ocf:heartbeat:IPaddr2` or `@TEMPLATE`.
+/// Resolves `IPaddr2`, `ocf:heartbeat:IPaddr2` or `@TEMPLATE` to an agent.
 private func agent(named text: String, _ session: Session) -> AgentReference? {
     guard var statement = try? parseStatement(["primitive", "new", text]) else { return nil }
     try? session.resolveAgent(&statement)
     return (try? session.currentDraft())?.agent(of: statement.element)
 }
 
-/// Whether one of the words gives what `name=` begins.
+/// Returns whether any of the words starts with `beginning`, such as `name=`.
 private func isGiven(_ beginning: String, in words: some Sequence<String>) -> Bool {
     words.contains { $0.hasPrefix(beginning) }
 }
 
 extension OptionTable {
-    /// `name=` for each option that is not given yet; behind `name=` the values that it can have.
+    /// Returns `name=` for each option that is not yet given or, after `name=`, the option's allowed values.
     fileprivate func completions(of word: String, after words: some Sequence<String>) -> [String] {
         guard let (name, _) = splitPair(word) else {
             return names.map { $0 + "=" }.filter { !isGiven($0, in: words) }

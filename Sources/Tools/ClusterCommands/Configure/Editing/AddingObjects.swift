@@ -3,18 +3,18 @@ internal import ToolReports
 internal import XMLTree
 
 extension ConfigurationDraft {
-    /// How a statement meets an object that is there already.
+    /// What to do when a statement defines an object that already exists.
     package enum Collision: Sendable {
-        /// It is an error.
+        /// Fail with an error.
         case refuse
-        /// The new object takes its place; parts that stay keep their ids.
+        /// Replace the object. Unchanged child elements keep their IDs.
         case replace
     }
 
-    /// Adds what a statement stands for.
+    /// Adds the object that a statement defines.
     ///
-    /// - Throws: `.exists` when the id is taken, `.noSuchObject` when a member does not exist, `.configuration` when a member
-    ///   cannot be one.
+    /// - Throws: `.exists` if the ID is in use, `.noSuchObject` if a member does not exist, or `.configuration` if a
+    ///   member is not allowed.
     package mutating func add(_ statement: ConfigurationStatement, _ collision: Collision = .refuse)
         throws(CommandFailure)
     {
@@ -41,7 +41,7 @@ extension ConfigurationDraft {
         let id = try requireID(&element)
         let old = existing(id, like: element)
         if old == nil || collision == .refuse {
-            // A node is created by the cluster itself, so a line that names it is an edit in any case.
+            // The cluster creates node entries itself, so a node statement always edits the existing entry.
             guard element.name == "node" || !IdentifierMaker(configuration).isUsed(id) else {
                 throw CommandFailure(
                     .exists, "an object with the ID \"\(id)\" already exists",
@@ -51,7 +51,7 @@ extension ConfigurationDraft {
         resolveReferences(in: &element)
         if !isFormerSchema(base.root) { retireRequirements(of: &element) }
         if let old, element.name == "node", collision == .refuse { return merge(element, intoNode: old) }
-        // What a file replaces was erased before, and yet is the same object.
+        // `load replace` has already erased the old object, so look it up in the base configuration.
         let former = old ?? (collision == .replace ? ConfigurationDraft(base).existing(id, like: element) : nil)
         if let former { element.adoptIdentifiers(from: former) }
         let place = try takeMembers(statement.members, into: &element, replacing: old)
@@ -62,7 +62,8 @@ extension ConfigurationDraft {
         if old == nil { for member in members { _ = redirectConstraints(on: member, to: id) } }
     }
 
-    /// Older guides say `op start requires=nothing`, for which the schema has no place any more: crmsh makes a parameter of it.
+    /// Converts `op start requires=nothing`, which older guides use but the schema no longer allows, to a parameter, as
+    /// crmsh does.
     private mutating func retireRequirements(of resource: inout XMLElement) {
         guard let place = resource.children.firstIndex(where: { $0.name == "operations" }) else { return }
         for (index, operation) in resource.children[place].children.enumerated() {
@@ -77,7 +78,7 @@ extension ConfigurationDraft {
         }
     }
 
-    /// Adds what a line says of a node to what is known of it.
+    /// Merges a node statement into the existing node entry.
     private mutating func merge(_ node: XMLElement, intoNode old: XMLElement) {
         var identifiers = IdentifierMaker(configuration)
         var news = node
@@ -100,7 +101,7 @@ extension ConfigurationDraft {
         }
     }
 
-    /// Lets references to an object mean the first part of their kind that it has: `params $id-ref=vip`.
+    /// Resolves a reference to an object, such as `params $id-ref=vip`, to that object's first child of the same kind.
     private func resolveReferences(in element: inout XMLElement) {
         if let reference = element["id-ref"], let owner = object(reference)?.element {
             var parts: [String] = []
@@ -110,7 +111,7 @@ extension ConfigurationDraft {
         for index in element.children.indices { resolveReferences(in: &element.children[index]) }
     }
 
-    /// An access rule in the words of the configuration's schema.
+    /// Converts an ACL element to the form that the configuration's schema requires.
     private func adapted(_ rule: XMLElement) throws(CommandFailure) -> XMLElement {
         let isFormer =
             if case .version(let version) = StatedSchema(base.root) { version.major < 2 } else { false }
@@ -122,7 +123,7 @@ extension ConfigurationDraft {
             advice: "Define a role, then assign it with: acl_target \(rule.id ?? "") ROLE")
     }
 
-    /// The id of the element. A node gets the one that the cluster has recorded for its name.
+    /// Returns the element's ID. A node gets the ID that the cluster has recorded for its name.
     private func requireID(_ element: inout XMLElement) throws(CommandFailure) -> String {
         if element.name == "node", let name = element["uname"], let present = try? requireNode(name) {
             element["id"] = present.id
@@ -136,9 +137,9 @@ extension ConfigurationDraft {
         return orderedObjects(of: configuration).first { $0.id == id && !isResource($0.element) }?.element
     }
 
-    /// Moves the members from where they are into the element.
+    /// Moves the member resources into the element.
     ///
-    /// - Returns: the index in `resources` where the first one stood, when it stood there.
+    /// - Returns: The first member's original index in `resources`, if it was a top-level resource.
     private mutating func takeMembers(
         _ members: [String], into element: inout XMLElement, replacing old: XMLElement?
     ) throws(CommandFailure) -> Int? {
@@ -175,7 +176,7 @@ extension ConfigurationDraft {
         }
     }
 
-    /// The group, clone or bundle that a resource is directly in.
+    /// Returns the group, clone or bundle that directly contains a resource.
     func container(of id: String) -> XMLElement? {
         var found: XMLElement?
         configuration.child("resources")?.forEachDescendant { element in
@@ -186,7 +187,7 @@ extension ConfigurationDraft {
         return found
     }
 
-    /// Members that an older form of a container had and the new one has not become resources of their own.
+    /// Turns members that were removed from a container into top-level resources.
     private mutating func restoreMembers(of old: XMLElement, besides kept: [String]) {
         for child in old.children where isResource(child) && !kept.contains(child.id ?? "") {
             configuration.withChild("resources") { resources in
@@ -201,7 +202,7 @@ extension ConfigurationDraft {
         _ element: XMLElement, replacing old: XMLElement?, at place: Int?, in section: CIBSection
     ) throws(CommandFailure) {
         var element = element
-        // The old form's ids become free before the new form's are made.
+        // Free the old object's IDs before generating the new ones.
         if let old, isResource(element) || element.name == "template" {
             configuration.withChild("resources") { resources in
                 _ = resources.editResource(old.id ?? "") { $0.children = [] }
@@ -241,7 +242,7 @@ extension ConfigurationDraft {
     }
 
     private mutating func setTopology(_ topology: XMLElement) {
-        // Without a target the levels are those of every node.
+        // Levels without a target apply to every node.
         let isForAll = topology.children.first?["target"] == "@@"
         var levels = isForAll ? [] : topology.children
         for name in isForAll ? nodeNames : [] {

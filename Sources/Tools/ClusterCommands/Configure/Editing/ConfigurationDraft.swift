@@ -2,15 +2,15 @@ package import CIB
 internal import ClusterTypes
 package import XMLTree
 
-/// A configuration being edited: the copy that was read, and the changes made to it since.
+/// A configuration being edited: the CIB as it was read, plus the changes made since.
 ///
-/// Pure. `operations` says what turns the cluster's configuration into this one.
+/// This type does no I/O. `plan` returns the operations that apply the changes to the cluster.
 package struct ConfigurationDraft: Sendable {
-    /// The document as it was read.
+    /// The CIB as it was read.
     package let base: CIBDocument
-    /// The element `configuration` with the changes so far.
+    /// The `configuration` element, including the changes so far.
     package internal(set) var configuration: XMLElement
-    /// What was taken over otherwise than it was written.
+    /// Notes for the user about input that was adjusted or converted.
     var notes: [String] = []
 
     package init(_ document: CIBDocument) {
@@ -20,7 +20,7 @@ package struct ConfigurationDraft: Sendable {
 
     package var isChanged: Bool { configuration != base.configuration }
 
-    /// The whole document with the changes so far.
+    /// The whole CIB, including the changes so far.
     package var edited: XMLElement {
         var root = base.root
         root.withChild("configuration") { $0 = configuration }
@@ -31,21 +31,22 @@ package struct ConfigurationDraft: Sendable {
 // MARK: - Finding
 
 extension ConfigurationDraft {
-    /// An object by its id (a node also by its name).
+    /// Returns the object with this ID, or the node with this name.
     package func object(_ id: String) -> ConfigurationObject? {
-        // The crm shell writes it so, the document with a hyphen.
+        // crmsh writes this name with an underscore, and the CIB with a hyphen.
         let id = id == "fencing_topology" ? "fencing-topology" : id
         let objects = orderedObjects(of: configuration)
         return objects.first { $0.id == id || $0.element["uname"] == id }
             ?? objects.first { NodeName(id).matches($0.element["uname"]) }
     }
 
-    /// A resource, at any depth, or a template.
+    /// Returns the resource (at any depth) or template with this ID.
     package func resource(_ id: String) -> XMLElement? {
         configuration.child("resources").flatMap { findResource(id, in: $0) }
     }
 
-    /// The outermost group or clone that a resource is in, or itself. What is in a bundle stands alone.
+    /// Returns the ID of the top-level group or clone that contains a resource, or its own ID. Bundles do not count as
+    /// containers.
     func outermost(_ id: String) -> String {
         let top = configuration.child("resources")?.children.first { findResource(id, in: $0) != nil }
         return top.flatMap { $0.name == "bundle" ? nil : $0.id } ?? id
@@ -60,7 +61,7 @@ extension ConfigurationDraft {
         return ids
     }
 
-    /// Fails when there is no resource of that id.
+    /// Returns the resource with this ID, or throws `.noSuchObject`.
     func requireResource(_ id: String) throws(CommandFailure) -> XMLElement {
         if let resource = resource(id) { return resource }
         throw .noSuchObject("resource \"\(id)\" does not exist", advice: suggestion(for: id, among: resourceIDs))
@@ -86,7 +87,6 @@ extension ConfigurationDraft {
     }
 }
 
-/// Whether an element is a resource.
 func isResource(_ element: XMLElement) -> Bool {
     ["primitive", "group", "clone", "master", "bundle"].contains(element.name)
 }
@@ -102,7 +102,7 @@ private func findResource(_ id: String, in element: XMLElement) -> XMLElement? {
 // MARK: - Editing one resource in place
 
 extension XMLElement {
-    /// Edits the resource of that id at any depth below; false when there is none.
+    /// Edits the descendant resource with this ID. Returns false if there is none.
     mutating func editResource(_ id: String, _ body: (inout XMLElement) -> Void) -> Bool {
         for index in children.indices where isResource(children[index]) || children[index].name == "template" {
             if children[index].id == id {
@@ -114,7 +114,7 @@ extension XMLElement {
         return false
     }
 
-    /// Takes the resource of that id at any depth out of the tree.
+    /// Removes and returns the descendant resource with this ID.
     mutating func removeResource(_ id: String) -> XMLElement? {
         for index in children.indices where isResource(children[index]) || children[index].name == "template" {
             if children[index].id == id { return removeChild(at: index) }
@@ -123,7 +123,7 @@ extension XMLElement {
         return nil
     }
 
-    /// Edits the first element of that name and id, here or below; false when there is none.
+    /// Edits the first element with this name and ID in the subtree. Returns false if there is none.
     @discardableResult
     mutating func editDescendant(_ name: String, id: String, _ body: (inout XMLElement) -> Void) -> Bool {
         if self.name == name, self.id == id {

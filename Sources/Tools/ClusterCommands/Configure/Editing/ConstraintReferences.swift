@@ -1,13 +1,14 @@
 internal import XMLTree
 
 extension ConfigurationDraft {
-    /// Lets the constraints on a resource hold for another one, as the crm shell does with what is put into a group or clone, and when
-    /// that is deleted.
+    /// Redirects a resource's constraints to another resource, as crmsh does when a group or clone is created or
+    /// deleted.
     ///
     /// - Parameters:
-    ///   - new: `nil` for none.
-    ///   - isGone: whether the old one is deleted: sets are then without it, and not with another.
-    /// - Returns: the ids of constraints that went: one that ties a resource to itself, or to nothing, says nothing.
+    ///   - new: The new resource, or `nil` to remove the references.
+    ///   - isGone: Whether the old resource is being deleted. It is then removed from resource sets instead of
+    ///     replaced.
+    /// - Returns: The IDs of constraints that were deleted because they referred to too few distinct resources.
     mutating func redirectConstraints(on old: String, to new: String?, isGone: Bool = false) -> [String] {
         guard let section = configuration.child("constraints") else { return [] }
         var gone: [String] = []
@@ -29,7 +30,7 @@ extension ConfigurationDraft {
 extension XMLElement {
     fileprivate func constraint(on new: String?, insteadOf old: String) -> XMLElement? {
         var constraint = self
-        // Locations and tickets say something of a single resource.
+        // Location and ticket constraints need only one resource.
         let minimum = name == "rsc_location" || name == "rsc_ticket" ? 1 : 2
         guard child("resource_set") != nil else {
             let ends = ["rsc", "with-rsc", "first", "then"].filter { self[$0] != nil }
@@ -42,7 +43,7 @@ extension XMLElement {
         constraint.children = children.reversed().compactMap { set -> XMLElement? in
             guard set.name == "resource_set" else { return set }
             var set = set
-            // What is there twice now counts where it comes last.
+            // If a resource now appears twice, keep its last occurrence.
             set.children = set.children.reversed().compactMap { member -> XMLElement? in
                 guard let id = member.id == old ? new : member.id, seen.insert(id).inserted else { return nil }
                 return XMLElement(member.name, ["id": id])
@@ -52,7 +53,7 @@ extension XMLElement {
         return seen.count < minimum ? nil : seen.count == 2 ? constraint.withoutNeedlessSets : constraint
     }
 
-    /// An order or colocation of two resources without sets, where that says the same.
+    /// This two-resource ordering or colocation in its simple form without sets, if that is equivalent.
     private var withoutNeedlessSets: XMLElement {
         var constraint = self
         for index in children.indices
@@ -66,7 +67,7 @@ extension XMLElement {
         constraint.children.removeAll { $0.name == "resource_set" }
         let qualifier = name == "rsc_order" ? "action" : "role"
         var ends = name == "rsc_order" ? ["first", "then"] : ["rsc", "with-rsc"]
-        // Within a set the later one follows the earlier, between sets it is the other way round.
+        // Within a set, the later resource is colocated with the earlier one. Between sets it is the reverse.
         if name == "rsc_colocation", sets.count == 1 { ends.reverse() }
         for set in sets {
             for member in set.children {

@@ -1,15 +1,15 @@
 package import CIB
 internal import XMLTree
 
-/// What must be done to the cluster's configuration to make it equal to a draft.
+/// The CIB operations that apply a draft's changes to the cluster.
 package struct DraftPlan: Sendable, Equatable {
     package var operations: [CIBOperation]
-    /// Whether whole sections are replaced, so that the configuration must still be the one the draft began with.
+    /// Whether whole sections are replaced, which requires the CIB to be unchanged since the draft was read.
     package var needsSameVersion: Bool
 }
 
 extension ConfigurationDraft {
-    /// The smallest edits: others may change the rest meanwhile.
+    /// The smallest set of edits, which preserves concurrent changes to other objects.
     package var plan: DraftPlan {
         var plan = DraftPlan(operations: [], needsSameVersion: false)
         let old = base.configuration
@@ -35,7 +35,7 @@ extension DraftPlan {
         let newSet = Set(newKeys)
         let hasIDs = (old.children + new.children).allSatisfy { $0.id != nil }
         let staying = oldKeys.filter(newSet.contains)
-        // New objects are appended, so order must be as appending gives it; and each id must be there once.
+        // Per-object edits work only if appending the new objects gives the right order, and if IDs are unique.
         let isAppended = newKeys == staying + newKeys.filter { !oldSet.contains($0) }
         guard let section = CIBSection(rawValue: new.name), hasIDs, isAppended, oldSet.count == oldKeys.count,
             old.comments == new.comments

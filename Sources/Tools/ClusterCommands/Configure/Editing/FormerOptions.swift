@@ -2,10 +2,10 @@ internal import CIB
 internal import XMLTree
 
 extension ConfigurationDraft {
-    /// Turns options that older clusters had into what became of them: another name, a default of all resources or operations, or
-    /// nothing, with a note.
+    /// Converts legacy cluster options: each is renamed, moved to the resource or operation defaults, or dropped, with
+    /// a note.
     ///
-    /// The schemas before pacemaker-3 have these options; a configuration in one of them keeps them.
+    /// A configuration with a schema before pacemaker-3 keeps these options.
     mutating func takeFormerOptions(outOf set: XMLElement) throws(CommandFailure) -> XMLElement {
         if isFormerSchema(base.root) { return set }
         var present = set
@@ -35,7 +35,7 @@ extension ConfigurationDraft {
     }
 }
 
-/// Whether a document is in a schema before pacemaker-3.
+/// Returns whether the CIB uses a schema before pacemaker-3.
 func isFormerSchema(_ root: XMLElement) -> Bool {
     if case .version(let version) = StatedSchema(root) { return version < .oldestRead }
     return false

@@ -2,7 +2,7 @@ internal import ToolReports
 internal import XMLTree
 
 extension ConfigurationDraft {
-    /// Moves a primitive into a group, at its end or beside another member.
+    /// Moves a primitive into a group, at the end or next to another member.
     package mutating func addMember(
         _ id: String, toGroup group: String, _ place: (isAfter: Bool, member: String)?
     ) throws(CommandFailure) {
@@ -28,7 +28,7 @@ extension ConfigurationDraft {
         }
     }
 
-    /// Takes a member out of a group; it becomes a resource of its own.
+    /// Removes a member from a group, making it a top-level resource.
     package mutating func removeMember(_ id: String, fromGroup group: String) throws(CommandFailure) {
         let holder = try requireGroup(group)
         guard holder.children.contains(where: { $0.id == id }) else {

@@ -1,12 +1,12 @@
 internal import XMLTree
 
-/// Makes the ids of elements below an object, as the crm shell does: `vip-instance_attributes`, `vip-monitor-10s`, …
+/// Generates IDs for an object's child elements as crmsh does: `vip-instance_attributes`, `vip-monitor-10s`, …
 ///
-/// An id that is taken gets the first free of `-0`, `-1`, … behind it.
+/// If an ID is in use, the first free suffix of `-0`, `-1`, … is appended.
 struct IdentifierMaker {
     private var used: Set<String> = []
 
-    /// - Parameter configuration: every id in it counts as taken.
+    /// - Parameter configuration: The configuration whose IDs are already in use.
     init(_ configuration: XMLElement) {
         configuration.forEachDescendant { element in
             if let id = element.id, !isReference(element) { used.insert(id) }
@@ -15,11 +15,11 @@ struct IdentifierMaker {
 
     func isUsed(_ id: String) -> Bool { used.contains(id) }
 
-    /// Gives every element here and below that lacks an id the one it should have.
+    /// Assigns an ID to every element in the subtree that needs one.
     ///
-    /// - Parameter prefix: what an id made here begins with: the id of the nearest element around that has one.
+    /// - Parameter prefix: The prefix for generated IDs: the ID of the nearest ancestor that has one.
     mutating func fill(_ element: inout XMLElement, prefix: String) {
-        // Ids that were given come first, wherever they stand.
+        // Reserve explicit IDs first, wherever they appear.
         element.forEachDescendant { part in
             if let id = part.id, !isReference(part) { used.insert(id) }
         }
@@ -28,18 +28,18 @@ struct IdentifierMaker {
 
     private mutating func fillParts(_ element: inout XMLElement, prefix: String) {
         if isReference(element) || element["id-ref"] != nil { return }
-        // Operations are named after their resource, so the list itself stays without an id.
+        // Operation IDs derive from the resource ID, so the `operations` element itself gets no ID.
         if element.id == nil, partsWithIDs.contains(element.name) {
             element.attributes.insert(.init("id", free(name(of: element, prefix))), at: 0)
         }
         if let id = element.id { used.insert(id) }
-        // What is in nodes is called after their names.
+        // IDs inside a node derive from the node name.
         let inner = element["uname"] ?? element.id ?? prefix
         for index in element.children.indices { fillParts(&element.children[index], prefix: inner) }
     }
 
     private func name(of element: XMLElement, _ prefix: String) -> String {
-        // An XML id cannot begin with a digit, ids of nodes do.
+        // An XML ID cannot begin with a digit, but node IDs do.
         let prefix = prefix.utf8.first.map { (0x30...0x39).contains($0) } == true ? "num-" + prefix : prefix
         let name = element["name"] ?? ""
         switch element.name {
@@ -67,19 +67,20 @@ struct IdentifierMaker {
     }
 }
 
-/// The elements below an object that have an id; the container of a bundle, for instance, has none.
+/// The child elements that need an ID. Others, such as a bundle's container, have none.
 private let partsWithIDs: Set<String> = [
     "nvpair", "op", "instance_attributes", "meta_attributes", "utilization", "rule", "expression", "date_expression",
     "duration", "date_spec", "resource_set", "fencing-level", "acl_permission", "read", "write", "deny", "recipient",
     "attribute", "port-mapping", "storage-mapping",
 ]
 
-/// Whether the element's `id` names another element.
+/// Returns whether the element's `id` refers to another element.
 func isReference(_ element: XMLElement) -> Bool {
     ["resource_ref", "obj_ref", "role", "role_ref"].contains(element.name)
 }
 
-/// Text with everything that an id cannot hold replaced by `_`, and `#` and `:` by `.`, as the incumbents do it.
+/// Makes text valid in an ID as Pacemaker and crmsh do: `#` and `:` become `.`, and other invalid characters become
+/// `_`.
 private func identifierText(_ text: String) -> String {
     var result = ""
     for scalar in text.unicodeScalars {
@@ -92,8 +93,8 @@ private func identifierText(_ text: String) -> String {
 }
 
 extension XMLElement {
-    /// Takes over the ids of an older form of this object, part by part, so that an edit does not rename what it leaves alone; and
-    /// the comments among its parts.
+    /// Copies IDs and comments from the matching children of this object's previous version, so that an edit does not
+    /// rename unchanged elements.
     mutating func adoptIdentifiers(from old: XMLElement) {
         if self.id == nil, let id = old.id { attributes.insert(.init("id", id), at: 0) }
         var taken: Set<Int> = []

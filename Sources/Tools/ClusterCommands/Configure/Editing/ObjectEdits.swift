@@ -2,10 +2,10 @@ internal import CIB
 internal import XMLTree
 
 extension XMLElement {
-    /// The smallest edits that make this object of its old form. They need no right to the rest of it, leave alone what access rules
-    /// hide from this user, and undo nothing that others change in it meanwhile.
+    /// Returns the smallest edits that turn the old version of this object into this one. They need no write access to
+    /// the rest of the object, and preserve both elements hidden by ACLs and concurrent changes.
     ///
-    /// - Returns: `nil` when that takes putting it in the old form's place, as where parts have another order.
+    /// - Returns: `nil` if the whole object must be replaced, for example because its children were reordered.
     func edits(from old: XMLElement, in section: CIBSection) -> [CIBOperation]? {
         var deletions: [CIBOperation] = []
         guard let news = news(since: old, in: section, &deletions) else { return nil }
@@ -13,7 +13,7 @@ extension XMLElement {
         return deletions + (isNothing ? [] : [.modify(news, in: .section(section))])
     }
 
-    /// The element with nothing but its id and what is new in it.
+    /// Returns a copy of the element with only its ID and the parts that differ from `old`.
     private func news(
         since old: XMLElement, in section: CIBSection, _ deletions: inout [CIBOperation]
     ) -> XMLElement? {
@@ -23,7 +23,7 @@ extension XMLElement {
         }
         var news = XMLElement(name)
         news.attributes = attributes.filter { $0.name == "id" || $0.value != old[$0.name] }
-        // Merging would count such a value up.
+        // A modify operation would interpret such a value as an increment.
         guard !news.attributes.contains(where: { $0.value.hasPrefix($0.name + "+") }) else { return nil }
 
         let (before, now) = (Dictionary(grouping: old.children, by: \.partKey), Set(children.map(\.partKey)))
@@ -33,7 +33,8 @@ extension XMLElement {
             keys == staying + keys.filter({ before[$0] == nil })
         else { return nil }
         for child in old.children where !now.contains(child.partKey) {
-            // A resource may go on in another group, and a reference has the id of something else.
+            // Deleting by ID is unsafe here: a resource may have moved to another group, and a reference shares its
+            // target's ID.
             guard let id = child.id, !isResource(child), !isReference(child) else { return nil }
             deletions.append(.delete(XMLElement(child.name, ["id": id]), in: .section(section)))
         }
@@ -49,6 +50,6 @@ extension XMLElement {
         return news
     }
 
-    /// What tells a part among its neighbours.
+    /// A key that identifies this element among its siblings.
     private var partKey: String { name + " " + (id ?? self["id-ref"] ?? "") }
 }

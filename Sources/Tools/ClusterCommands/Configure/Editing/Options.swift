@@ -3,7 +3,7 @@ internal import ClusterTypes
 internal import XMLTree
 
 extension ConfigurationDraft {
-    /// Merges options into their set: a name that is there gets the new value, others are added.
+    /// Merges options into their set, updating existing names and adding new ones.
     mutating func mergeOptions(_ element: XMLElement, into section: CIBSection) throws(CommandFailure) {
         if element.name == section.rawValue {
             for set in element.children { try mergeOptions(set, into: section) }
@@ -16,7 +16,7 @@ extension ConfigurationDraft {
         }
         let id = element.id ?? defaultSetID(section, element)
         updateOtherNames(of: element, inSet: id, of: section)
-        // Ids are made outside the set, so that a set of this id that is there keeps its own.
+        // Generate IDs separately from the set, so that an existing set keeps its ID.
         var identifiers = IdentifierMaker(configuration)
         configuration.withChild(section.rawValue) { section in
             section.withChild(element.name, id: id) { set in
@@ -30,7 +30,7 @@ extension ConfigurationDraft {
         }
     }
 
-    /// Where an option is already set under another of its names, gives that one the new value too: it may be the one that counts.
+    /// Also updates any alias under which an option is already set, because the alias may take precedence.
     private mutating func updateOtherNames(of given: XMLElement, inSet id: String, of section: CIBSection) {
         let table = section == .clusterOptions ? OptionTable.cluster : .resourceMeta
         guard let place = configuration.child(section.rawValue)?.childIndex(given.name, id: id) else { return }
@@ -50,7 +50,8 @@ extension ConfigurationDraft {
         notes += changed
     }
 
-    /// The set that options without a named one belong to: the usual one, or the first that is there.
+    /// Returns the ID of the set to use when none is specified: the conventional one, or the first existing set without
+    /// a rule.
     private func defaultSetID(_ section: CIBSection, _ element: XMLElement) -> String {
         let usual =
             switch section {
@@ -63,9 +64,9 @@ extension ConfigurationDraft {
         return sets.first { $0.child("rule") == nil }?.id ?? usual
     }
 
-    /// Removes options from every set of a section, or from one.
+    /// Removes options from every set in a section, or only from `setID`.
     ///
-    /// - Throws: `.noSuchObject` for a name that no set has.
+    /// - Throws: `.noSuchObject` if an option is not set.
     package mutating func removeOptions(
         _ names: [String], from section: CIBSection, setID: String? = nil, pairID: String? = nil
     ) throws(CommandFailure) {
@@ -92,7 +93,7 @@ extension ConfigurationDraft {
         return names.filter { (try? removeOptions([$0], from: .clusterOptions)) != nil }.first
     }
 
-    /// The value of a cluster option, under whichever of its names counts; `nil` when it is not set.
+    /// Returns the effective value of a cluster option under any of its names, or `nil` if it is not set.
     package func clusterOption(_ name: String) -> String? {
         let pairs = configuration.child("crm_config")?.children("cluster_property_set").flatMap(\.children) ?? []
         return (OptionTable.cluster[name]?.names ?? [name]).lazy.compactMap { name in
@@ -100,11 +101,12 @@ extension ConfigurationDraft {
         }.first
     }
 
-    /// Sets, or with `nil` removes, a value in a set (`meta_attributes`, …) of a resource.
+    /// Sets a value in one of a resource's attribute sets (`meta_attributes`, …), or removes it if `value` is `nil`.
     ///
     /// - Parameters:
-    ///   - setID: the only set that is meant; `nil`: all where the value is there, and for a new one the usual set.
-    ///   - pairID: the id of the only entry that is meant, and of a new one; `nil` for any.
+    ///   - setID: The set to change. If `nil`, every set that has the value is changed, and a new value goes in the
+    ///     default set.
+    ///   - pairID: The ID of the nvpair to change or create, or `nil` for any.
     package mutating func setValue(
         _ name: String, _ value: String?, in setName: String, ofResource id: String, setID: String? = nil,
         pairID: String? = nil
@@ -121,11 +123,11 @@ extension ConfigurationDraft {
         }
     }
 
-    /// The same for a node: `instance_attributes` or `utilization`.
+    /// Sets or removes a value in a node's `instance_attributes` or `utilization`.
     ///
     /// - Parameters:
-    ///   - setID: the only set that is meant; `nil` for any, and for a new attribute the usual one.
-    ///   - pairID: the id of the only attribute that is meant, and of a new one; `nil` for any.
+    ///   - setID: The set to change. If `nil`, any set matches, and a new value goes in the default set.
+    ///   - pairID: The ID of the nvpair to change or create, or `nil` for any.
     package mutating func setValue(
         _ name: String, _ value: String?, in setName: String, ofNode node: String, setID: String? = nil,
         pairID: String? = nil
@@ -136,10 +138,10 @@ extension ConfigurationDraft {
         configuration.withChild("nodes") { nodes in
             if value != nil, nodes.childIndex("node", id: id) == nil { nodes.children.append(entry) }
             guard let index = nodes.childIndex("node", id: id) else { return }
-            // The incumbents name these sets after the word "nodes".
+            // Pacemaker prefixes these set IDs with "nodes".
             let suffix = setName == "instance_attributes" ? "" : "-\(setName)"
             let usual = "nodes-\(id ?? "")\(suffix)"
-            // Something new has its place in the usual set, whatever other sets there are.
+            // A new attribute always goes in the default set, even if other sets exist.
             let isNew = value != nil && !nodes.children[index].values(in: setName).contains { $0.name == name }
             let holder = setID ?? (isNew ? usual : nil)
             if let holder, value != nil, !nodes.children[index].children.contains(where: { $0.id == holder }) {
@@ -161,7 +163,7 @@ func mergePart(_ child: XMLElement, into set: inout XMLElement, _ identifiers: i
     }
     var child = child
     identifiers.fill(&child, prefix: set.id ?? "")
-    // A rule comes before the values it decides about.
+    // A rule must precede the values that it controls.
     if child.name == "rule" {
         set.children.insert(child, at: set.children.firstIndex { $0.name != "rule" } ?? set.children.count)
     } else {
@@ -188,7 +190,7 @@ extension XMLElement {
                 children[index].children.remove(at: pair)
             }
         }
-        // A set that is empty now stays: who may write the value alone may not remove it, and the incumbents leave it too.
+        // Keep an empty set, as Pacemaker does. A user with write access to only the value could not remove it.
         guard !isDone, let value else { return }
         if !children.contains(where: { $0.name == setName && $0["id-ref"] == nil && $0.child("rule") == nil }) {
             var set = XMLElement(setName, setID.map { ["id": $0] } ?? [:])

@@ -2,10 +2,10 @@ internal import CIB
 internal import ClusterTypes
 internal import XMLTree
 
-/// The names of nodes that are no members, each once: remote nodes and guests as resources name them, and whatever the status has
-/// seen, as the containers of bundles. Only those with permanent attributes have an entry in `nodes`.
+/// Returns the unique names of all remote and guest nodes, both those defined by resources and those seen in the status
+/// section, such as bundle nodes. Only those with permanent attributes have an entry in `nodes`.
 ///
-/// - Parameter elements: the section `resources`, the status, or parts of them.
+/// - Parameter elements: The `resources` section, the status section, or parts of them.
 func remoteNodeNames(in elements: [XMLElement]) -> [String] {
     var names: [String] = []
     for element in elements {
@@ -26,13 +26,13 @@ func remoteNodeNames(in elements: [XMLElement]) -> [String] {
 }
 
 extension ConfigurationDraft {
-    /// The names of members and of all other nodes.
+    /// The names of all cluster, remote and guest nodes.
     var allNodeNames: [String] {
         let listed = nodeNames
         return listed + remoteNames.filter { !listed.contains($0) }
     }
 
-    /// What a remote node's entry is before it has attributes.
+    /// Returns a `node` element for a remote node that has no entry in `nodes` yet.
     func remoteNode(_ name: String) -> XMLElement? {
         remoteNames.first(where: NodeName(name).matches).map {
             XMLElement("node", ["id": $0, "type": "remote", "uname": $0])

@@ -2,11 +2,12 @@ internal import ToolReports
 internal import XMLTree
 
 extension ConfigurationDraft {
-    /// Removes an object and whatever refers to it.
+    /// Deletes an object and all references to it.
     ///
-    /// The members of a deleted group or clone become resources of their own; a group that loses its last member goes too.
+    /// The members of a deleted group or clone become top-level resources. A group that loses its last member is also
+    /// deleted.
     ///
-    /// - Returns: the ids of further objects that went with it.
+    /// - Returns: The IDs of the other objects that were deleted with it.
     /// - Throws: `.noSuchObject`.
     package mutating func delete(_ id: String) throws(CommandFailure) -> [String] {
         guard let object = object(id) else {
@@ -45,7 +46,7 @@ extension ConfigurationDraft {
         return gone
     }
 
-    /// Takes an object out of the tags, and those that are empty then away.
+    /// Removes an object from all tags, and deletes the tags that become empty.
     private mutating func removeFromTags(_ id: String) -> [String] {
         guard configuration.childIndex("tags") != nil else { return [] }
         var gone: [String] = []
@@ -57,9 +58,9 @@ extension ConfigurationDraft {
         return gone
     }
 
-    /// Gives an object another id, everywhere.
+    /// Changes an object's ID and updates all references to it.
     ///
-    /// - Throws: `.noSuchObject`, or `.exists` when the new id is taken.
+    /// - Throws: `.noSuchObject`, or `.exists` if the new ID is in use.
     package mutating func rename(_ old: String, to new: String) throws(CommandFailure) {
         guard object(old) != nil else {
             throw .noSuchObject(
@@ -76,11 +77,12 @@ extension ConfigurationDraft {
     }
 }
 
-/// The attributes of constraints, resources and access rules that name another object.
+/// The attributes of constraints, resources and ACLs that refer to another object.
 private let referringAttributes: Set<String> = ["rsc", "with-rsc", "first", "then", "template", "reference"]
 
 extension XMLElement {
-    /// Replaces the id here and below. Parts keep theirs, as with the crm shell: something else may refer to them.
+    /// Replaces the ID throughout the subtree. As in crmsh, child elements keep their IDs, because they may be
+    /// referenced elsewhere.
     fileprivate mutating func rename(_ old: String, to new: String) {
         for index in attributes.indices {
             let value = attributes[index].value

@@ -1,9 +1,9 @@
-/// The words of the crm shell for expressions that people need in access rules, such as `meta:web:target-role`.
+/// A crmsh shortcut for a common ACL XPath expression, such as `meta:web:target-role`.
 ///
-/// - Source: the crm shell's manual, "role"; the expressions are those that crmsh 4.4.1 makes.
+/// - Source: the crmsh manual, "role"; the expressions are those that crmsh 4.4.1 generates.
 struct AccessShortcut {
     var word: String
-    /// What the expression is made of, as far as there are arguments: `%` stands for the next one.
+    /// The pieces of the expression, one per argument. `%` is the placeholder for the argument.
     private var steps: [String]
 
     private init(_ word: String, _ steps: String...) {
@@ -23,7 +23,7 @@ struct AccessShortcut {
         AccessShortcut("cib", "/cib"),
     ]
 
-    /// The expression, `nil` when there are too few arguments or too many, or one that cannot stand in it.
+    /// Returns the XPath expression, or `nil` if the arguments are invalid or their number is wrong.
     func expression(_ arguments: [String]) -> String? {
         var arguments = arguments[...]
         var expression = ""
@@ -39,7 +39,7 @@ struct AccessShortcut {
         return arguments.isEmpty ? expression : nil
     }
 
-    /// The arguments that make this expression, `nil` when none do.
+    /// Returns the arguments that produce this expression, or `nil` if it does not match the shortcut.
     func arguments(of expression: String) -> [String]? {
         var rest = expression[...]
         var arguments: [String] = []

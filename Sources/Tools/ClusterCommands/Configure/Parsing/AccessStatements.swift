@@ -1,7 +1,7 @@
 internal import CIB
 internal import XMLTree
 
-/// Reads `role ID [description=TEXT] {read|write|deny} WHAT …`.
+/// Parses `role ID [description=TEXT] {read|write|deny} WHAT …`.
 func parseRole(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
     var role = XMLElement("acl_role", ["id": try reader.takeIdentifier("the ID of the new role")])
     if let description = reader.take(attribute: "description") { role["description"] = description.value }
@@ -9,7 +9,7 @@ func parseRole(_ reader: inout WordReader) throws(CommandFailure) -> Configurati
     return ConfigurationStatement(.object(.accessRules), role)
 }
 
-/// Reads `acl_target USER ROLE …` and `acl_group GROUP ROLE …`.
+/// Parses `acl_target USER ROLE …` and `acl_group GROUP ROLE …`.
 func parseRoleHolder(_ reader: inout WordReader, elementName: String) throws(CommandFailure) -> ConfigurationStatement {
     let name = try reader.take(elementName == "acl_group" ? "a group name" : "a user name")
     reader.subject += " " + name
@@ -20,7 +20,7 @@ func parseRoleHolder(_ reader: inout WordReader, elementName: String) throws(Com
         XMLElement(elementName, ["id": name], children: roles.map { XMLElement("role", ["id": $0]) }))
 }
 
-/// Reads `user NAME {role:ROLE … | {read|write|deny} WHAT …}`: a user as configurations before pacemaker-2 have it.
+/// Parses `user NAME {role:ROLE … | {read|write|deny} WHAT …}`, which is valid only in schemas before pacemaker-2.
 func parseFormerUser(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
     var user = XMLElement("acl_user", ["id": try reader.takeIdentifier("a user name")])
     repeat {
@@ -34,7 +34,7 @@ func parseFormerUser(_ reader: inout WordReader) throws(CommandFailure) -> Confi
     return ConfigurationStatement(.object(.accessRules), user)
 }
 
-/// What may be done to one or more things; each is a permission of its own.
+/// Parses `read`, `write` or `deny` and its targets, returning one permission per target.
 private func parsePermissions(_ reader: inout WordReader) throws(CommandFailure) -> [XMLElement] {
     guard let kind = reader.next?.lowercased(), ["read", "write", "deny"].contains(kind) else {
         throw reader.failure("invalid permission", expected: "read, write or deny")
@@ -63,7 +63,7 @@ private func parsePermissions(_ reader: inout WordReader) throws(CommandFailure)
     }
 }
 
-/// What a word selects, as an attribute of the permission; `nil` for a word that selects nothing.
+/// Parses a permission target as an attribute name and value. Returns `nil` if the word is not a target.
 private func selection(_ word: String, _ reader: WordReader) throws(CommandFailure) -> (name: String, value: String)? {
     let parts = word.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
     let name: String
@@ -85,7 +85,7 @@ private func selection(_ word: String, _ reader: WordReader) throws(CommandFailu
 }
 
 extension XMLElement {
-    /// The same access rule in the words of configurations before pacemaker-2: `<read ref="a"/>`.
+    /// This ACL element in the syntax of schemas before pacemaker-2, such as `<read ref="a"/>`.
     var withFormerPermissions: XMLElement {
         var rule = self
         rule.children = children.map { permission in

@@ -1,10 +1,10 @@
 internal import CIB
 internal import XMLTree
 
-/// The words that begin the next part of an alert.
+/// The keywords that start a new clause in an alert.
 private let alertKeywords: Set<String> = ["attributes", "meta", "select", "to", "{", "}"]
 
-/// Reads `alert ID PATH [description=TEXT] [attributes …] [meta …] [select EVENTS] [to [{] RECIPIENT [attributes …] [meta …] [}]] …`.
+/// Parses `alert ID PATH [description=TEXT] [attributes …] [meta …] [select EVENTS] [to [{] RECIPIENT [attributes …] [meta …] [}]] …`.
 func parseAlert(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
     var alert = XMLElement("alert", ["id": try reader.takeIdentifier("the ID of the new alert")])
     alert["path"] = try reader.take("the path of the alert agent")
@@ -48,11 +48,11 @@ private func parseRecipient(_ reader: inout WordReader) throws(CommandFailure) -
     return recipient
 }
 
-/// Reads `nodes`, `fencing`, `resources` and `attributes { NAME … }`, in any order.
+/// Parses `nodes`, `fencing`, `resources` and `attributes { NAME … }`, in any order.
 private func parseSelection(_ reader: inout WordReader) throws(CommandFailure) -> [XMLElement] {
     var selection: [XMLElement] = []
     while let word = reader.next?.lowercased(), ["nodes", "fencing", "resources", "attributes"].contains(word) {
-        // Without braces they are what the program gets.
+        // Without braces, `attributes` starts the parameters for the alert agent.
         if word == "attributes", reader.nextButOne != "{" { break }
         _ = reader.take()
         var selector = XMLElement("select_" + word)

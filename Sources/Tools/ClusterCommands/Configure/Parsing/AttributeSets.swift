@@ -2,14 +2,14 @@ internal import ClusterTypes
 internal import ToolReports
 internal import XMLTree
 
-/// The words that begin the next part of an object.
+/// The keywords that start a new clause in an object definition.
 private let partKeywords: Set<String> = [
     "params", "meta", "utilization", "operations", "op", "op_params", "op_meta", "rule", "attributes",
 ]
 
-/// Reads `[$id=ID | $id-ref=ID] [SCORE:] [rule …] NAME=VALUE …` up to the next part.
+/// Parses `[$id=ID | $id-ref=ID] [SCORE:] [rule …] NAME=VALUE …` up to the next clause.
 ///
-/// - Parameter keywords: further words that begin one.
+/// - Parameter keywords: Additional keywords that start a clause.
 func parseAttributeSet(
     _ reader: inout WordReader, elementName: String, before keywords: Set<String> = []
 ) throws(CommandFailure) -> XMLElement {
@@ -30,7 +30,7 @@ func parseAttributeSet(
     return set
 }
 
-/// Reads one `NAME=VALUE`, `NAME`, `$ID:NAME=VALUE` or `@ID[:NAME]`; `nil` at the end and before the next part.
+/// Parses one `NAME=VALUE`, `NAME`, `$ID:NAME=VALUE` or `@ID[:NAME]`. Returns `nil` at the end of the clause.
 func parsePair(_ reader: inout WordReader) -> XMLElement? {
     guard let word = reader.next, !partKeywords.contains(word.lowercased()) else { return nil }
     if word.hasPrefix("@"), word.utf8.count > 1 {
@@ -50,12 +50,12 @@ func parsePair(_ reader: inout WordReader) -> XMLElement? {
         "nvpair", ["id": parts.first, "name": parts.count > 1 ? parts[1] : parts.first, "value": value])
 }
 
-/// Reads the parts of an object (`params …`, `meta …`, `op …`) in any order until the end of the line.
+/// Parses an object's clauses (`params …`, `meta …`, `op …`) in any order, up to the end of the line.
 ///
 /// - Parameters:
-///   - parts: keyword and element name of each part that is allowed here.
-///   - implicit: the part that pairs without a keyword at the beginning belong to.
-///   - allowsOperations: whether `op` and `operations` may stand here.
+///   - parts: The keyword and element name of each allowed clause.
+///   - implicit: The element for leading pairs that have no keyword.
+///   - allowsOperations: Whether `op` and `operations` are allowed.
 func parseParts(
     _ reader: inout WordReader, into element: inout XMLElement, parts: KeyValuePairs<String, String>, implicit: String,
     allowsOperations: Bool = false
@@ -77,13 +77,13 @@ func parseParts(
     }
 }
 
-/// The attributes that an `op` element has itself; all others become its instance attributes.
+/// The XML attributes of an `op` element. All other settings become its instance attributes.
 let operationAttributes: Set<String> = [
     "id", "name", "description", "interval", "interval-origin", "start-delay", "timeout", "enabled", "record-pending",
     "role", "on-fail", "requires",
 ]
 
-/// Reads `[operations $id=ID|$id-ref=ID] op NAME [NAME=VALUE …] [op_params …] [op_meta …] …`.
+/// Parses `[operations $id=ID|$id-ref=ID] op NAME [NAME=VALUE …] [op_params …] [op_meta …] …`.
 private func parseOperations(_ reader: inout WordReader, into element: inout XMLElement) throws(CommandFailure) {
     var operations = XMLElement("operations")
     if reader.take(keyword: "operations") {

@@ -3,11 +3,11 @@ internal import ToolReports
 internal import XMLTree
 
 private let containers = ["docker", "podman", "rkt"]
-/// The parts that another one consists of.
+/// Maps each mapping clause to its parent clause.
 private let mappings = ["port-mapping": "network", "storage-mapping": "storage"]
 let bundleParts = containers + ["network", "port-mapping", "storage", "storage-mapping", "meta", "primitive"]
 
-/// Reads `bundle ID [description=TEXT] {docker|podman|rkt} NAME=VALUE … [network NAME=VALUE … [port-mapping NAME=VALUE …] …]
+/// Parses `bundle ID [description=TEXT] {docker|podman|rkt} NAME=VALUE … [network NAME=VALUE … [port-mapping NAME=VALUE …] …]
 /// [storage storage-mapping NAME=VALUE … …] [meta …] [primitive ID]`, the parts in any order.
 func parseBundle(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
     var bundle = XMLElement("bundle", ["id": try reader.takeIdentifier("the ID of the new bundle")])

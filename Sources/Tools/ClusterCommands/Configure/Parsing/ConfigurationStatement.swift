@@ -2,10 +2,10 @@ package import CIB
 internal import ToolReports
 package import XMLTree
 
-/// One configuration line as the element it stands for, not yet part of a configuration.
+/// A parsed crmsh statement: the XML element that it defines, before it is added to a configuration.
 package struct ConfigurationStatement: Sendable, Equatable {
     package enum Kind: Sendable, Equatable {
-        /// An element with an id of its own in a section.
+        /// An element with its own ID in a section.
         case object(CIBSection)
         /// Options that are merged into a set of that section: `property`, `rsc_defaults`, `op_defaults`.
         case options(CIBSection)
@@ -16,11 +16,11 @@ package struct ConfigurationStatement: Sendable, Equatable {
     }
 
     package var kind: Kind
-    /// Ids below the element may be missing; they are made when it joins a configuration.
+    /// The element. Missing IDs of child elements are generated when it is added to a configuration.
     package var element: XMLElement
-    /// The ids of resources that become children of the element: members of a group, the resource of a clone.
+    /// The IDs of resources that become children of the element: the members of a group, or the resource of a clone.
     package var members: [String] = []
-    /// The agent as typed when it lacks provider or class (`IPaddr2`), to be completed from the agents installed.
+    /// The agent name as typed if it lacks a class or provider (`IPaddr2`). It is resolved using the installed agents.
     package var unresolvedAgent: String?
 
     package init(_ kind: Kind, _ element: XMLElement) {
@@ -29,7 +29,7 @@ package struct ConfigurationStatement: Sendable, Equatable {
     }
 }
 
-/// The first words of configuration lines.
+/// The keywords that start a configuration statement.
 package let statementKeywords = [
     "node", "primitive", "rsc_template", "group", "bundle", "clone", "ms", "master", "location", "colocation",
     "collocation",
@@ -37,13 +37,13 @@ package let statementKeywords = [
     "role", "acl_target", "acl_group", "user", "xml",
 ]
 
-/// Reads one configuration line of the crm shell's language.
+/// Parses one crmsh configuration statement.
 ///
-/// Pure: nothing is looked up, so members and agents are as typed.
+/// Nothing is looked up, so members and agents remain as typed.
 ///
-/// - Parameter words: the line's words, quotes removed; the first is the keyword.
-/// - Throws: `.usage` naming the line, the word, and what was expected.
-/// - Source: the crm shell's manual, "Configuration".
+/// - Parameter words: The statement's words without quotes, starting with the keyword.
+/// - Throws: `.usage`, naming the statement, the offending word, and what was expected.
+/// - Source: the crmsh manual, "Configuration".
 package func parseStatement(_ words: [String]) throws(CommandFailure) -> ConfigurationStatement {
     var reader = WordReader(words, subject: words.first ?? "configure")
     let keyword = try reader.take("one of \(statementKeywords.joined(separator: ", "))").lowercased()
@@ -77,7 +77,8 @@ package func parseStatement(_ words: [String]) throws(CommandFailure) -> Configu
 }
 
 extension WordReader {
-    /// Takes the id of an object: a letter or `_` first, then letters, digits, `_`, `-`, `.`; as XML wants ids.
+    /// Consumes an object ID, which must be a valid XML ID: a letter or `_`, followed by letters, digits, `_`, `-` or
+    /// `.`.
     mutating func takeIdentifier(_ what: String) throws(CommandFailure) -> String {
         guard let word = next else { throw failure("unexpected end of line", expected: what) }
         guard isIdentifier(word) else {
@@ -90,7 +91,7 @@ extension WordReader {
     }
 }
 
-/// Whether the text can be an XML id (an `NCName`).
+/// Returns whether the text is a valid XML ID (an `NCName`).
 func isIdentifier(_ text: String) -> Bool {
     guard let first = text.unicodeScalars.first, first == "_" || first.properties.isAlphabetic else { return false }
     return text.unicodeScalars.dropFirst().allSatisfy {
@@ -111,7 +112,7 @@ private func parseXMLStatement(_ reader: inout WordReader) throws(CommandFailure
 }
 
 extension ConfigurationStatement.Kind {
-    /// How an element of that name takes its place.
+    /// Returns the statement kind for a top-level element name.
     init?(elementName: String) {
         switch elementName {
         case "node": self = .object(.nodes)

@@ -3,7 +3,7 @@ internal import ClusterTypes
 internal import ToolReports
 internal import XMLTree
 
-/// Reads `location ID RESOURCES [ATTRIBUTE=VALUE …] {SCORE: NODE | rule … …}`.
+/// Parses `location ID RESOURCES [ATTRIBUTE=VALUE …] {SCORE: NODE | rule … …}`.
 ///
 /// RESOURCES is an id, `/pattern/`, or `{ id … }`.
 func parseLocation(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
@@ -43,7 +43,7 @@ private func takeLocationAttributes(_ reader: inout WordReader, into element: in
     }
 }
 
-/// Reads `colocation ID SCORE: A[:ROLE] B[:ROLE] … [node-attribute=NAME]`.
+/// Parses `colocation ID SCORE: A[:ROLE] B[:ROLE] … [node-attribute=NAME]`.
 func parseColocation(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
     var element = XMLElement("rsc_colocation")
     element["id"] = try reader.takeIdentifier("the ID of the new constraint")
@@ -64,7 +64,7 @@ func parseColocation(_ reader: inout WordReader) throws(CommandFailure) -> Confi
     return ConfigurationStatement(.object(.constraints), element)
 }
 
-/// Reads `order ID [KIND:] A[:ACTION] B[:ACTION] … [symmetrical=BOOLEAN]`; a score instead of a kind means Optional (0) or
+/// Parses `order ID [KIND:] A[:ACTION] B[:ACTION] … [symmetrical=BOOLEAN]`; a score instead of a kind means Optional (0) or
 /// Mandatory (any other).
 func parseOrder(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
     var element = XMLElement("rsc_order")
@@ -102,7 +102,7 @@ func parseOrder(_ reader: inout WordReader) throws(CommandFailure) -> Configurat
     return ConfigurationStatement(.object(.constraints), element)
 }
 
-/// Reads `rsc_ticket ID TICKET: A[:ROLE] … [loss-policy=POLICY]`.
+/// Parses `rsc_ticket ID TICKET: A[:ROLE] … [loss-policy=POLICY]`.
 func parseTicket(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
     var element = XMLElement("rsc_ticket")
     element["id"] = try reader.takeIdentifier("the ID of the new constraint")
@@ -121,7 +121,7 @@ func parseTicket(_ reader: inout WordReader) throws(CommandFailure) -> Configura
     return ConfigurationStatement(.object(.constraints), element)
 }
 
-/// Moves a last word `NAME=VALUE` to the element.
+/// If the last word is `name=VALUE`, removes it and sets it as an attribute of the element.
 private func takeAttribute(_ name: String, from words: inout [String], into element: inout XMLElement) {
     guard let pair = words.last.flatMap(splitPair), pair.name.lowercased() == name else { return }
     element[name] = pair.value

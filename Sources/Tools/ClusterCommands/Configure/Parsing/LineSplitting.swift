@@ -1,10 +1,10 @@
 internal import ToolReports
 
-/// Splits text into configuration lines and these into words, as a shell would: quotes and backslashes protect, a backslash
-/// at the end continues the line, a line that begins with `#` is a comment on the next one that does not.
+/// Splits text into statements and words, using shell-style quotes and backslash escapes. A trailing backslash
+/// continues the line. A line that begins with `#` is a comment on the next statement.
 ///
-/// - Returns: the words of each line that has any, where it began, from 1, and the comments on it, with their `#`.
-/// - Throws: `.dataError` for a quote that is not closed.
+/// - Returns: For each statement, its first line number (from 1), its words, and its comments including the `#`.
+/// - Throws: `.dataError` for an unterminated quote.
 package func splitLines(
     _ text: String
 ) throws(CommandFailure) -> [(line: Int, words: [String], comments: [String])] {
@@ -21,7 +21,7 @@ private struct LineSplitter {
     private var quote: Unicode.Scalar?
     private var isEscaped = false
     private var isComment = false
-    /// Inside the element of an `xml` line, whose quotes are its own.
+    /// Whether the splitter is inside the XML of an `xml` statement, where quotes are kept as they are.
     private var isVerbatim = false
     private var lineNumber = 1
     private var startLine = 1
@@ -37,7 +37,7 @@ private struct LineSplitter {
         } else if isEscaped {
             isEscaped = false
             if scalar != "\n" {
-                // Within double quotes it protects only these two.
+                // Inside double quotes, a backslash escapes only a quote or another backslash.
                 if isVerbatim || (quote != nil && scalar != "\"" && scalar != "\\") { append("\\") }
                 append(scalar)
             }

@@ -1,19 +1,19 @@
 internal import CIB
 internal import XMLTree
 
-/// A statement of a file, with its line.
+/// A statement loaded from a file, with its line number.
 struct LoadedStatement {
     var line: Int
     var statement: ConfigurationStatement
 
-    /// What the file must have added before: the members of a group or clone, the resource of an operation.
+    /// The resources that must be added first: the members of a group or clone, or the resource of an operation.
     private var needs: [String] {
         if case .operation(let resource) = statement.kind { return [resource] }
         return statement.members
     }
 
-    /// The statements in the order of the file, but each behind those that define what it needs: a file may name resources before it
-    /// defines them. Constraints come last: a new group takes over those that are on its members, and the file says where its own belong.
+    /// Sorts statements so that each follows the definitions it needs, and otherwise keeps the file order. Constraints
+    /// come last, because a new group would take over existing constraints on its members.
     static func inOrder(_ statements: [LoadedStatement]) -> [LoadedStatement] {
         var missing = Set(statements.compactMap(\.definedID))
         let constraints = statements.filter { $0.statement.kind == .object(.constraints) }
@@ -29,7 +29,7 @@ struct LoadedStatement {
                     if let id = statement.definedID { missing.remove(id) }
                 }
             }
-            // Those that need each other fail where they are added, which says why.
+            // Statements in a dependency cycle fail later, when they are added, with a specific error.
             if postponed.count == waiting.count { return result + postponed + constraints }
             waiting = postponed
         }

@@ -2,7 +2,7 @@ internal import CIB
 internal import ToolReports
 internal import XMLTree
 
-/// Reads `property [SET: | $id=SET] [rule …] NAME=VALUE …`, and the same for the defaults.
+/// Parses `property [SET: | $id=SET] [rule …] NAME=VALUE …`. The resource and operation defaults use the same syntax.
 func parseOptions(
     _ reader: inout WordReader, _ section: CIBSection, setName: String
 ) throws(CommandFailure) -> ConfigurationStatement {
@@ -29,7 +29,7 @@ func parseOptions(
     return ConfigurationStatement(.options(section), set)
 }
 
-/// Reads `node [ID: | $id=ID] NAME[:TYPE] [description=TEXT] [attributes …] [utilization …]`.
+/// Parses `node [ID: | $id=ID] NAME[:TYPE] [description=TEXT] [attributes …] [utilization …]`.
 func parseNode(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
     var element = XMLElement("node")
     if let id = reader.take(attribute: "id") {
@@ -56,7 +56,7 @@ func parseNode(_ reader: inout WordReader) throws(CommandFailure) -> Configurati
     return ConfigurationStatement(.object(.nodes), element)
 }
 
-/// Reads `tag ID[:] OBJECT …`.
+/// Parses `tag ID[:] OBJECT …`.
 func parseTag(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
     var word = try reader.take("the ID of the new tag")
     if word.hasSuffix(":") { word.removeLast() }
@@ -71,8 +71,8 @@ func parseTag(_ reader: inout WordReader) throws(CommandFailure) -> Configuratio
         .object(.tags), XMLElement("tag", ["id": word], children: objects.map { XMLElement("obj_ref", ["id": $0]) }))
 }
 
-/// Reads `fencing_topology [TARGET:] DEVICE[,DEVICE] …`, where TARGET is a node, `attr:NAME=VALUE` or `pattern:REGEX`; levels
-/// without a target are for all nodes, and are told so by the target `@@`.
+/// Parses `fencing_topology [TARGET:] DEVICE[,DEVICE] …`, where TARGET is a node, `attr:NAME=VALUE` or `pattern:REGEX`.
+/// Levels without a target apply to all nodes and get the placeholder target `@@`.
 func parseFencingTopology(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
     var topology = XMLElement("fencing-topology")
     var target = XMLElement("fencing-level", ["target": "@@"])

@@ -2,7 +2,7 @@ internal import ClusterTypes
 internal import ToolReports
 internal import XMLTree
 
-/// What a resource in a constraint may be qualified with after a colon.
+/// The kind of suffix that may follow a resource and a colon in a constraint.
 enum ConstraintQualifier: String {
     case role, action
 
@@ -49,11 +49,12 @@ private func splitQualified(_ word: String, _ reader: WordReader) throws(Command
     return (parts[0], parts.count > 1 ? parts[1] : nil)
 }
 
-/// Reads `a b ( c d ) [ e f ] …` as resource sets: round brackets are not sequential, square ones need not all be active.
+/// Parses `a b ( c d ) [ e f ] …` as resource sets. Parentheses mean `sequential=false`, and square brackets also mean
+/// `require-all=false`.
 ///
-/// A change of role or action begins a new set.
+/// A change of role or action starts a new set.
 ///
-/// - Parameter minimum: how many resources there must be.
+/// - Parameter minimum: The minimum number of resources.
 func parseResourceSets(
     _ words: [String], qualifier: ConstraintQualifier, minimum: Int = 1, _ reader: WordReader
 ) throws(CommandFailure) -> [XMLElement] {
@@ -96,7 +97,7 @@ func parseResourceSets(
     }
     guard current.bracket == nil else { throw setFailure(reader, "missing closing bracket") }
     current.finish(into: &sets, qualifier)
-    // A relation has two sides; only text that was made from XML may say otherwise.
+    // A constraint needs two resources. Only text generated from XML (marked `_rsc_set_`) may have one.
     let count = sets.reduce(0) { $0 + $1.children.count }
     guard count >= minimum || (count == 1 && words.contains("_rsc_set_")) else {
         throw setFailure(reader, "too few resources, expected two resources or resource sets such as ( a b ) c")
@@ -108,7 +109,7 @@ private func setFailure(_ reader: WordReader, _ message: String) -> CommandFailu
     CommandFailure(.usage, "\(reader.subject): \(message)")
 }
 
-/// `(a` and `b)` as people type them, in two words each.
+/// Splits brackets from words such as `(a` and `b)`.
 private func separateBrackets(_ word: String) -> [String] {
     var result: [String] = []
     var rest = Substring(word)
@@ -125,7 +126,7 @@ private func separateBrackets(_ word: String) -> [String] {
 }
 
 private struct OpenSet {
-    /// The bracket that is open, `nil` outside.
+    /// The opening bracket, or `nil` outside brackets.
     var bracket: String?
     var resources: [String] = []
     var qualifier: String?

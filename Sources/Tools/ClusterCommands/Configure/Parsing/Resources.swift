@@ -2,7 +2,7 @@ internal import CIB
 internal import ToolReports
 internal import XMLTree
 
-/// Reads `primitive ID {[CLASS:[PROVIDER:]]TYPE | @TEMPLATE} [description=TEXT] [params …] [meta …] [utilization …] [op …]`.
+/// Parses `primitive ID {[CLASS:[PROVIDER:]]TYPE | @TEMPLATE} [description=TEXT] [params …] [meta …] [utilization …] [op …]`.
 func parsePrimitive(_ reader: inout WordReader, isTemplate: Bool) throws(CommandFailure) -> ConfigurationStatement {
     var element = XMLElement(isTemplate ? "template" : "primitive")
     element["id"] = try reader.takeIdentifier("the ID of the new resource")
@@ -25,7 +25,7 @@ func parsePrimitive(_ reader: inout WordReader, isTemplate: Bool) throws(Command
 
 private let agentClasses = ["ocf", "systemd", "lsb", "service", "stonith", "upstart", "nagios"]
 
-/// Sets class, provider and type, or returns the text when parts of it must be looked up.
+/// Sets the class, provider and type. If the agent name is incomplete, returns it for later lookup instead.
 private func setAgent(
     _ text: String, of element: inout XMLElement, _ reader: WordReader
 ) throws(CommandFailure) -> String? {
@@ -35,7 +35,7 @@ private func setAgent(
         throw CommandFailure(.usage, "\(reader.subject): invalid agent \"\(text)\", expected \(expected)")
     }
     if parts.count == 1 || (parts.count == 2 && parts[0] == "ocf") { return text }
-    // Instances of systemd templates have colons nowhere, but everything after the class is the unit's name.
+    // For other classes than OCF, everything after the class is the type, even if it contains colons.
     let isOCF = parts[0] == "ocf"
     guard agentClasses.contains(parts[0]) else {
         throw CommandFailure(
@@ -49,7 +49,7 @@ private func setAgent(
     return nil
 }
 
-/// Reads `group ID MEMBER … [description=TEXT] [params …] [meta …]`.
+/// Parses `group ID MEMBER … [description=TEXT] [params …] [meta …]`.
 func parseGroup(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
     var element = XMLElement("group")
     element["id"] = try reader.takeIdentifier("the ID of the new group")
@@ -69,7 +69,7 @@ func parseGroup(_ reader: inout WordReader) throws(CommandFailure) -> Configurat
     return statement
 }
 
-/// Reads `clone ID RESOURCE [description=TEXT] [params …] [meta …]`, and the same for `ms`.
+/// Parses `clone ID RESOURCE [description=TEXT] [params …] [meta …]`, and the same for `ms`.
 func parseClone(_ reader: inout WordReader, elementName: String) throws(CommandFailure) -> ConfigurationStatement {
     var element = XMLElement(elementName)
     element["id"] = try reader.takeIdentifier("the ID of the new clone")
@@ -83,7 +83,7 @@ func parseClone(_ reader: inout WordReader, elementName: String) throws(CommandF
     return statement
 }
 
-/// Reads `monitor RESOURCE[:ROLE] INTERVAL[:TIMEOUT]`.
+/// Parses `monitor RESOURCE[:ROLE] INTERVAL[:TIMEOUT]`.
 func parseMonitor(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
     let target = try reader.take("RESOURCE[:ROLE]").split(separator: ":", maxSplits: 1).map(String.init)
     let times = try reader.take("INTERVAL[:TIMEOUT]").split(separator: ":", maxSplits: 1).map(String.init)

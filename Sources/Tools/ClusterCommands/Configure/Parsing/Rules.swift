@@ -1,7 +1,7 @@
 internal import ToolReports
 internal import XMLTree
 
-/// Reads `rule [$id=ID | $id-ref=ID] [$role=ROLE] [SCORE:] EXPRESSION [and|or EXPRESSION …]`.
+/// Parses `rule [$id=ID | $id-ref=ID] [$role=ROLE] [SCORE:] EXPRESSION [and|or EXPRESSION …]`.
 func parseRule(_ reader: inout WordReader) throws(CommandFailure) -> XMLElement {
     _ = reader.take(keyword: "rule")
     var rule = XMLElement("rule")
@@ -37,7 +37,7 @@ func parseRule(_ reader: inout WordReader) throws(CommandFailure) -> XMLElement 
 private let comparisons: Set<String> = ["lt", "gt", "lte", "gte", "eq", "ne"]
 private let valueTypes: Set<String> = ["string", "integer", "number", "version"]
 
-/// Reads `date …`, `defined NAME`, `not_defined NAME` or `NAME [TYPE:]COMPARISON VALUE`.
+/// Parses `date …`, `defined NAME`, `not_defined NAME` or `NAME [TYPE:]COMPARISON VALUE`.
 private func parseExpression(_ reader: inout WordReader) throws(CommandFailure) -> XMLElement {
     if reader.take(keyword: "date") { return try parseDateExpression(&reader) }
     for operation in ["defined", "not_defined"] where reader.take(keyword: operation) {
@@ -69,7 +69,7 @@ private let dateParts: Set<String> = [
     "weekyears", "moon",
 ]
 
-/// Reads what follows `date`: `lt TIME`, `gt TIME`, `in start=TIME (end=TIME | PART=N …)`, `spec PART=RANGE …`.
+/// Parses the arguments of `date`: `lt TIME`, `gt TIME`, `in start=TIME (end=TIME | PART=N …)`, `spec PART=RANGE …`.
 private func parseDateExpression(_ reader: inout WordReader) throws(CommandFailure) -> XMLElement {
     let expected = "lt, gt, in or spec"
     let word = try reader.take(expected).lowercased()

@@ -1,10 +1,11 @@
-/// The score that a word `100:`, `-inf:` or `mandatory:` gives, as the CIB spells it; `nil` when it is no score.
+/// Converts a word such as `100:`, `-inf:` or `mandatory:` to a CIB score. Returns `nil` if it is not a score.
 func scoreText(_ word: String) -> String? {
     guard word.hasSuffix(":"), word.utf8.count > 1 else { return nil }
     return canonicalScore(String(word.dropLast()))
 }
 
-/// `inf`, `-infinity`, `+inf`, `mandatory`, `advisory` or a number as the CIB spells it; `nil` for anything else.
+/// Converts `inf`, `-infinity`, `+inf`, `mandatory`, `advisory` or a number to a CIB score. Returns `nil` for anything
+/// else.
 func canonicalScore(_ text: String) -> String? {
     switch text.lowercased() {
     case "mandatory": return "INFINITY"
@@ -24,16 +25,16 @@ func canonicalScore(_ text: String) -> String? {
     return text
 }
 
-/// Name and value of the attribute that a score stands for: `score`, or `score-attribute` for the name of a node attribute.
+/// Returns the XML attribute for a score: `score`, or `score-attribute` if the text names a node attribute.
 func scoreAttribute(_ text: String) -> (name: String, value: String) {
     canonicalScore(text).map { ("score", $0) } ?? ("score-attribute", text)
 }
 
-/// The roles as the CIB spells them.
+/// The role names as spelled in the CIB.
 let roleNames = ["Stopped", "Started", "Promoted", "Unpromoted", "Master", "Slave"]
 
-/// A role in any case as the CIB spells it; `nil` for anything else.
+/// Returns the CIB spelling of a role name, ignoring case, or `nil` if it is not a role.
 func canonicalRole(_ text: String) -> String? { roleNames.first { $0.lowercased() == text.lowercased() } }
 
-/// The actions that orderings may name.
+/// The actions allowed in ordering constraints.
 let orderedActions = ["start", "stop", "promote", "demote"]

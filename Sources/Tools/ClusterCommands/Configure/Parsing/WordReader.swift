@@ -1,11 +1,11 @@
 internal import ToolReports
 
-/// The words of one configuration line, read from left to right.
+/// A cursor over the words of one configuration statement.
 struct WordReader {
     let words: [String]
     private(set) var position = 0
     private let end: Int
-    /// How failures name the line: its keyword, then also its id.
+    /// The prefix for error messages: the statement's keyword, followed by its ID once that is parsed.
     var subject: String
 
     init(_ words: [String], subject: String = "") {
@@ -17,10 +17,10 @@ struct WordReader {
     var isAtEnd: Bool { position >= end }
     var remaining: Int { end - position }
 
-    /// The word to be taken next.
+    /// The next word, without consuming it.
     var next: String? { isAtEnd ? nil : words[position] }
 
-    /// The word after that.
+    /// The word after the next one.
     var nextButOne: String? { remaining > 1 ? words[position + 1] : nil }
 
     mutating func take() -> String? {
@@ -29,20 +29,20 @@ struct WordReader {
         return word
     }
 
-    /// Takes the next word, or fails saying what is missing.
+    /// Consumes the next word, or throws an error that names what was expected.
     mutating func take(_ expected: String) throws(CommandFailure) -> String {
         guard let word = take() else { throw failure("unexpected end of line", expected: expected) }
         return word
     }
 
-    /// Takes the next word when it is this keyword, in any case.
+    /// Consumes the next word if it is this keyword, ignoring case.
     mutating func take(keyword: String) -> Bool {
         guard let word = next, word.lowercased() == keyword else { return false }
         position += 1
         return true
     }
 
-    /// Takes the next word when it is `name=value` with one of these names (in any case, with or without `$`).
+    /// Consumes the next word if it is `name=value` with one of these names, ignoring case and a leading `$`.
     mutating func take(attribute names: String...) -> (name: String, value: String)? {
         guard let word = next, let (name, value) = splitPair(word) else { return nil }
         let plain = (name.hasPrefix("$") ? String(name.dropFirst()) : name).lowercased()
@@ -51,26 +51,26 @@ struct WordReader {
         return (plain, value)
     }
 
-    /// The words not yet taken; none is left.
+    /// Consumes and returns all remaining words.
     mutating func takeRest() -> [String] {
         defer { position = end }
         return Array(words[position..<end])
     }
 
-    /// A failure at the next word.
+    /// Returns a syntax error located at the next word.
     func failure(_ message: String, expected: String? = nil, advice: String? = nil) -> CommandFailure {
         let place = next.map { " at \"\($0)\" (word \(position + 1))" } ?? ""
         return CommandFailure(
             .usage, "\(subject): \(message)\(place)" + (expected.map { ", expected \($0)" } ?? ""), advice: advice)
     }
 
-    /// Fails when words are left over.
+    /// Throws if any words remain.
     func requireEnd(expected: String) throws(CommandFailure) {
         if !isAtEnd { throw failure("unexpected word", expected: expected) }
     }
 }
 
-/// `name=value` in two; `nil` when there is no `=` or no name.
+/// Splits `name=value`. Returns `nil` if there is no `=` or the name is empty.
 func splitPair(_ word: String) -> (name: String, value: String)? {
     guard let equals = word.firstIndex(of: "="), equals != word.startIndex else { return nil }
     return (String(word[..<equals]), String(word[word.index(after: equals)...]))

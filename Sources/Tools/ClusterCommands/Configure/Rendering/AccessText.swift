@@ -1,7 +1,7 @@
 internal import XMLTree
 
 extension ConfigurationText {
-    /// `role ID …`, `acl_target USER ROLE …`, and what they were in configurations before pacemaker-2.
+    /// Renders `role ID …`, `acl_target USER ROLE …`, or their equivalents in schemas before pacemaker-2.
     func renderAccessRule(_ rule: XMLElement, keyword: String) -> String {
         var parts = [style.keyword(keyword) + " " + style.identifier(rule.id ?? "")]
         if let description = rule["description"] { parts.append(pair("description", description)) }

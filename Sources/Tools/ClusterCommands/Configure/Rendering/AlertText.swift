@@ -1,7 +1,7 @@
 internal import XMLTree
 
 extension ConfigurationText {
-    /// `alert ID PATH`, then its parts, in document order.
+    /// Renders `alert ID PATH`, followed by its clauses in document order.
     func renderAlert(_ alert: XMLElement) -> String {
         var parts = [
             [style.keyword("alert"), style.identifier(alert.id ?? ""), quoted(alert["path"] ?? "")].joined(
@@ -12,7 +12,7 @@ extension ConfigurationText {
             switch child.name {
             case "select": parts.append(renderSelection(child))
             case "recipient":
-                // What follows would else belong to the recipient.
+                // Without braces, the clauses that follow would apply to this recipient.
                 let needsBraces = alert.children[index...].contains { $0.name != "recipient" }
                 parts.append(renderRecipient(child, inBraces: needsBraces))
             default: parts.append(renderAlertSet(child))

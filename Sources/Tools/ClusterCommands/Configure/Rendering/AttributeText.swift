@@ -1,7 +1,7 @@
 internal import XMLTree
 
 extension ConfigurationText {
-    /// `name=value`, with quotes where the value needs them.
+    /// Renders `name=value`, quoting the value if necessary.
     func pair(_ name: String, _ value: String?) -> String {
         guard let value else { return style.attribute(name) }
         return style.attribute(name) + "=" + style.value(quoted(value))
@@ -16,7 +16,7 @@ extension ConfigurationText {
         return text
     }
 
-    /// `params a=b c=d`.
+    /// Renders an attribute set, such as `params a=b c=d`.
     func renderSet(_ keyword: String, _ set: XMLElement) -> String {
         var words = [style.keyword(keyword)]
         if let reference = set["id-ref"] { return words[0] + " $id-ref=" + quoted(reference) }
@@ -27,7 +27,7 @@ extension ConfigurationText {
         return words.joined(separator: " ")
     }
 
-    /// The description of a resource or node, and its parts in document order.
+    /// Renders the description and clauses of a resource or node, in document order.
     func renderParts(_ element: XMLElement) -> [String] {
         var parts = element["description"].map { [pair("description", $0)] } ?? []
         for child in element.children {
@@ -37,7 +37,7 @@ extension ConfigurationText {
             case "meta_attributes": parts.append(renderSet("meta", child))
             case "utilization": parts.append(renderSet("utilization", child))
             case "operations": parts += renderOperations(child)
-            default: break  // Members; they stand in the first line.
+            default: break  // Members are rendered on the first line.
             }
         }
         return parts
@@ -63,7 +63,7 @@ extension ConfigurationText {
     }
 }
 
-/// Double quotes round a value with anything but letters, digits, `_`, `.` and `-` in it.
+/// Double-quotes a value unless it consists only of letters, digits, `_`, `.` and `-`.
 func quoted(_ value: String) -> String {
     let isPlain = value.unicodeScalars.allSatisfy {
         $0.properties.isAlphabetic || $0.properties.numericType != nil || "_.-".unicodeScalars.contains($0)
@@ -71,14 +71,14 @@ func quoted(_ value: String) -> String {
     if isPlain && !value.isEmpty { return value }
     var text = "\""
     for (character, next) in zip(value, value.dropFirst().map(Optional.some) + [nil]) {
-        // A backslash protects only these two, and stands for itself elsewhere.
+        // A backslash escapes only a quote or another backslash, and is literal elsewhere.
         if character == "\"" || (character == "\\" && (next == nil || next == "\\" || next == "\"")) { text += "\\" }
         text.append(character)
     }
     return text + "\""
 }
 
-/// `inf` for `INFINITY`, as people type it.
+/// Abbreviates `INFINITY` to `inf`, as crmsh does.
 func shortScore(_ score: String) -> String {
     switch score {
     case "INFINITY": "inf"

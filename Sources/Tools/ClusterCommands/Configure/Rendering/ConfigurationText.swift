@@ -1,7 +1,7 @@
 internal import CIB
 package import XMLTree
 
-/// How configuration text looks: plain, or with colours for its parts.
+/// The syntax highlighting for configuration text.
 package struct ConfigurationStyle: Sendable {
     package var keyword: @Sendable (String) -> String
     package var identifier: @Sendable (String) -> String
@@ -23,23 +23,23 @@ package struct ConfigurationStyle: Sendable {
     }
 }
 
-/// Renders objects of a configuration in the crm shell's language, so that reading the text again gives the same objects.
+/// Renders configuration objects in crmsh syntax, so that parsing the text gives the same objects.
 ///
-/// Objects that the language cannot express become `xml` lines.
+/// Objects that the syntax cannot express are rendered as `xml` statements.
 package struct ConfigurationText {
     let style: ConfigurationStyle
-    /// Ids that something in the configuration refers to by `id-ref`: they must be shown.
+    /// The IDs that are referenced by an `id-ref`, and so must appear in the output.
     let referenced: Set<String>
     let nodeNames: [String]
-    /// What stands between the parts of an object.
+    /// The separator between an object's clauses.
     let separator: String
-    /// Whether a type of agent without its provider is found again when the text is read.
+    /// Returns whether an agent type resolves to `ocf:heartbeat` when its provider is omitted.
     private let isFound: (String) -> Bool
 
     /// - Parameters:
-    ///   - configuration: the element `configuration` that the objects are part of.
-    ///   - breaksLines: whether each part of an object has a line of its own.
-    ///   - isFound: whether `TYPE` alone is read as `ocf:heartbeat:TYPE` on this machine.
+    ///   - configuration: The `configuration` element that contains the objects.
+    ///   - breaksLines: Whether to put each clause on its own line.
+    ///   - isFound: Returns whether `TYPE` alone resolves to `ocf:heartbeat:TYPE` on this node.
     package init(
         of configuration: XMLElement, style: ConfigurationStyle = .plain, breaksLines: Bool = true,
         isFound: @escaping (String) -> Bool = { _ in true }
@@ -53,7 +53,7 @@ package struct ConfigurationText {
         nodeNames = configuration.child("nodes")?.children("node").compactMap { $0["uname"] } ?? []
     }
 
-    /// One object; without final newline.
+    /// Renders one object, without a final newline.
     package func render(_ element: XMLElement) -> String {
         guard isExpressible(element), let statement = renderStatement(element) else {
             return style.keyword("xml") + " " + element.compact()
@@ -80,15 +80,15 @@ package struct ConfigurationText {
         }
     }
 
-    /// Whether the language has words for everything in the element: not for rules on agents and operations, nor for
-    /// rules within rules.
+    /// Returns whether crmsh syntax can express the element. It cannot express nested rules, or resource and operation
+    /// expressions.
     private func isExpressible(_ element: XMLElement) -> Bool {
         if ["rsc_expression", "op_expression"].contains(element.name) { return false }
         if element.name == "rule", element.child("rule") != nil { return false }
         return element.children.allSatisfy(isExpressible)
     }
 
-    /// `IPaddr2` for agents of `ocf:heartbeat` that are here, else class, provider and type.
+    /// Returns only the type (`IPaddr2`) for an installed `ocf:heartbeat` agent, and the full name otherwise.
     func agentName(_ element: XMLElement) -> String {
         let parts = [element["class"], element["provider"], element["type"]].compactMap { $0 }
         if parts.count == 3, parts[0] == "ocf", parts[1] == "heartbeat", isFound(parts[2]) { return parts[2] }
@@ -98,10 +98,10 @@ package struct ConfigurationText {
     func joined(_ parts: [String]) -> String { parts.joined(separator: separator) }
 }
 
-/// Every object of a configuration in the order in which the crm shell shows them: nodes, resources, tags, constraints, fencing, options,
-/// access rules, alerts; each kind sorted by id.
+/// Returns all objects in the order in which crmsh shows them: nodes, resources, tags, constraints, fencing topology,
+/// options, ACLs and alerts. Each kind is sorted by ID.
 ///
-/// Sets of `rsc_defaults` and `op_defaults` are named by their section.
+/// Sets in `rsc_defaults` and `op_defaults` use their section name as the keyword.
 package func orderedObjects(of configuration: XMLElement) -> [ConfigurationObject] {
     var objects: [ConfigurationObject] = []
     func add(_ section: String, _ names: [String]) {
@@ -135,15 +135,15 @@ private func collect(_ names: [String], in element: XMLElement) -> [XMLElement] 
     return found
 }
 
-/// An object and the section it stands in.
+/// A configuration object and the CIB section that contains it.
 package struct ConfigurationObject: Sendable, Equatable {
     package var section: String
     package var element: XMLElement
 
-    /// The word that shows and deletes it: its id, or for a node also its name.
+    /// The object's ID, or its section name if it has no ID.
     package var id: String { element.id ?? section }
 
-    /// The keyword of its line.
+    /// The crmsh keyword for the object.
     package var keyword: String {
         switch element.name {
         case "template": "rsc_template"
@@ -172,7 +172,7 @@ extension ConfigurationText {
 }
 
 extension XMLElement {
-    /// The comments directly in the element as lines of the crm shell, where they stand before it and begin with `#`.
+    /// The element's XML comments as crmsh comment lines, which precede the statement and begin with `#`.
     var commentLines: [String] {
         comments.flatMap { $0.split(separator: "\n") }.map { line in
             let text = trimmed(String(line))

@@ -17,7 +17,7 @@ extension ConfigurationText {
         return joined([head.joined(separator: " ")] + element.children("rule").map(renderRule))
     }
 
-    /// Colocations, orderings and tickets: two (or one) resources, or resource sets.
+    /// Renders a colocation, ordering or ticket constraint, with plain resources or resource sets.
     func renderRelation(_ element: XMLElement) -> String {
         var words: [String]
         let ends: [String]

@@ -15,7 +15,7 @@ extension ConfigurationText {
         return joined([head.joined(separator: " ")] + renderParts(element))
     }
 
-    /// `bundle ID`, then its container, network, storage and what runs inside.
+    /// Renders `bundle ID`, followed by its container, network, storage and primitive.
     func renderBundle(_ bundle: XMLElement) -> String {
         let parts = bundle.children.map { part in
             if part.name == "meta_attributes" { return renderSet("meta", part) }
@@ -41,14 +41,14 @@ extension ConfigurationText {
         return ([style.keyword("tag"), style.identifier(element.id ?? "")] + objects).joined(separator: " ")
     }
 
-    /// `property cib-bootstrap-options: …`, one option a line.
+    /// Renders `property cib-bootstrap-options: …`, with one option per line.
     func renderOptions(_ keyword: String, _ set: XMLElement) -> String {
         joined(
             [style.keyword(keyword) + " " + (set.id ?? "") + ":"] + set.children("rule").map(renderRule)
                 + set.children("nvpair").map(renderPair))
     }
 
-    /// The levels by target; without any where all nodes have the same.
+    /// Renders the fencing levels by target, omitting the targets if all nodes have the same levels.
     func renderTopology(_ topology: XMLElement) -> String {
         var targets: [(name: String, levels: [XMLElement])] = []
         for level in topology.children("fencing-level") {
