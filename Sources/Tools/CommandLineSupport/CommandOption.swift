@@ -2,12 +2,13 @@
 package struct CommandOption: Sendable {
     package var long: String
     package var short: Character?
-    /// The name of the value in help texts; `nil` for a switch.
+    /// The placeholder for the value in help text, or `nil` for a flag.
     package var value: String?
     package var summary: String
-    /// Whether the value may be left out: it is then empty. The next word is the value unless it begins with `-`.
+    /// Whether the value may be omitted, which makes it empty. The next argument is the value unless it begins with
+    /// `-`.
     package var valueIsOptional = false
-    /// What the value can be, for completion.
+    /// The allowed values.
     package var choices: [String]
 
     package init(
@@ -20,20 +21,20 @@ package struct CommandOption: Sendable {
         self.summary = summary
     }
 
-    /// The same with a value that may be left out.
+    /// A copy of this option whose value may be omitted.
     package var withOptionalValue: CommandOption {
         var copy = self
         copy.valueIsOptional = true
         return copy
     }
 
-    /// An option without a short form.
+    /// Creates an option without a short form.
     package init(_ long: String, value: String? = nil, choices: [String] = [], _ summary: String) {
         self.init(long, nil, value: value, choices: choices, summary)
     }
 }
 
-/// What a word of a command line can be: what completion offers there.
+/// The kind of a positional argument, which determines its completions.
 package enum WordKind: Sendable, Equatable {
     case anything
     case resource
@@ -41,14 +42,14 @@ package enum WordKind: Sendable, Equatable {
     case object
     case agent
     case file
-    /// A copy of the configuration.
+    /// The name of a shadow CIB.
     case copy
     case choice([String])
-    /// What the words before it leave open in a line of the configuration.
+    /// Part of a configuration statement; the completions depend on the preceding words.
     case statement
 }
 
-/// The words and options a command was called with.
+/// The positional arguments and options of a command invocation.
 package struct Arguments: Sendable {
     package var words: [String]
     /// The options in the order in which they were given.
@@ -59,16 +60,16 @@ package struct Arguments: Sendable {
         self.values = values
     }
 
-    /// Whether a switch (or an option with a value) was given.
+    /// Returns whether the option was given.
     package func has(_ option: String) -> Bool { values.contains { $0.option == option } }
 
-    /// The value of an option, the last one when it was given more than once.
+    /// Returns the value of an option. If it was repeated, the last value wins.
     package func value(_ option: String) -> String? { values.last { $0.option == option }?.value }
 
-    /// All values of an option that may be given more than once.
+    /// Returns all values of a repeatable option.
     package func all(_ option: String) -> [String] { values.filter { $0.option == option }.map(\.value) }
 
-    /// The word at an index, `nil` when there are fewer.
+    /// Returns the positional argument at `index`, if there is one.
     package func word(_ index: Int) -> String? { words.indices.contains(index) ? words[index] : nil }
 
     package mutating func set(_ option: String, _ value: String) { values.append((option, value)) }

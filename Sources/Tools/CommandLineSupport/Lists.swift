@@ -1,18 +1,18 @@
-/// `a, b or c`.
+/// Joins items as in `a, b or c`.
 package func list(_ items: [String], last conjunction: String) -> String {
     guard let last = items.last, items.count > 1 else { return items.first ?? "" }
     return items.dropLast().joined(separator: ", ") + " " + conjunction + " " + last
 }
 
 extension Sequence where Element: Hashable {
-    /// The elements without repetitions, in their order.
+    /// The elements without duplicates, in their original order.
     package var uniqued: [Element] {
         var seen: Set<Element> = []
         return filter { seen.insert($0).inserted }
     }
 }
 
-/// The text without white space at its ends.
+/// Returns the text without leading and trailing whitespace.
 package func trimmed(_ text: String) -> String {
     var slice = Substring(text)
     while slice.first?.isWhitespace == true { slice.removeFirst() }

@@ -8,7 +8,7 @@ internal import CommandLineSupport
 internal import ToolReports
 internal import XMLTree
 
-/// `cibsecret`: parameters whose values are kept in files of the nodes and not in the CIB.
+/// `cibsecret`: manages parameters whose values are stored in files on the nodes instead of in the CIB.
 ///
 /// - Source: cibsecret(8).
 let cibsecretProgram = Command(

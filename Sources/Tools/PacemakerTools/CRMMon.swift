@@ -7,9 +7,9 @@ internal import Scheduler
 internal import ToolReports
 internal import XMLTree
 
-/// `crm_mon`: the state of the cluster, once or again at every change.
+/// `crm_mon`: shows the cluster status, once or on every change.
 ///
-/// - Source: crm_mon(8); what it prints is as Pacemaker 2.1.5 prints it.
+/// - Source: crm_mon(8); the output matches Pacemaker 2.1.5.
 let crmMonProgram = Command(
     "crm_mon", "Show the state of the cluster",
     usage: ["[-1] [-nrfotcALRb] [--output-as=text|xml|html|json]", "-d -p FILE [-i TIME] [-h FILE] [-E PROGRAM]"],

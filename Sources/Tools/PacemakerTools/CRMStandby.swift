@@ -3,7 +3,7 @@ internal import ClusterTypes
 internal import CommandLineSupport
 internal import ConfigurationLanguage
 
-/// `crm_standby`: whether a node may run resources.
+/// `crm_standby`: shows or changes a node's standby state.
 ///
 /// - Source: crm_standby(8).
 let crmStandbyProgram = Command(
@@ -14,7 +14,7 @@ let crmStandbyProgram = Command(
     var arguments = arguments
     arguments.set("name", "standby")
     guard !arguments.has("lifetime") else { return try crmAttributeProgram.run(session, arguments) }
-    // Without a lifetime the permanent attribute is meant; a query shows the transient one when that is all there is.
+    // The default is the permanent attribute. A query falls back to the transient one if no permanent one is set.
     let node = try arguments.value("node") ?? session.localNodeName()
     if arguments.has("delete") {
         for lifetime in ["reboot", "forever"] {

@@ -6,16 +6,16 @@ internal import CommandLineSupport
 internal import ToolReports
 internal import XMLTree
 
-/// Pacemaker's daemons as shells call them: `pacemaker-schedulerd metadata` tells which options of the cluster there are. The daemons'
-/// work is lockstepd's.
+/// Stand-ins for Pacemaker's daemons, which front ends run to list cluster options, as in `pacemaker-schedulerd
+/// metadata`. lockstepd does the daemons' real work.
 ///
-/// - Source: the documents of Pacemaker 2.1.5, with its names for the options.
+/// - Source: the metadata of Pacemaker 2.1.5, with its option names.
 let optionDocumentPrograms: [Command] = daemonOptions.map { daemon in
     Command(
         daemon.tool.rawValue, "Show the options of \(daemon.subject)", usage: ["metadata", "version"],
         options: commonToolOptions
     ) { session, arguments in
-        // Shells that collect reports ask the controller for the version of everything.
+        // Front ends that collect reports get the Pacemaker version from the controller.
         if arguments.word(0) == "version" {
             return session.console.print("CRM Version: \(compatiblePacemakerVersion) (lockstep)")
         }

@@ -5,8 +5,8 @@ internal import CommandLineSupport
 internal import ToolReports
 internal import XMLTree
 
-/// The programs of Pacemaker that this one answers for when it is called by their names: what resource agents and
-/// people's scripts call. Options, output and exit codes are those of Pacemaker 2.1.
+/// The Pacemaker tools that this executable implements when it is invoked under their names, as resource agents and
+/// scripts do. Options, output and exit codes match Pacemaker 2.1.
 package let pacemakerTools: [Command] =
     [
         crmAttributeProgram, crmMasterProgram, crmFailcountProgram, crmStandbyProgram, attrdUpdaterProgram,
@@ -15,9 +15,9 @@ package let pacemakerTools: [Command] =
         crmReportProgram, fenceWatchdogProgram,
     ] + optionDocumentPrograms
 
-/// Runs one of the programs; the exit status.
+/// Runs one of the tools and returns its exit status.
 ///
-/// Messages have the program's name in front and no colour: scripts compare them.
+/// Error messages are prefixed with the tool's name and have no colour, because scripts compare them.
 package func runPacemakerTool(_ program: Command, _ words: [String], _ session: Session) -> Int32 {
     var arguments = Arguments(words: [])
     do {
@@ -31,7 +31,7 @@ package func runPacemakerTool(_ program: Command, _ words: [String], _ session: 
             session.console.write(ToolVersion.text)
         } else {
             session.commandLine = [program.name] + words
-            // Agents and daemons that act for somebody say so there.
+            // Agents and daemons that act on behalf of a user name that user in `CIB_user`.
             session.options.user = session.environment["CIB_user"].flatMap { $0.isEmpty ? nil : $0 }
             try session.options.take(arguments)
             try program.run(session, arguments)
@@ -43,7 +43,7 @@ package func runPacemakerTool(_ program: Command, _ words: [String], _ session: 
         session.console.isMuted = false
         let named = failure.message.hasPrefix(program.name + ":")
         let message = (named ? "" : program.name + ": ") + failure.message
-        // Who asked for a document gets one, whatever happens.
+        // If XML output was requested, report errors as XML too.
         if arguments.value("output-as") == "xml" {
             var output = session.toolOutput(arguments)
             output.problem(message)
@@ -58,7 +58,8 @@ package func runPacemakerTool(_ program: Command, _ words: [String], _ session: 
     }
 }
 
-/// Does what may change the configuration: what a parser or a schema refuses is a wrong configuration to these programs.
+/// Runs `work`, converting parse and schema errors to the "invalid configuration" exit status that Pacemaker's tools
+/// use.
 func reportingConfigurationErrors(_ work: () throws -> Void) throws {
     do { try work() } catch let failure as CommandFailure where failure.code == .dataError {
         throw CommandFailure(.configuration, failure.message, advice: failure.advice)
@@ -71,18 +72,18 @@ extension CommandOption: ToolOption {
     package var takesValue: Bool { value != nil }
 }
 
-/// Reads the arguments of an incumbents' program as all tools of its kind do.
+/// Parses a tool's arguments with Pacemaker's option syntax.
 ///
-/// - Returns: `helpTopic` when help is asked for.
+/// - Returns: The arguments, and the help topic if help was requested.
 private func readArguments(
     _ words: [String], for program: Command
 ) throws(CommandFailure) -> (Arguments, helpTopic: String?) {
-    // What follows belongs to the program, whatever it looks like.
+    // The tool takes raw words, so nothing after the first word is treated as an option.
     if program.takesRawWords, words.first.map({ !$0.hasPrefix("--") && $0 != "-?" && $0 != "-$" }) ?? true {
         return (Arguments(words: words), nil)
     }
     var arguments = Arguments(words: [])
-    // Ours are understood, too: `--root`, `--file`.
+    // Also accept Lockstep's global options, such as `--root` and `--file`.
     let options = program.options + globalOptions.filter { $0.long != "help" }
     let found: RemainingArguments
     do throws(UsageFailure) {
@@ -104,7 +105,7 @@ private func readArguments(
 }
 
 extension Command {
-    /// For the help of an incumbents' program.
+    /// The description from which the tool's help is generated.
     fileprivate var description: ToolDescription {
         let forms = usage.filter { !$0.isEmpty }.map { "  \(name) \($0)" }
         let explanation = [name + " - " + summary, forms.joined(separator: "\n"), details].filter { !$0.isEmpty }
@@ -116,7 +117,7 @@ extension Command {
 }
 
 extension CommandFailure {
-    /// What Pacemaker's programs say of something that is not there.
+    /// Pacemaker's error for a value or element that does not exist.
     static let noSuchDevice = CommandFailure(
         .noSuchObject, "Error performing operation: No such device or address")
 }

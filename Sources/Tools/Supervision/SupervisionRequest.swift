@@ -1,8 +1,8 @@
-/// A command to be supervised.
+/// A command to supervise, with its settings.
 package struct SupervisionRequest: Sendable, Equatable {
     package var command: [String]
     package var settings: SupervisionSettings
-    /// The directory of the node whose daemon is told, `nil` for the system's places.
+    /// The root directory of the node to report to, or `nil` for the system paths.
     package var root: String?
 
     package init(command: [String], settings: SupervisionSettings, root: String?) {

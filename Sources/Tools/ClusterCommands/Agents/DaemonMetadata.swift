@@ -4,7 +4,7 @@ package import CommandLineSupport
 package import ToolReports
 package import XMLTree
 
-/// The options of a daemon as if it were an agent, by the daemon's name since Pacemaker 2 or before; `nil` for other names.
+/// Returns a daemon's options as agent metadata, given its current or pre-2.0 name. Returns `nil` for other names.
 func daemonMetadata(_ name: String) -> AgentMetadata? {
     let daemon = daemonOptions.first { $0.tool.rawValue == name || $0.formerName == name }
     return daemon.flatMap { try? AgentMetadata(parsing: $0.document.compact()) }
@@ -17,7 +17,7 @@ package struct DaemonOptions: Sendable {
     package var options: @Sendable () -> [ConfigurationOption]
 
     package var document: XMLElement {
-        // Of fence devices the present names are those that 2.1.5 has, too.
+        // For fence device options, the current names are the same as in 2.1.5.
         optionDocument(
             name: tool.rawValue, title: "Options of " + subject, options(), usesPresentNames: tool == .pacemakerFenced)
     }
@@ -36,13 +36,13 @@ package let daemonOptions = [
     },
 ]
 
-/// Sets of options as shells ask for them since Pacemaker 2.1.8: `--list-options=cluster`.
+/// The option sets that front ends request since Pacemaker 2.1.8, as in `--list-options=cluster`.
 package enum OptionList: String, CaseIterable {
     case cluster
     case primitive
     case fencing
 
-    /// The sets that a program knows.
+    /// The sets that `crm_attribute` and `crm_resource` support.
     package static let ofAttributes: [OptionList] = [.cluster]
     package static let ofResources: [OptionList] = [.primitive, .fencing]
 
@@ -61,7 +61,7 @@ package enum OptionList: String, CaseIterable {
         }
     }
 
-    /// Answers `--list-options`; `false` when nobody asks.
+    /// Handles `--list-options`. Returns `false` if the option is not given.
     package static func answer(
         _ known: [OptionList], _ arguments: Arguments, _ output: inout ToolOutput
     ) throws(CommandFailure) -> Bool {

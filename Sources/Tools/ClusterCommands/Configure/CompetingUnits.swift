@@ -6,10 +6,10 @@ internal import ConfigurationLanguage
 internal import ToolReports
 internal import XMLTree
 
-// A service that the cluster runs must not be started by systemd as well: it would run where it must not.
+// A service that the cluster manages must not also be started by systemd, or it would run on the wrong nodes.
 
 extension AgentReference {
-    /// Units of systemd that start the same service as a resource with this agent, under the names that distributions have for it.
+    /// The systemd units that start the same service as this agent, under the names that distributions use.
     package var competingUnits: [String] {
         switch standard {
         case .systemd, .service, .lsb: [type]
@@ -28,7 +28,7 @@ extension AgentReference {
 }
 
 extension ConfigurationDraft {
-    /// The units that compete with a resource of the cluster.
+    /// The systemd units that compete with the configured resources.
     package var competingUnits: [String] {
         resourceIDs.compactMap(resource).filter { $0.name == "primitive" }.compactMap(agent).flatMap(\.competingUnits)
             .uniqued
@@ -37,7 +37,7 @@ extension ConfigurationDraft {
 
 extension Session {
 
-    /// A sentence for each of these units that this machine starts by itself.
+    /// Returns a warning for each of these units that is enabled at boot on this host.
     package func competingUnitWarnings(_ units: [String]) -> [String] {
         guard !units.isEmpty, hasServiceManager(self), place == .cluster else { return [] }
         return units.filter(isEnabledAtBoot).map {
@@ -45,14 +45,15 @@ extension Session {
         }
     }
 
-    /// A unit that is static or an alias counts as enabled by the exit status, and cannot be disabled.
+    /// Compares the output, because `is-enabled` also exits with 0 for static and alias units, which cannot be
+    /// disabled.
     private func isEnabledAtBoot(_ unit: String) -> Bool {
         runShellLine("[ \"$(systemctl is-enabled \"$1\" 2>/dev/null)\" = enabled ]", unit)
     }
 
-    /// Has this machine start units no more.
+    /// Disables units on this host, and also stops them if `endsThem` is true.
     ///
-    /// - Returns: those that it did start.
+    /// - Returns: The units that were enabled.
     @discardableResult package func disableUnits(_ units: [String], endsThem: Bool) -> [String] {
         let found = units.filter(isEnabledAtBoot)
         for unit in found {

@@ -21,7 +21,8 @@ func showChangesOfConfiguration(_ session: Session, _ arguments: Arguments) thro
         let program = root["update-client"].map { " using \($0)" } ?? ""
         let node = root["update-origin"].map { " on \($0)" } ?? ""
         let author = "\(root["update-user"] ?? "?")\(program)\(node)"
-        // Who made the last change elsewhere has not made all of them, nor taken back what was changed here meanwhile.
+        // A CIB adopted from another node may combine several authors' changes and discard local ones, so its last
+        // author is not responsible for all of them.
         let isAdopted = adoptions.contains { change.times.old < $0 && $0 <= change.times.new }
         session.console.printLines(
             session.console.styled("\(change.number)", .bold) + "  \(root["cib-last-written"] ?? "?")  "
@@ -37,7 +38,7 @@ func showChangesOfConfiguration(_ session: Session, _ arguments: Arguments) thro
     }
 }
 
-/// Takes one change back; what was changed later stays.
+/// Reverts one change, keeping later changes.
 func undoChange(_ session: Session, _ arguments: Arguments) throws {
     let changes = try ConfigurationChange.all(root: session.root)
     let change: ConfigurationChange?

@@ -19,7 +19,7 @@ let confirmCommand = Command(
     session.console.note(count == 1 ? "confirmed the change" : "confirmed \(count) changes")
 }
 
-/// What the waiting process does.
+/// The background process that waits and then rolls a change back.
 package let rollbackCommand = Command(
     PendingRollbacks.revertCommandName, "Roll a change back after a delay", usage: ["ADMIN-EPOCH EPOCH SECONDS"]
 ) {
@@ -34,7 +34,7 @@ package let rollbackCommand = Command(
     }
     defer { trials.end(version) }
     session.options.forces = true
-    // Later changes may build on this one and be on trial themselves; and the cluster may be without quorum for a while.
+    // Retry, because later unconfirmed changes may depend on this one, and the cluster may temporarily lack quorum.
     for attempt in 1... {
         do throws(CommandFailure) {
             let changes = try ConfigurationChange.all(root: session.root)

@@ -3,7 +3,7 @@ package import JSONText
 package import XMLTree
 
 extension MessagingSnapshot {
-    /// Everything, as one JSON object.
+    /// The whole snapshot as a JSON object.
     package var json: JSON {
         .object([
             "cluster": .string(clusterName), "transport": .string(transport), "encrypted": .bool(isEncrypted),
@@ -24,7 +24,7 @@ extension MessagingSnapshot {
             })
     }
 
-    /// Everything, as one XML element with attributes.
+    /// Returns the whole snapshot as XML.
     package func xml(request: String) -> XMLElement {
         var root = XMLElement("pacemaker-result", ["api-version": "2.25", "request": request])
         var messaging = XMLElement(

@@ -10,7 +10,7 @@ internal import XMLTree
 
 /// Writes what one node knows into a destination. What cannot be had is missing, and named in `missing.txt`.
 final class ReportCollection {
-    /// Of each log only the end is taken, in bytes.
+    /// The maximum number of bytes taken from the end of each log.
     private static let logLimit = 32 << 20
 
     private let session: Session
@@ -55,7 +55,7 @@ final class ReportCollection {
     /// Comes first: it finds the values that are hidden in everything else.
     private func takeConfiguration() {
         let store = CIBFileStore(directory: directory.cib)
-        // Of a node whose daemon is down, the last copy on its disk.
+        // If the daemon is down, use the last CIB saved on disk.
         let live = try? session.connection().root()
         for number in store.copies { if let copy = store.copy(number) { redaction.learn(from: copy.root) } }
         if let key = (try? LocalCorosyncConfiguration(session))?.settings.totem.crypto.key {
@@ -82,7 +82,7 @@ final class ReportCollection {
         }
     }
 
-    // MARK: What the commands say
+    // MARK: Command output
 
     private func takeCommandOutput() {
         let root = session.root.map { ["--root", $0] } ?? []

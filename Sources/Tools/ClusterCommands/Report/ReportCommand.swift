@@ -4,7 +4,7 @@ internal import CommandLineSupport
 internal import Glibc
 internal import ToolReports
 
-/// `report`: everything that somebody needs who is to find out what went wrong, from all nodes, in one file.
+/// `report`: collects troubleshooting information from all nodes in one archive.
 package let reportCommand = Command(
     "report", "Collect logs, status and configuration for troubleshooting",
     usage: ["[--from TIME] [--to TIME] [DEST]"],
@@ -16,7 +16,7 @@ package let reportCommand = Command(
         whose names contain pass, pwd, secret, key, token, community, credential or psk.
         """, options: reportOptions, words: [.file], run: makeReport)
 
-/// `crm_report`: the same in the incumbents' words.
+/// `crm_report`: the Pacemaker-compatible form of `report`.
 ///
 /// - Source: crm_report(8) of Pacemaker 2.1.5.
 package let crmReportProgram = Command(
@@ -58,7 +58,7 @@ private func makeReport(_ session: Session, _ arguments: Arguments) throws {
     try makeDirectory(destination)
     let collection = ReportCollection(session, order, destination: "\(destination)/\(order.localNode)")
     try collection.collect()
-    // Another node asked for this one's part, and unpacks it.
+    // Another node requested this node's part, and unpacks the stream.
     if order.destination == "-" {
         guard runShellLine("tar -C '\(destination)' -cf - .") else { throw CommandFailure(.ioError, "tar failed") }
         return

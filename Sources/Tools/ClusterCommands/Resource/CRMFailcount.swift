@@ -3,7 +3,7 @@ package import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
 
-/// `crm_failcount`: how often a resource failed on a node.
+/// `crm_failcount`: shows or clears a resource's fail count on a node.
 ///
 /// - Source: crm_failcount(8).
 package let crmFailcountProgram = Command(

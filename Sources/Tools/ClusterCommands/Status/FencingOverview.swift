@@ -8,7 +8,8 @@ package import Scheduler
 internal import ToolReports
 internal import XMLTree
 
-/// `fencing status`: the devices of each node in the order in which they are tried, what came of them, and what is proven.
+/// `fencing status`: shows each node's fence devices in the order they are tried, its test status, and its last
+/// fencing.
 package func showFencing(_ session: Session, _ arguments: Arguments) throws {
     let present = try session.clusterSnapshot(of: session.connection().document())
     let (status, fencing) = (present.status, present.fencing())
@@ -55,7 +56,7 @@ private func device(_ fencing: FencingConfiguration, _ id: String, _ status: Clu
 }
 
 extension FencingConfiguration.Standing {
-    /// For people, without subject.
+    /// The test status as a short phrase for display.
     var words: String {
         switch self {
         case .impossible: "cannot be fenced"
@@ -67,7 +68,7 @@ extension FencingConfiguration.Standing {
 
     package var isGood: Bool { if case .proven = self { true } else { false } }
 
-    /// Whether it was that fencing that has proven the devices.
+    /// Returns whether this event is the fencing test that verified the devices.
     func isProven(by event: FencingEvent) -> Bool {
         guard case .proven(let time) = self, event.state == .succeeded, let end = event.completed else { return false }
         return abs(end - time) <= 5
@@ -75,21 +76,22 @@ extension FencingConfiguration.Standing {
 }
 
 extension ClusterSnapshot {
-    /// What the configuration says of fencing, as the cluster reads it.
+    /// Returns the fencing configuration as the cluster interprets it.
     ///
-    /// - Parameter withBans: also which nodes must not run a device, which is another look at all constraints.
+    /// - Parameter withBans: Whether to also find the nodes that are banned from running each device, which evaluates
+    ///   all constraints again.
     package func fencing(withBans: Bool = false) -> FencingConfiguration {
         var fencing = FencingConfiguration(configuration: input.cib.child("configuration") ?? .init("configuration")) {
             withBans ? avoidedNodes(of: $0, input) : [:]
         }
-        // How long that takes matters to the daemon alone.
+        // Only the daemon needs the real wait time.
         if status.summary.options.countsOnWatchdogs { fencing.resetWait = .zero }
         return fencing
     }
 }
 
 extension Session {
-    /// The nodes of `fencing …` that are named, or all members of the cluster.
+    /// Returns the nodes named in a `fencing` command, or all cluster nodes if none are named.
     package func fencedNodes(_ words: [String], _ status: ClusterStatus) throws(CommandFailure) -> [String] {
         let known = status.nodes.filter { $0.kind == .member }.map(\.name)
         let words = words.map { NodeName($0).spelling(among: known) }

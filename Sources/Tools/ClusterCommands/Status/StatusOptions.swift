@@ -1,7 +1,7 @@
 package import CommandLineSupport
 package import ToolReports
 
-/// What `status` and `crm_mon` have in common: the choice of what is shown.
+/// The display options shared by `status` and `crm_mon`.
 ///
 /// - Source: crm_mon(8).
 package let statusViewOptions: [CommandOption] = [
@@ -28,7 +28,7 @@ package let statusViewOptions: [CommandOption] = [
 extension StatusView {
     /// Applies the options in the order in which they were given.
     ///
-    /// - Parameter everything: what `all` stands for.
+    /// - Parameter everything: The sections that `all` selects.
     package mutating func apply(
         _ arguments: Arguments, usual: StatusSections, everything: StatusSections
     ) throws(CommandFailure) {

@@ -7,38 +7,38 @@ internal import Scheduler
 package import ToolReports
 package import XMLTree
 
-/// The forms in which a status is written.
+/// The output formats for the status.
 package enum StatusFormat: String {
     case text, xml, html, json, none
 
-    /// What is shown without being asked for.
+    /// The sections shown by default.
     package var usualSections: StatusSections { self == .xml ? .all : .usual }
 
-    /// What `all` stands for. The options are no news for people.
+    /// The sections that `all` selects. Text output omits the cluster options.
     package var allSections: StatusSections { self == .text ? StatusSections.all.subtracting(.options) : .all }
 }
 
-/// A question about the state of the cluster, which can be asked again.
+/// A repeatable query for the cluster status.
 package struct StatusRequest {
     var view: StatusView
     var format: StatusFormat
-    /// As documents repeat it.
+    /// The command line to include in XML output.
     package var commandLine: [String]
-    /// What documents are called instead of `pacemaker-result`.
+    /// The XML root element to use instead of `pacemaker-result`.
     package var root: XMLElement?
-    /// How often browsers ask for a page again, in seconds; `nil` for never.
+    /// The refresh interval of HTML output in seconds, or `nil` for no refresh.
     var refreshSeconds: Int64?
-    /// What a page is called, and the address of its stylesheet.
+    /// The title and stylesheet URI of HTML output.
     package var title = "Cluster Status"
     package var stylesheet: String?
-    /// Whether documents begin with the daemon that answers, as those of `crm_mon`.
+    /// Whether XML output begins with the daemon's status, as in `crm_mon`.
     package var namesDaemon = false
 
     package init(view: StatusView, format: StatusFormat, commandLine: [String]) {
         (self.view, self.format, self.commandLine) = (view, format, commandLine)
     }
 
-    /// The status as it is now, as text in the format.
+    /// Returns the current status in the requested format.
     package func answer(_ session: Session) throws(CommandFailure) -> String {
         let now = session.facilities.now()
         let document = try session.connection().document()
@@ -52,7 +52,7 @@ package struct StatusRequest {
             obstacles = try StatusWarnings(session).attention(present, activity)
         }
         if format == .json { return json(status, activity, obstacles, now.seconds) }
-        // Programs have these as fields.
+        // Structured formats already have these as fields.
         if speaksPlainly, let activity, !activity.isJoining(status.nodes) {
             obstacles = activity.fencing.map(\.text) + obstacles + StatusWarnings(session).failureLines(status)
         }
@@ -70,15 +70,15 @@ package struct StatusRequest {
             output.begin(view.emphasis("Attention", .bad), .init("obstacles"))
             for obstacle in obstacles { output.item(obstacle) }
             output.end()
-            // What a node knows that is not in the cluster yet is old, and mostly wrong.
+            // A node that is still joining has a stale and mostly wrong CIB, so show nothing more.
             if activity?.isJoining(status.nodes) == true { return finished(output, session) }
             output.spacer()
         }
-        // That nobody decides is worth a line however little is asked for.
+        // Always show that there is no DC, regardless of the selected sections.
         if status.controller == nil { view.sections.insert(.controller) }
         let fencing = view.sections.isDisjoint(with: .fencing) ? [] : try session.connection().fencing()
         output.report(status, view, fencing: fencing, now: now.seconds, clock: .local)
-        // Fencing, for which everything else waits, is said on top already.
+        // Pending fencing is already shown in the "Attention" section.
         if format == .text, let activity, !activity.isSettled, activity.fencing.isEmpty || !speaksPlainly {
             output.spacer()
             output.begin(view.emphasis("In progress", .busy), .init("activity"))
@@ -95,12 +95,12 @@ package struct StatusRequest {
         return format == .text && session.console.isTerminal ? wrapped(text, to: session.console.width) : text
     }
 
-    /// Answers now and whenever the answer has become another one, until the cluster can no longer be asked.
+    /// Passes the status to `receive` now and whenever it changes, until the connection fails.
     package func follow(_ session: Session, every interval: Duration, _ receive: (String) throws -> Void) throws {
         var last = ""
         var seen: NodeStatus?
         while true {
-            // What the cluster is doing is a short answer, and has the version of the document.
+            // Poll the activity, which is cheap and includes the CIB version.
             let activity = try session.connection().activity()
             if let activity, activity == seen {
                 session.facilities.pause(interval)
@@ -108,7 +108,7 @@ package struct StatusRequest {
             }
             seen = activity
             let text = try answer(session)
-            // The time of day alone is no news.
+            // Ignore changes that affect only the timestamp.
             let content = text.split(separator: "\n").filter { !$0.contains("Last updated:") }.joined(separator: "\n")
             if content != last { try receive(text) }
             last = content
@@ -132,7 +132,7 @@ package struct StatusRequest {
 
     private var asksForTags: Bool { view.nodes != nil || view.resources != nil }
 
-    /// The view with tags replaced by what they stand for.
+    /// Returns the view with tags expanded to their members.
     private func resolvingTags(_ status: ClusterStatus) -> StatusView {
         var view = view
         view.nodes = view.nodes.map { names in
@@ -152,7 +152,8 @@ package struct StatusRequest {
     }
 }
 
-/// What documents of the incumbents say of their first daemon, which runs when ours answers. `time`: seconds since 1970.
+/// Returns the `pacemakerd` status element of Pacemaker's XML output, which reports "running" whenever lockstepd
+/// responds. `time` is in seconds since the epoch.
 package func daemonElement(at time: Int64) -> XMLElement {
     XMLElement(
         "pacemakerd", ["sys_from": "pacemakerd", "state": "running", "last_updated": TimeText.local.zoned(time)])

@@ -19,7 +19,8 @@ package struct StatusWarnings {
 
     package init(_ session: Session) { self.session = session }
 
-    /// All that a status says above the rest: what is wrong now, else what will be on a bad day; and what people may have forgotten.
+    /// Returns the warnings for the "Attention" section of the status: current problems or, if there are none, risks in
+    /// a future failure, followed by reminders.
     func attention(_ present: ClusterSnapshot, _ activity: NodeStatus) throws(CommandFailure) -> [String] {
         var lines = obstacles(present.status, activity)
         if lines.isEmpty {
@@ -36,7 +37,7 @@ package struct StatusWarnings {
         return lines + session.longMaintenanceWarnings(present)
     }
 
-    /// The last failure of each resource, in its agent's words; of the three that failed last.
+    /// Returns the latest failure, with its exit reason, of each of the three most recently failed resources.
     func failureLines(_ status: ClusterStatus) -> [String] {
         var seen: Set<String> = []
         let last = status.failures.sorted { $0.changed ?? 0 > $1.changed ?? 0 }.filter {
@@ -51,7 +52,7 @@ package struct StatusWarnings {
         }
     }
 
-    /// What keeps the whole cluster from its work, and what to type: a sentence or two each.
+    /// Returns the problems that block the whole cluster, each with the command that fixes it.
     package func obstacles(_ status: ClusterStatus, _ activity: NodeStatus?) -> [String] {
         guard let activity else { return [] }
         // Advice about fencing and quorum would be wrong, or dangerous, while another cluster manager is running.
@@ -71,7 +72,7 @@ package struct StatusWarnings {
         ] + obstacles(among: status.nodes, activity)
     }
 
-    /// Why nodes are not together: what no schedule can know.
+    /// Returns the membership problems, which the scheduler cannot know about.
     package func obstacles(among nodes: [NodeCondition], _ activity: NodeStatus) -> [String] {
         if !activity.pacemakerNodes.isEmpty { return [pacemakerWarning(activity.pacemakerNodes)] }
         var obstacles = activity.excludedNodes.sorted { $0.key < $1.key }.map(\.value) + otherKeys(activity)
@@ -82,7 +83,7 @@ package struct StatusWarnings {
         }.map(\.name)
         if activity.isWaitingForAll, !missing.isEmpty {
             let commands = missing.map { "\(programName) node clearstate \($0)" }.joined(separator: "; ")
-            // The wait begins with the daemon, as its socket does.
+            // The wait began when the daemon started, which is when its socket was created.
             let time = File.modificationTime(of: nodeDirectory.socket).map {
                 "; waiting for \(roughly(session.facilities.now().seconds - Int64($0))) so far"
             }
@@ -109,7 +110,7 @@ package struct StatusWarnings {
             + "\(names): systemctl disable --now pacemaker corosync; lockstep cluster start"
     }
 
-    /// That the members do not agree on the time; `nil` when they do.
+    /// Returns a warning if the members' clocks differ.
     package func clockWarning(_ activity: NodeStatus) -> String? {
         let clocks = activity.wrongClocks
         guard !clocks.isEmpty else { return nil }
@@ -118,7 +119,7 @@ package struct StatusWarnings {
             + "and time-based rules may misfire. On each node with a wrong clock, run: apt install chrony; chronyc makestep"
     }
 
-    /// That too few are together, where nothing else says why.
+    /// Returns a general warning about missing quorum, for use when no specific cause is known.
     private func lostQuorum(_ status: ClusterStatus, _ activity: NodeStatus) -> [String] {
         let missing = status.nodes.filter { $0.kind == .member && !activity.members.contains($0.name) }.map(\.name)
         guard !activity.isQuorate, status.summary.options.quorumPolicy != "ignore", !missing.isEmpty else { return [] }
@@ -128,7 +129,7 @@ package struct StatusWarnings {
         ]
     }
 
-    /// Who is lost, and not certainly off because no device could do it: what ran there stands still.
+    /// Returns a warning for each unclean node whose fencing failed, which blocks the recovery of its resources.
     private func failedFencingWarnings(_ nodes: [NodeCondition]) -> [String] {
         let lost = nodes.filter { $0.kind == .member && $0.isUnclean && !$0.isOnline }
         guard !lost.isEmpty, let events = try? session.connection().fencing(),
@@ -151,7 +152,8 @@ package struct StatusWarnings {
         return obstacles
     }
 
-    /// What is known to go wrong when a node must be fenced, and what mends it; `nil` when nothing is, or there is no fencing at all.
+    /// Returns a warning, with its remedy, if fencing a node is known not to work. Returns `nil` if there is no such
+    /// problem or no fencing at all.
     package func danger(in fencing: FencingConfiguration, _ status: ClusterStatus) -> String? {
         guard status.summary.options.isFencingEnabled, status.summary.options.hasFencing else { return nil }
         let nodes = status.nodes.filter { $0.kind == .member }.map(\.name)
@@ -168,10 +170,10 @@ package struct StatusWarnings {
             + "To set up fencing, run: \(programName) fencing setup"
     }
 
-    /// What is still to be done before one can rely on fencing; `nil` when it is proven, or switched off.
+    /// Returns the next step needed to make fencing reliable, or `nil` if it is fully tested or disabled.
     package func advice(on fencing: FencingConfiguration, _ status: ClusterStatus) throws(CommandFailure) -> String? {
         let activity = try session.connection().activity()
-        // Whoever is being switched off may be on trial right now.
+        // A fencing action in progress may be the test itself.
         guard status.summary.options.isFencingEnabled, status.summary.options.hasFencing,
             activity?.fencing.isEmpty != false
         else { return nil }
@@ -179,13 +181,13 @@ package struct StatusWarnings {
         let nodes = status.nodes.filter { $0.kind == .member }.map(\.name)
         let unproven = nodes.filter { !fencing.standing(of: $0).isGood }
         guard let first = unproven.first, nodes.count > 1 else { return nil }
-        // Who switches off the machine at which this is typed sees no end of it.
+        // Suggest another node, because a user who fences the local node cannot see the result.
         let other = unproven.first { $0 != activity?.node }
         return "Fencing of \(list(unproven, last: "and")) has not been tested with the current devices. To test it, "
             + "run: \(programName) fencing test --for-real \(other ?? first)"
     }
 
-    /// Who cannot be understood, and what mends that.
+    /// Returns a warning, with its remedy, for each node that uses a different cluster key.
     func otherKeys(_ activity: NodeStatus) -> [String] {
         activity.unreadableNodes.map { name in
             "\(name) is using a different cluster key. \(nodeDirectory.authKey) must be identical on "
@@ -195,8 +197,8 @@ package struct StatusWarnings {
 }
 
 extension NodeStatus {
-    /// Whose clock differs from that of the node that answered; or that this one does from all others. Who is not named may agree with
-    /// it, or have said nothing yet.
+    /// A phrase for each node whose clock differs from the responding node's, or a single phrase if that node differs
+    /// from all others. Unlisted nodes either agree or have not reported their time yet.
     fileprivate var wrongClocks: [String] {
         func sentence(_ subject: String, _ lead: Int64, _ other: String) -> String {
             "\(subject) is \(roughly(lead)) \(lead > 0 ? "ahead of" : "behind") \(other)"
@@ -210,8 +212,7 @@ extension NodeStatus {
         return leads.map { sentence($0.node, $0.seconds, node) }
     }
 
-    /// Whether the node that answered is not in the cluster yet, or no controller has written down yet who is: then not even that
-    /// node counts as there.
+    /// Returns whether the responding node is still joining, or the DC has not yet recorded it as online in the CIB.
     func isJoining(_ nodes: [NodeCondition]) -> Bool {
         let isWrittenDown = nodes.contains { $0.name == node && $0.isOnline }
         return phase == .joining || nodes.isEmpty || phase == .member && activity == .computing && !isWrittenDown

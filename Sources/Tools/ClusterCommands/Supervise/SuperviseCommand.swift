@@ -7,7 +7,7 @@ internal import Glibc
 internal import ProcessSupervision
 package import Supervision
 
-/// `supervise -- COMMAND`: what the library sam gives to programs written for it, for any command.
+/// `supervise -- COMMAND`: provides the features of Corosync's SAM library for any command.
 package let superviseCommand = Command(
     "supervise", "Run a command, monitor it, and restart it if it fails",
     usage: ["[OPTIONS] -- COMMAND [ARGUMENT …]"],
@@ -54,7 +54,7 @@ package func superviseOnThisMachine(_ order: SupervisionRequest, _ environment: 
         order.command, order.settings, environment: environment,
         place: order.root.map { .directory(NodeDirectory(root: $0).run) } ?? .machine,
         complain: { text in
-            // Not the console, which ends the program when nobody reads any more.
+            // Bypass the console, which would exit the program if the output were closed.
             let line = Array("lockstep supervise: \(text)\n".utf8)
             _ = Glibc.write(STDERR_FILENO, line, line.count)
         })
@@ -113,7 +113,7 @@ private func restartLimit(
     }
 }
 
-/// `TERM`, `SIGTERM` or `15`.
+/// Parses a signal such as `TERM`, `SIGTERM` or `15`.
 private func signalNumber(_ text: String) throws(CommandFailure) -> Int32 {
     let names = [
         "HUP": SIGHUP, "INT": SIGINT, "QUIT": SIGQUIT, "ABRT": SIGABRT, "KILL": SIGKILL, "USR1": SIGUSR1,

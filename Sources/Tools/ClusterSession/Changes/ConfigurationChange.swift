@@ -6,16 +6,16 @@ package import CommandLineSupport
 internal import ToolReports
 internal import XMLTree
 
-/// A change of the configuration that this node still knows, from the copies of the CIB on its disk.
+/// A past configuration change, reconstructed from the CIB versions saved on this node's disk.
 package struct ConfigurationChange {
-    /// The number of the copy that it led to.
+    /// The number of the saved CIB that resulted from the change.
     package var number: Int
     package var old: CIBDocument
     package var new: CIBDocument
-    /// When the two copies were written, in seconds since 1970.
+    /// When the old and new CIBs were written, in seconds since the epoch.
     package var times: (old: Double, new: Double)
 
-    /// All that is known, the oldest first.
+    /// Returns all recorded changes, oldest first.
     package static func all(root: String?) throws(CommandFailure) -> [ConfigurationChange] {
         let directory = NodeDirectory(root: root).cib
         let store = CIBFileStore(directory: directory)

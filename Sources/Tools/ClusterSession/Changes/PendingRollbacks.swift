@@ -5,10 +5,11 @@ package import CommandLineSupport
 internal import Glibc
 internal import ToolReports
 
-/// Changes of the configuration that take themselves back unless somebody confirms them: `--confirm-within`.
+/// The configuration changes made with `--confirm-within` that will be rolled back unless they are confirmed.
 ///
-/// For each a process on this node waits, and a file in this folder stands for it; removing the file confirms the change. It does not outlive
-/// the machine: who wants to try something that may cost the node its life does it from another one.
+/// Each change has a marker file in this directory and a waiting process on this node. Removing the file confirms the
+/// change. The rollback does not survive a reboot, so a change that could get a node fenced should be made from another
+/// node.
 package struct PendingRollbacks {
     /// The hidden command that the waiting process runs.
     package static let revertCommandName = "__take-back"
@@ -19,7 +20,7 @@ package struct PendingRollbacks {
 
     private func file(of version: CIBVersion) -> String { "\(directory)/\(version.adminEpoch).\(version.epoch)" }
 
-    /// Finds out whether this user can begin a trial, before anything is changed.
+    /// Checks that this user can schedule a rollback, before anything is changed.
     package func prepare(root: String?) throws(CommandFailure) {
         try makeDirectory(directory)
         guard access(directory, W_OK) == 0 else {
@@ -29,12 +30,12 @@ package struct PendingRollbacks {
         _ = try ConfigurationChange.all(root: root)
     }
 
-    /// - Parameter end: when the change is taken back, in seconds since 1970.
+    /// - Parameter end: The time of the rollback, in seconds since the epoch.
     package func begin(_ version: CIBVersion, until end: Int64) throws(CommandFailure) {
         try writeFile(file(of: version), Array("\(end)".utf8), mode: 0o600)
     }
 
-    /// When the next change is taken back.
+    /// The time of the next rollback.
     var nextEnd: Int64? {
         directoryEntries(directory).compactMap { name in
             (try? readFile("\(directory)/\(name)")).flatMap { Int64(String(decoding: $0, as: UTF8.self)) }
@@ -45,12 +46,12 @@ package struct PendingRollbacks {
 
     package func end(_ version: CIBVersion) { unlink(file(of: version)) }
 
-    /// How many there were.
+    /// Confirms all pending changes and returns their number.
     package func confirmAll() -> Int { directoryEntries(directory).count { unlink("\(directory)/\($0)") == 0 } }
 }
 
 extension Session {
-    /// Changes the configuration; where that is on trial, somebody has to wait for its confirmation.
+    /// Changes the configuration. With `--confirm-within`, also starts a background process that rolls the change back.
     package func changeWithRollback(
         _ operations: [CIBOperation], expecting version: CIBVersion?
     ) throws(CommandFailure) {
@@ -75,13 +76,13 @@ extension Session {
         )
     }
 
-    /// Refuses `--confirm-within` before something is changed beside the configuration, where nothing takes it back.
+    /// Rejects `--confirm-within` for a change outside the CIB, which cannot be rolled back.
     package func refuseConfirmWithin(of what: String) throws(CommandFailure) {
         guard options.confirmTimeout != nil else { return }
         throw .usage("--confirm-within cannot roll back \(what); nothing was changed")
     }
 
-    /// That a change is on trial on this node; `nil` when none is.
+    /// A reminder that a change on this node is waiting for confirmation, or `nil` if none is.
     package var rollbackReminder: String? {
         PendingRollbacks(root: root).nextEnd.map { end in
             "A configuration change will be rolled back at \(TimeText.local.local(end)) unless you run on this node: "

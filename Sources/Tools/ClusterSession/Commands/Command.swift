@@ -1,20 +1,19 @@
 package import CommandLineSupport
 
-/// One command, such as `resource move`: what it is called, what it takes, what it does.
+/// A command such as `resource move`: its name, help, arguments and implementation.
 package struct Command: Sendable {
     package var name: String
-    /// Other names that people know it by.
     package var aliases: [String]
-    /// A sentence for lists of commands, without full stop.
+    /// A one-line description for command lists, without a final period.
     package var summary: String
-    /// What may follow the name, a line a form.
+    /// The accepted argument forms, one per line of help.
     package var usage: [String]
     /// Explanation and examples for `help`.
     package var details: String
     package var options: [CommandOption]
-    /// What the words after the name are, for completion; the last one repeats.
+    /// The kind of each positional argument, for completion. The last kind repeats.
     package var words: [WordKind]
-    /// Whether words may begin with `-` without being options (scores such as `-inf:`).
+    /// Whether arguments may begin with `-` without being options (for scores such as `-inf:`).
     package var takesRawWords: Bool
     package var run: @Sendable (Session, Arguments) throws -> Void
 
@@ -34,7 +33,7 @@ package struct Command: Sendable {
         self.run = run
     }
 
-    /// A command without other names.
+    /// Creates a command without aliases.
     package init(
         _ name: String, _ summary: String, usage: [String] = [""], details: String = "", options: [CommandOption] = [],
         words: [WordKind] = [], takesRawWords: Bool = false,
@@ -47,17 +46,17 @@ package struct Command: Sendable {
 
     package func answers(to word: String) -> Bool { name == word || aliases.contains(word) }
 
-    /// Whether it is for scripts of our own, and no help mentions it.
+    /// Whether the command is internal and omitted from help.
     package var isHidden: Bool { name.hasPrefix("__") }
 }
 
-/// A noun with its verbs, such as `resource`.
+/// A group of subcommands, such as `resource`. crmsh calls this a level.
 package struct CommandLevel: Sendable {
     package var name: String
     package var aliases: [String]
     package var summary: String
     package var commands: [Command]
-    /// Commands of the crm shell that do not exist here, with what to type instead.
+    /// Unsupported crmsh subcommands, each with advice on what to use instead.
     package var elsewhere: [String: String]
 
     package init(

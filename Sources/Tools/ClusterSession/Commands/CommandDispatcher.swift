@@ -15,7 +15,7 @@ extension Session {
     package func run(_ words: [String]) throws { try dispatcher.run(words, in: self) }
 }
 
-/// Runs something and shows its failure, if any.
+/// Runs `body`, prints any error, and returns the exit status.
 package func report(_ session: Session, _ body: () throws -> Void) -> Int32 {
     do {
         try body()
@@ -34,7 +34,7 @@ package func report(_ session: Session, _ body: () throws -> Void) -> Int32 {
     }
 }
 
-/// Asks on a terminal, unless forced; elsewhere goes on.
+/// Asks for confirmation on a terminal, unless forced. Without a terminal, proceeds without asking.
 package func confirm(_ session: Session, _ warning: String) throws {
     guard session.console.isTerminal, !session.options.forces else { return }
     guard session.console.confirms(warning + " Continue?") else { throw CommandFailure(.failure, "nothing was done") }

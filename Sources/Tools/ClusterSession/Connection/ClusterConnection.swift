@@ -6,31 +6,32 @@ package import CommandLineSupport
 package import ToolReports
 package import XMLTree
 
-/// What commands need from a cluster: a running one behind its local API, or a CIB in a file.
+/// Access to a cluster: either a running one, through its local API, or a CIB file.
 package protocol ClusterConnection: AnyObject {
-    /// Whether a cluster runs behind it, so that waiting and actions make sense.
+    /// Whether this is a running cluster, so that waiting and actions are possible.
     var isLive: Bool { get }
 
-    /// The whole CIB.
+    /// Returns the whole CIB.
     func document() throws(CommandFailure) -> CIBDocument
 
-    /// The same as it is given: a user whom access rules restrict gets a part of it, in which sections may be missing.
+    /// Returns the CIB as unvalidated XML. For a user restricted by ACLs, sections may be missing.
     func root() throws(CommandFailure) -> XMLElement
-    /// The elements that an XPath expression selects.
+    /// Returns the elements that match an XPath expression.
     func query(xpath: String) throws(CommandFailure) -> [XMLElement]
 
-    /// Makes all edits or none; returns when they are stable.
+    /// Applies all operations atomically, and returns when they are committed.
     ///
-    /// - Parameter version: when given, only if the document is at this version; else fails with `.outdated`.
+    /// - Parameter version: If set, the change fails with `.outdated` unless the CIB is at this version.
     func change(_ operations: [CIBOperation], expecting version: CIBVersion?) throws(CommandFailure) -> CIBVersion
 
-    /// Gives the warnings that `change` would, for a change that is not sent because it is in effect already.
+    /// Prints the disk warnings that `change` would print, for a change that is skipped because it is already in
+    /// effect.
     func warnOfFailingDisks()
 
-    /// What the cluster does right now; `nil` for a file.
+    /// Returns the cluster's current activity, or `nil` for a file.
     func activity() throws(CommandFailure) -> NodeStatus?
 
-    /// How nodes were fenced, oldest first, then what is under way; nothing for a file.
+    /// Returns the fencing history, oldest first, followed by pending actions. Empty for a file.
     func fencing() throws(CommandFailure) -> [FencingEvent]
 
     /// Carries out a request that returns no data, such as a cleanup, a fencing action or a node attribute change.
@@ -38,13 +39,13 @@ package protocol ClusterConnection: AnyObject {
     /// - Throws: `.unavailable` when the request needs a running cluster and this is a file.
     func perform(_ request: ClientRequest) throws(CommandFailure)
 
-    /// The fence devices, also those that are registered beside the CIB: `primitive` elements.
+    /// Returns the fence devices as `primitive` elements, including those registered outside the CIB.
     func fenceDevices() throws(CommandFailure) -> [XMLElement]
 
-    /// The attributes that nodes have until they leave: a `node_state` for each node.
+    /// Returns the transient node attributes, as one `node_state` element per node.
     func transientAttributes() throws(CommandFailure) -> [XMLElement]
 
-    /// Calls `receive` with each line of the timeline (JSON) until it returns false or the stream ends.
+    /// Calls `receive` with each cluster event, as a line of JSON, until it returns false or the stream ends.
     func followEvents(_ receive: (String) -> Bool) throws(CommandFailure)
 }
 
@@ -64,13 +65,13 @@ extension ClusterConnection {
         try perform(.setAttribute(NodeAttributeChange(node: node, name: name, value: value, lifetime: lifetime)))
     }
 
-    /// Where nothing runs, the CIB tells of all.
+    /// Without a running cluster, the CIB's status section has all transient attributes.
     package func transientAttributes() throws(CommandFailure) -> [XMLElement] {
         try query(xpath: "/cib/status/node_state")
     }
 }
 
-/// Which part of a resource's history is forgotten.
+/// The part of a resource's history to clear.
 package enum HistoryKind: String, Sendable {
     /// Failures only.
     case cleanup

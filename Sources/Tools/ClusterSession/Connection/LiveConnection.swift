@@ -8,15 +8,15 @@ internal import JSONText
 package import ToolReports
 package import XMLTree
 
-/// A running cluster, behind the local API of one node.
+/// A connection to a running cluster through one node's local API.
 package final class LiveConnection: ClusterConnection {
     private let client: NodeClient
     private let silence: DaemonDownAdvice
     private let warn: (String) -> Void
 
     /// - Parameters:
-    ///   - silence: what is to be said when nobody answers.
-    ///   - warn: shows a remark on an answer to the person at the terminal.
+    ///   - silence: The advice to show if the daemon does not respond.
+    ///   - warn: Shows a warning about a reply to the user.
     package init(client: NodeClient, silence: DaemonDownAdvice, warn: @escaping (String) -> Void) {
         self.client = client
         self.silence = silence

@@ -2,7 +2,7 @@ package import ClusterConfiguration
 package import CommandLineSupport
 internal import ToolReports
 
-/// The configuration of the cluster that this machine is a node of, as it is right now.
+/// The current contents of this node's corosync.conf.
 package struct LocalCorosyncConfiguration {
     package let directory: NodeDirectory
     package let text: String
@@ -20,7 +20,7 @@ package struct LocalCorosyncConfiguration {
 }
 
 extension Session {
-    /// Where the daemon of this node writes its log.
+    /// The path of this node's daemon log.
     package var logFile: String {
         (try? LocalCorosyncConfiguration(self))?.settings.logging.logFile ?? NodeDirectory(root: root).logFile
     }
@@ -28,5 +28,5 @@ extension Session {
 
 package var isUnderSystemd: Bool { fileExists("/run/systemd/system") }
 
-/// Whether systemd runs the daemon: it knows nothing of a node in a directory of its own.
+/// Returns whether systemd manages the daemon. It never does for a node with its own root directory.
 package func hasServiceManager(_ session: Session) -> Bool { session.root == nil && isUnderSystemd }

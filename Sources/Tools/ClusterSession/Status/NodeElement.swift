@@ -5,7 +5,7 @@ package import ConfigurationLanguage
 internal import ToolReports
 internal import XMLTree
 
-/// A node as the configuration has it.
+/// A `node` element in the configuration.
 package struct NodeElement {
     package var id: String
     package var name: String
@@ -17,25 +17,25 @@ package struct NodeElement {
         name = element["uname"] ?? ""
     }
 
-    /// The values of its `instance_attributes` or `utilization`.
+    /// Returns the values in the node's `instance_attributes` or `utilization`.
     package func values(in setName: String) -> [NameValue] { element.values(in: setName) }
 }
 
 extension Session {
-    /// The node an agent runs on, else the node of the daemon asked, else this host.
+    /// Returns the local node name: from the agent's environment, or from the daemon, or else the host name.
     package func localNodeName() throws(CommandFailure) -> String {
         if let name = environment["OCF_RESKEY_CRM_meta_on_node"], !name.isEmpty { return name }
         return try connection().activity()?.node ?? facilities.hostName
     }
 
-    /// The node that `--node` or `--host-uname` names, as the cluster spells it if it knows the node.
+    /// Returns the node given by `--node` or `--host-uname`, using the cluster's spelling if the node is known.
     package func nodeOption(_ arguments: Arguments) -> String? {
         (arguments.value("node") ?? arguments.value("host-uname")).map { name in
             NodeName(name).spelling(among: (try? [nodeElement(name).name]) ?? [])
         }
     }
 
-    /// A node of the configuration by name or id, as the cluster calls it.
+    /// Returns the configured node with this name or ID.
     package func nodeElement(_ name: String) throws(CommandFailure) -> NodeElement {
         let nodes = try connection().query(xpath: "/cib/configuration/nodes/node").map(NodeElement.init)
         if let node = nodes.first(where: { NodeName(name).matches($0.name) }) ?? nodes.first(where: { $0.id == name }) {
@@ -49,12 +49,12 @@ extension Session {
         throw CommandFailure(.noSuchObject, "Could not map name=\(name) to a UUID")
     }
 
-    /// The attributes that a node has until it leaves, or every node when `node` is `nil`, in the nodes' order.
+    /// Returns the transient attributes of a node, or of all nodes in order if `node` is `nil`.
     package func transientAttributes(node: String?) throws(CommandFailure) -> [TransientAttribute] {
         try knownAttributes().filter { !$0.isRemoved && (node == nil || NodeName($0.node).matches(node)) }
     }
 
-    /// The same with those that were removed.
+    /// Returns all transient attributes, including deleted ones.
     package func knownAttributes() throws(CommandFailure) -> [TransientAttribute] {
         try connection().transientAttributes().flatMap { state in
             state.children("transient_attributes").flatMap(\.children).flatMap { set in
@@ -72,10 +72,10 @@ package struct TransientAttribute {
     package var node: String
     package var name: String
     package var value: String
-    /// In a CIB that has no cluster behind it.
+    /// The nvpair ID, which exists only in a CIB file.
     package var id: String?
     package var isRemoved = false
-    /// Whether it says how much the node can bear.
+    /// Whether this is a utilization attribute.
     package var isUtilization = false
 
     package init(

@@ -8,7 +8,7 @@ internal import Fencing
 extension NodeStatus {
     package var isSettled: Bool { phase == .member && activity == .idle && pendingActions.isEmpty && fencing.isEmpty }
 
-    /// One line for people: what everything else waits for, if there is something.
+    /// A one-line progress description. Fencing takes precedence, because all other actions wait for it.
     package var progressText: String {
         fencing.isEmpty ? workText : fencing.map(\.text).joined(separator: "; ")
     }

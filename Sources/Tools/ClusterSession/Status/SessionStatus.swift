@@ -5,7 +5,7 @@ package import Scheduler
 package import ToolReports
 internal import XMLTree
 
-/// How a cluster stands: its document as the scheduler gets it, and what that says, worked out once for all who ask.
+/// The scheduler input for a cluster and the status derived from it, calculated once and shared.
 package struct ClusterSnapshot {
     package let input: SchedulerInput
     package let status: ClusterStatus
@@ -17,9 +17,9 @@ package struct ClusterSnapshot {
 }
 
 extension Session {
-    /// The present state of the cluster, or as a CIB in a file has it.
+    /// Returns the status of the live cluster or the CIB file.
     ///
-    /// - Parameter withDetails: also what few ask for, as `ClusterStatus` names it.
+    /// - Parameter withDetails: Whether to include the rarely needed details; see `ClusterStatus`.
     package func status(withDetails: Bool = false) throws(CommandFailure) -> ClusterStatus {
         try status(of: connection().document(), withDetails: withDetails)
     }
@@ -35,7 +35,7 @@ extension Session {
         return ClusterSnapshot(try schedulerInput(document, options))
     }
 
-    /// A document as the scheduler gets it now: that of a running cluster as the cluster itself reads it.
+    /// Returns the scheduler input for a CIB at the current time. A live CIB is interpreted as the daemon does.
     package func schedulerInput(
         _ document: CIBDocument, _ options: SchedulerOptions = SchedulerOptions()
     ) throws(CommandFailure) -> SchedulerInput {
@@ -53,7 +53,7 @@ extension Session {
 }
 
 extension StatusView {
-    /// A view with colours where the console shows them.
+    /// Creates a view that uses colours if the console supports them.
     package init(_ console: Console) {
         self.init()
         guard console.usesColour else { return }
@@ -71,7 +71,7 @@ extension StatusView {
     }
 }
 
-/// A status as people read it, with a final newline.
+/// Formats a status as text, with a final newline.
 package func statusText(_ status: ClusterStatus, _ view: StatusView, now: WallTime) -> String {
     var output = ToolOutput(.text(isFancy: true))
     output.report(status, view, now: now.seconds, clock: .local)

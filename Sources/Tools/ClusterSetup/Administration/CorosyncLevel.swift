@@ -4,7 +4,7 @@ package import ClusterSession
 internal import CommandLineSupport
 internal import ToolReports
 
-/// `corosync …`: the file that the messaging is configured in, and how it stands.
+/// `corosync …`: manages corosync.conf and shows the state of the messaging layer.
 package let corosyncLevel = CommandLevel(
     "corosync", [], "Manage corosync.conf and the messaging layer",
     [

@@ -4,7 +4,7 @@ internal import PacemakerTools
 internal import Scheduler
 internal import ToolReports
 
-/// `site …`: what this cluster may run of the services that several sites share.
+/// `site …`: manages the tickets that decide which site runs shared resources.
 package let siteLevel = CommandLevel(
     "site", [], "Manage tickets for multi-site clusters",
     [

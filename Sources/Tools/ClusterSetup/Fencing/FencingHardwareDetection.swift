@@ -3,7 +3,7 @@ package import ClusterSession
 internal import CommandLineSupport
 
 extension FencingHardware {
-    /// Looks at this machine: what the kernel tells, the configuration of sbd, and its management board, if it has one.
+    /// Detects this host's features from sysfs, the SBD configuration and the BMC, if there is one.
     package static func ofLocalHost() -> FencingHardware {
         func line(_ path: String) -> String {
             guard let bytes = try? readFile(path) else { return "" }
@@ -21,7 +21,7 @@ extension FencingHardware {
         return traits
     }
 
-    /// What `ipmitool lan print` says: `IP Address              : 10.0.9.1`.
+    /// Returns the BMC address from the `ipmitool lan print` line `IP Address              : 10.0.9.1`.
     private static func bmcAddress() -> String? {
         let paths = ["/usr/bin/ipmitool", "/usr/sbin/ipmitool"]
         guard let path = paths.first(where: fileExists),
@@ -34,7 +34,7 @@ extension FencingHardware {
         return nil
     }
 
-    /// `SBD_DEVICE="/dev/a;/dev/b"` of a file that the shell reads.
+    /// Returns the devices listed in a shell-style line such as `SBD_DEVICE="/dev/a;/dev/b"`.
     private static func disks(_ path: String) -> [String] {
         guard let bytes = try? readFile(path) else { return [] }
         let lines = String(decoding: bytes, as: UTF8.self).split(separator: "\n")

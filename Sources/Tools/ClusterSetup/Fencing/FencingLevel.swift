@@ -8,7 +8,7 @@ internal import Scheduler
 internal import ToolReports
 internal import XMLTree
 
-/// `fencing …`: whether each node can be switched off by the others.
+/// `fencing …`: sets up, tests and shows fencing.
 package let fencingLevel = CommandLevel(
     "fencing", ["stonith"], "Set up, test and inspect fencing",
     [

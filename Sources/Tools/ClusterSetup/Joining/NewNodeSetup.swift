@@ -6,11 +6,11 @@ internal import Glibc
 internal import SystemAccess
 internal import ToolReports
 
-/// A machine that is in no cluster yet, and the files that put it into one.
+/// A host that is not yet in a cluster. Installs the files that make it a node.
 struct NewNodeSetup {
     private let directory: NodeDirectory
 
-    /// - Throws: `.exists` when this machine has, or has had, a part in a cluster that must not be disturbed.
+    /// - Throws: `.exists` if this host is running, or is configured for, a cluster that must not be disturbed.
     init(_ session: Session) throws(CommandFailure) {
         directory = NodeDirectory(root: session.root)
         let program = session.programName
@@ -36,7 +36,7 @@ struct NewNodeSetup {
         let text = String(decoding: try readFile(file), as: UTF8.self)
         let settings = try? ClusterSettings.parse(text, file: file).settings
         let addresses = settings?.nodes.flatMap(\.addresses).map(\.address) ?? []
-        // What Debian's corosync brings is an example, and no cluster.
+        // Debian's corosync package ships an example configuration, which is not a real cluster.
         let isExample = !addresses.isEmpty && addresses.allSatisfy { $0 == "127.0.0.1" }
         guard isExample else {
             let nodes = settings?.nodes.map(\.name).joined(separator: ", ") ?? ""
@@ -50,7 +50,7 @@ struct NewNodeSetup {
         }
     }
 
-    /// The name of a daemon of the incumbents that runs here.
+    /// The name of a Corosync or Pacemaker daemon that is running on this host, if any.
     private static var runningClusterDaemon: String? {
         for process in directoryEntries("/proc") where process.allSatisfy(\.isNumber) {
             guard let name = try? readFile("/proc/\(process)/comm") else { continue }
@@ -64,7 +64,7 @@ struct NewNodeSetup {
 
     private static let draft = ".joining"
 
-    /// Writes everything beside its place: what fails, fails now.
+    /// Writes all files under temporary names, so that any write error occurs before the cluster is changed.
     func prepare(_ files: NodeFiles) throws(CommandFailure) {
         for (path, content, mode) in places(of: files) {
             try makeDirectory(ofFile: path)
@@ -72,13 +72,13 @@ struct NewNodeSetup {
         }
     }
 
-    /// Puts what was prepared into place, and sets aside what a former life has left.
+    /// Renames the prepared files into place, and backs up any files left from a previous cluster.
     ///
-    /// - Returns: where that is now.
+    /// - Returns: The paths of the backups.
     func establish(_ files: NodeFiles) throws(CommandFailure) -> [String] {
         var former: [String] = []
         if !directoryEntries(directory.cib).isEmpty { former.append(try setAside(directory.state)) }
-        // The configuration comes last: it is what makes a node.
+        // Install corosync.conf last, because its presence makes this host a node.
         for (path, _, _) in places(of: files).reversed() {
             if fileExists(path) { former.append(try setAside(path)) }
             do throws(SystemCallFailure) {
@@ -101,9 +101,9 @@ struct NewNodeSetup {
     }
 }
 
-/// Renames a file or folder to a name that nobody has yet.
+/// Renames a file or directory to an unused backup name.
 ///
-/// - Returns: that name.
+/// - Returns: The new path.
 func setAside(_ path: String) throws(CommandFailure) -> String {
     var name = path + ".former"
     var number = 1
@@ -111,7 +111,7 @@ func setAside(_ path: String) throws(CommandFailure) -> String {
         number += 1
         name = "\(path).former-\(number)"
     }
-    // A folder that came with a container's image can be copied only.
+    // A directory in a container image layer cannot be renamed, only copied.
     do { try File.rename(path, to: name) } catch {
         guard error.code == EXDEV, runShellLine("mv \"$@\"", path, name) else {
             throw CommandFailure(.cannotCreate, error.description)

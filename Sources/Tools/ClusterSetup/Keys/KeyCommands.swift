@@ -5,7 +5,7 @@ internal import Glibc
 internal import SystemAccess
 internal import ToolReports
 
-/// `keygen`: the secret that the nodes of a cluster share.
+/// `keygen`: generates the key that the cluster nodes share.
 package let keygenCommand = Command(
     "keygen", "Generate the cluster's authentication key",
     usage: ["[FILE]"],

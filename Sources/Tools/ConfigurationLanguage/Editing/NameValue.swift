@@ -3,9 +3,9 @@ package import XMLTree
 package struct NameValue: Sendable, Equatable {
     package var name: String
     package var value: String
-    /// Of the element that says so.
+    /// The ID of the nvpair element.
     package var id: String?
-    /// The id of the set that it is in, where that matters.
+    /// The ID of the containing set, if needed.
     package var set: String?
 
     package init(name: String, value: String, id: String? = nil, set: String? = nil) {
@@ -17,7 +17,7 @@ package struct NameValue: Sendable, Equatable {
 }
 
 extension XMLElement {
-    /// Names and values in the sets of one kind, those without rules.
+    /// Returns the name/value pairs in all child sets named `setName`.
     package func values(in setName: String) -> [NameValue] {
         children(setName).flatMap { set in
             set.children("nvpair").map { NameValue(name: $0["name"] ?? "", value: $0["value"] ?? "", id: $0.id) }

@@ -17,7 +17,7 @@ struct ConnectionSlots: Sendable {
 
     private let limit: Int
     private let limitEach: Int
-    /// Oldest first.
+    /// The connections that are waiting for a process, oldest first.
     private var slots: [Slot] = []
 
     /// - Parameters:
