@@ -29,7 +29,7 @@ import XMLTree
         _ earlier: [TakenOverActions.Earlier], _ actions: [TransitionGraph.Action]
     ) -> [Int] {
         let taken = TakenOverActions(earlier, in: TransitionGraph(settings: [], actions: actions, synapses: []))
-        return actions.map(\.id).filter { taken.standing(of: $0) != nil }.map(\.rawValue)
+        return actions.filter { taken.standing(of: $0) != nil }.map(\.id.rawValue)
     }
 
     @Test func whatIsPlannedAgainIsTakenOver() {
@@ -56,8 +56,10 @@ import XMLTree
         var taken = TakenOverActions([earlier("start")], in: plan)
         #expect(taken.action("old start") == .init(1))
         taken.end("old start")
-        #expect(taken.standing(of: .init(1)) == .isDone)
+        #expect(taken.standing(of: action(1, "start")) == .isDone)
+        // A notification of the replaced transition may have the same ID.
+        #expect(taken.standing(of: action(1, "notify")) == nil)
         taken.forget("old start")
-        #expect(taken.action("old start") == nil && taken.standing(of: .init(1)) == nil)
+        #expect(taken.action("old start") == nil && taken.standing(of: action(1, "start")) == nil)
     }
 }

@@ -57,7 +57,7 @@ struct ActionDispatcher: Sendable {
         case .resource where action.operation == "delete", .cluster:
             startClusterAction(action, of: &run, in: surroundings, into: &effects)
         case .resource:
-            switch takenOver.standing(of: action.id) {
+            switch takenOver.standing(of: action) {
             case nil: execute(action, of: &run, in: surroundings, into: &effects)
             case .isDone: run.confirm(action.id)
             case .isUnderWay: break  // The result of the running operation will complete this action.
@@ -75,7 +75,7 @@ struct ActionDispatcher: Sendable {
             return true
         }
         // A node can rejoin while its fence agent is still running, and would lose power in the middle of the action.
-        guard action.kind == .resource, takenOver.standing(of: action.id) == nil,
+        guard action.kind == .resource, takenOver.standing(of: action) == nil,
             let target = surroundings.fencingTargets.first(where: { $0 == action.node || $0 == action.routerNode })
         else { return false }
         if !awaitsEndOfFencing {

@@ -71,7 +71,11 @@ struct TakenOverActions: Sendable {
     /// Returns the current graph's ID for the operation that was started with this transition key.
     func action(_ transitionKey: String) -> TransitionGraph.ActionID? { actions[transitionKey] }
 
-    func standing(of action: TransitionGraph.ActionID) -> Standing? { standings[action] }
+    /// Returns `nil` if the action was not taken over. That holds for every notification: those of a replaced
+    /// transition are still sent, and their IDs may belong to other actions in the current graph.
+    func standing(of action: TransitionGraph.Action) -> Standing? {
+        action.operation == "notify" ? nil : standings[action.id]
+    }
 
     /// Records that the operation completed as expected.
     mutating func end(_ transitionKey: String) {
