@@ -77,7 +77,7 @@ func completions(_ words: [String], _ session: Session) -> [String] {
 }
 
 extension CommandOption {
-    /// `--name`, or `--name=choice` for each choice.
+    /// The completions for this option: `--name`, or `--name=choice` for each choice.
     fileprivate var completions: [String] {
         choices.isEmpty ? ["--" + long] : choices.map { "--\(long)=\($0)" }
     }

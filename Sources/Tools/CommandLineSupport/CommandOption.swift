@@ -1,4 +1,4 @@
-/// An option of a command: `--long`, `-s`, with or without a value.
+/// The definition of a command-line option: `--long` or `-s`, with or without a value.
 package struct CommandOption: Sendable {
     package var long: String
     package var short: Character?

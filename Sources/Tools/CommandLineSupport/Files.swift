@@ -2,9 +2,9 @@ package import Glibc
 internal import SystemAccess
 internal import ToolReports
 
-/// The whole content of a file; `-` is standard input.
+/// Reads a whole file, or standard input if `path` is `-`.
 ///
-/// - Throws: `.noInput` with path and reason; at most 256 MiB are read.
+/// - Throws: `.noInput` with the path and reason, or `.dataError` if the file is larger than 256 MiB.
 package func readFile(_ path: String) throws(CommandFailure) -> [UInt8] {
     do { return try File.input(path).readAll(limit: 256 << 20) } catch {
         guard error.code == EFBIG else { throw CommandFailure(.noInput, error.description) }
@@ -12,11 +12,12 @@ package func readFile(_ path: String) throws(CommandFailure) -> [UInt8] {
     }
 }
 
-/// Writes a file beside its place, flushes it, and renames it into place; an existing file keeps its mode and owner unless a mode is given.
+/// Replaces a file atomically by writing a temporary file, syncing it and renaming it. An existing file keeps its mode
+/// and owner unless `mode` is given.
 ///
-/// What is no file, such as `/dev/stdout` or a pipe, gets the content and stays.
+/// Special files, such as `/dev/stdout` or a pipe, are written to directly.
 ///
-/// - Throws: `.cannotCreate` or `.ioError` with path and reason.
+/// - Throws: `.cannotCreate` or `.ioError` with the path and reason.
 package func writeFile(_ path: String, _ content: [UInt8], mode: mode_t?) throws(CommandFailure) {
     do throws(SystemCallFailure) {
         if path == "-" { return try File(borrowing: STDOUT_FILENO, name: "standard output").write(content) }
@@ -26,11 +27,11 @@ package func writeFile(_ path: String, _ content: [UInt8], mode: mode_t?) throws
     } catch { throw writeFailure(error) }
 }
 
-/// Writes over the content of a file that is there: others may hold it open, and it stays theirs.
+/// Overwrites an existing file in place, so that it keeps its owner and remains valid for processes that have it open.
 ///
-/// Room on the disk is taken before anything is overwritten, so that a full disk loses nothing; a machine that dies meanwhile may.
+/// Disk space is reserved first, so a full disk cannot cause data loss. A system crash during the write can.
 ///
-/// - Throws: `.ioError` with path and reason.
+/// - Throws: `.ioError` with the path and reason.
 package func overwriteFile(_ path: String, _ content: [UInt8]) throws(CommandFailure) {
     do throws(SystemCallFailure) {
         let file = try File(path, flags: O_WRONLY)
@@ -47,9 +48,9 @@ package func overwriteFile(_ path: String, _ content: [UInt8]) throws(CommandFai
     } catch { throw CommandFailure(.ioError, error.description) }
 }
 
-/// Adds to the end of a file that nobody but those of this mode may read; makes it when there is none.
+/// Appends to a file, creating it if necessary. The file's permissions are set to `mode` before anything is written.
 ///
-/// - Throws: `.cannotCreate` or `.ioError` with path and reason.
+/// - Throws: `.cannotCreate` or `.ioError` with the path and reason.
 package func appendToFile(_ path: String, _ content: [UInt8], mode: mode_t) throws(CommandFailure) {
     do throws(SystemCallFailure) {
         let file = try File(path, flags: O_WRONLY | O_APPEND | O_CREAT, mode: mode)
@@ -63,9 +64,9 @@ private func writeFailure(_ failure: SystemCallFailure) -> CommandFailure {
     return CommandFailure(isTransferError ? .ioError : .cannotCreate, failure.description)
 }
 
-/// Makes a folder, and those above it, unless it is there.
+/// Creates a directory and its parents, unless they already exist.
 ///
-/// - Throws: `.cannotCreate` with path and reason.
+/// - Throws: `.cannotCreate` with the path and reason.
 package func makeDirectory(_ path: String) throws(CommandFailure) {
     do { try Directory.create(path, mode: 0o750, parentMode: 0o750) } catch {
         throw CommandFailure(.cannotCreate, error.description)
@@ -74,10 +75,10 @@ package func makeDirectory(_ path: String) throws(CommandFailure) {
 
 package func fileExists(_ path: String) -> Bool { access(path, F_OK) == 0 }
 
-/// The names in a folder, sorted; empty when it cannot be read.
+/// Returns the sorted names in a directory, without hidden entries. Empty if the directory cannot be read.
 package func directoryEntries(_ path: String) -> [String] {
     Directory.names(in: path).filter { !$0.hasPrefix(".") }
 }
 
-/// What `errno` says.
+/// Returns the description of the current `errno`.
 package func systemError() -> String { String(cString: strerror(errno)) }

@@ -33,7 +33,7 @@ extension Outage {
         }
     }
 
-    /// `1.62 s`, `2 min 5 s`, `3 h 10 min`.
+    /// Formats a duration as `1.62 s`, `2 min 5 s` or `3 h 10 min`.
     private static func seconds(_ seconds: Double) -> String {
         let whole = Int(seconds.rounded())
         switch whole {

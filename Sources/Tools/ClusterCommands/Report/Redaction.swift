@@ -88,7 +88,8 @@ package final class Redaction {
         return Secret.conceal(Array(present), in: text)
     }
 
-    /// Recognises `NAME=`, `"NAME":`, `name="NAME"`, `--NAME `, `cluster join ` and `scheme://user:`.
+    /// Returns whether a sensitive value starts after `index`. Recognizes `NAME=`, `"NAME":`, `name="NAME"`, `--NAME `,
+    /// `cluster join ` and `scheme://user:`.
     private func startsSecret(after index: Int, in line: ArraySlice<UInt8>) -> Bool {
         let before = line[..<index]
         switch line[index] {
@@ -107,7 +108,7 @@ package final class Redaction {
         }
     }
 
-    /// Whether the bytes end with `opening`, a hidden name and a quotation mark.
+    /// Returns whether the bytes end with `opening`, a sensitive name and a quotation mark.
     private func endsWithHiddenName(_ bytes: ArraySlice<UInt8>, after opening: String) -> Bool {
         guard bytes.last == UInt8(ascii: "\"") else { return false }
         let name = Self.lastName(of: bytes.dropLast())

@@ -8,7 +8,7 @@ internal import RegularExpressions
 internal import ToolReports
 internal import XMLTree
 
-/// Writes what one node knows into a destination. What cannot be had is missing, and named in `missing.txt`.
+/// Collects one node's part of a report into a directory. Anything that cannot be collected is listed in `missing.txt`.
 final class ReportCollection {
     /// The maximum number of bytes taken from the end of each log.
     private static let logLimit = 32 << 20

@@ -29,7 +29,7 @@ func listOperations(_ session: Session, _ arguments: Arguments) throws {
 }
 
 extension ResourceCondition {
-    /// `web	(ocf:heartbeat:apache):	 Started`.
+    /// The resource's name, agent and role, separated by tabs, such as `web (ocf:heartbeat:apache): Started`.
     package var heading: String {
         var agent = ""
         if case .primitive(let name) = kind {

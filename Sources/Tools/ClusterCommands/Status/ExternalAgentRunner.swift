@@ -82,7 +82,7 @@ struct ExternalAgentRunner {
         for (name, value) in values {
             if let value { setenv("CRM_notify_" + name, value, 1) } else { unsetenv("CRM_notify_" + name) }
         }
-        // Nobody waits for it.
+        // Do not wait for the program. Ignoring SIGCHLD prevents zombie processes.
         signal(SIGCHLD, SIG_IGN)
         _ = try? Subprocess(path).start()
     }

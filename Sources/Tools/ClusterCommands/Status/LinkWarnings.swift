@@ -12,7 +12,7 @@ internal import NetworkAddresses
 /// The state of one of this node's redundant links, as reported by its daemon.
 struct LinkCondition: Equatable {
     var number: Int
-    /// This node's address on the link, when no interface has it.
+    /// This node's address on the link, if it is not configured on any interface.
     var missingAddress: String?
     /// The members of the cluster that are not reachable over this link.
     var unreachable: [String] = []

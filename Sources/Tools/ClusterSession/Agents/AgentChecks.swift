@@ -107,7 +107,7 @@ extension Session {
 }
 
 extension AgentReference {
-    /// The agent that a primitive or template names.
+    /// Reads the agent from a `primitive` or `template` element.
     package init?(of element: XMLElement) {
         guard let type = element["type"], let standard = element["class"].flatMap(AgentStandard.init) else {
             return nil

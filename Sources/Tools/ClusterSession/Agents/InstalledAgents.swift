@@ -165,7 +165,7 @@ package final class InstalledAgents: AgentSource {
     }
 }
 
-/// The folders above the program, the nearest first.
+/// Returns the ancestor directories of this executable, nearest first.
 private func directoriesAboveProgram() -> [String] {
     var buffer = [CChar](repeating: 0, count: Int(PATH_MAX))
     let count = readlink("/proc/self/exe", &buffer, buffer.count)
@@ -176,11 +176,11 @@ private func directoriesAboveProgram() -> [String] {
     return directories
 }
 
-/// Runs a program to its end; `nil` when it cannot be run, does not end in time, or prints more than 1 MiB.
+/// Runs a program to completion. Returns `nil` if it cannot be started, times out, or prints more than 1 MiB.
 ///
 /// - Parameters:
-///   - input: what it can read.
-///   - takesErrors: whether what it writes to standard error counts as output.
+///   - input: The program's standard input.
+///   - takesErrors: Whether to include standard error in the output.
 package func runProgram(
     _ path: String, _ arguments: [String], environment: [String], input: [UInt8] = [], limit: Duration,
     takesErrors: Bool = false

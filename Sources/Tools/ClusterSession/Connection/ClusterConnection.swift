@@ -73,9 +73,9 @@ extension ClusterConnection {
 
 /// The part of a resource's history to clear.
 package enum HistoryKind: String, Sendable {
-    /// Failures only.
+    /// Only failed operations.
     case cleanup
-    /// Everything.
+    /// The entire history.
     case refresh
 
     /// Returns the request that clears this history of a resource (all when `nil`) on a node (all when `nil`).
@@ -85,6 +85,6 @@ package enum HistoryKind: String, Sendable {
 }
 
 extension ClusterConnection {
-    /// Only a running cluster has members whose disks can fail.
+    /// Does nothing by default, because only a running cluster has disk failures to report.
     package func warnOfFailingDisks() {}
 }

@@ -3,19 +3,20 @@ package import Glibc
 internal import SystemAccess
 internal import ToolReports
 
-/// This program, going on without a terminal.
+/// Runs this program as a background process, detached from the terminal.
 package enum BackgroundProcess {
-    /// Tells the new process that it is the one in the background.
+    /// The environment variable that marks a process as the background process.
     private static let mark = "LOCKSTEP_IN_BACKGROUND"
 
     package static func isThisOne(_ environment: [String: String]) -> Bool { environment[mark] != nil }
 
-    /// What the process that started this one has told it, where nobody else can read it.
+    /// Returns the secret that the parent process passed in the environment, where other users cannot read it.
     package static func secret(_ environment: [String: String]) -> String? { environment[mark] }
 
-    /// Starts the same command line again in a session of its own, and leaves the process's number in a file.
+    /// Runs the command line again as a detached process, and writes its PID to a file.
     ///
-    /// - Throws: `.cannotCreate` when it cannot be started or the file cannot be written, `.failure` when one runs already.
+    /// - Throws: `.cannotCreate` if the process cannot be started or the file cannot be written; `.failure` if the
+    ///   process is already running.
     package static func start(_ commandLine: [String], pidFile: String) throws(CommandFailure) {
         if let text = try? readFile(pidFile), let known = number(in: text), kill(known, 0) == 0 {
             throw CommandFailure(.failure, "already running as process \(known), according to \(pidFile)")
@@ -27,12 +28,12 @@ package enum BackgroundProcess {
         }
     }
 
-    /// Starts a program in a session of its own.
+    /// Starts a program as a detached process, in a new session.
     ///
     /// - Parameters:
-    ///   - program: its path; by default this program.
-    ///   - input: what it gets as standard input.
-    ///   - secret: what `secret(_:)` says there, when it is this program.
+    ///   - program: The path of the executable; by default, this program.
+    ///   - input: The file descriptor to use as its standard input.
+    ///   - secret: The value that `secret(_:)` returns in the new process.
     package static func start(
         _ commandLine: [String], program: String = "/proc/self/exe", input: Int32? = nil, secret: String? = nil
     ) throws(CommandFailure) -> pid_t {
@@ -46,7 +47,7 @@ package enum BackgroundProcess {
         }
     }
 
-    /// What a file with the number of a process says.
+    /// Parses the contents of a PID file.
     package static func number(in text: [UInt8]) -> pid_t? {
         pid_t(String(decoding: text.filter { $0 > UInt8(ascii: " ") }, as: UTF8.self)).flatMap { $0 > 0 ? $0 : nil }
     }

@@ -13,7 +13,7 @@ package struct MessagingSnapshot: Sendable, Equatable {
         package var totalVotes: UInt32
         /// The number of votes needed for quorum.
         package var quorum: UInt32
-        /// `2Node`, `WaitForAll`, …
+        /// The votequorum flags, such as `2Node` and `WaitForAll`.
         package var flags: [String]
     }
 

@@ -25,7 +25,7 @@ extension NodeStatus {
         }
     }
 
-    /// `starting web and db on n1, stopping mail on n2`
+    /// The pending actions as text, such as `starting web and db on n1, stopping mail on n2`.
     private var pendingText: String {
         var groups: [(verb: String, node: String, resources: [String])] = []
         for action in pendingActions {
