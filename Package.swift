@@ -1,6 +1,7 @@
 // swift-tools-version: 6.2
-// Six wings, as in docs/modules.md. A wing imports those above it in this file, and Messaging and Management never each other;
-// a core imports values and other cores, never an edge. Tests/SourceTests holds both.
+// The targets form six layers (see docs/modules.md). A layer may import only the layers above it in this file, and
+// Messaging and Management never import each other. A core module imports only value types and other cores, never a
+// module that does I/O. Tests/SourceTests enforces both rules.
 import PackageDescription
 
 let strict: [SwiftSetting] = [
@@ -12,12 +13,12 @@ let strict: [SwiftSetting] = [
     .treatAllWarnings(as: .error),
 ]
 
-/// Links a program so that it starts quickly: see the file.
+/// Linker settings that make a program start quickly. See tools/link/tool.
 let quickStart: [LinkerSetting] = [
     .unsafeFlags(
         [
             "-Xclang-linker", "--config=\(Context.packageDirectory)/tools/link/tool",
-            // Nobody looks for symbols in it.
+            // Nothing looks up the program's symbols at run time.
             "-Xlinker", "--no-export-dynamic",
         ], .when(platforms: [.linux]))
 ]
@@ -32,8 +33,8 @@ func tests(_ name: String, _ dependencies: [Target.Dependency] = [], resources: 
         swiftSettings: strict)
 }
 
-/// The targets of a wing lie in `Sources/NAME`, their tests in `Tests/NAME`.
-func wing(_ name: String, _ targets: [Target]) -> [Target] {
+/// Places a layer's targets in `Sources/NAME` and its tests in `Tests/NAME`.
+func layer(_ name: String, _ targets: [Target]) -> [Target] {
     for target in targets { target.path = "\(target.type == .test ? "Tests" : "Sources")/\(name)/\(target.name)" }
     return targets
 }
@@ -47,8 +48,8 @@ let package = Package(
         .executable(name: "lockstep-cib-generator", targets: ["lockstep-cib-generator"]),
     ],
     targets: [
-        // Values, wrappers of C libraries, and the event loop: what any program could use.
-        wing(
+        // General-purpose code: value types, wrappers for C libraries, and the event loop.
+        layer(
             "Ground",
             [
                 library("ClusterTypes"),
@@ -86,8 +87,8 @@ let package = Package(
                 .systemLibrary(name: "CMessageDigest", pkgConfig: "libmd", providers: [.apt(["libmd-dev"])]),
                 .systemLibrary(name: "CBZip2", providers: [.apt(["libbz2-dev"])]),
             ]),
-        // Corosync's job: membership, ordered messages, quorum, and the programs that ask for them.
-        wing(
+        // The replacement for Corosync: membership, ordered messaging, quorum, and the client interfaces to them.
+        layer(
             "Messaging",
             [
                 library("ClusterConfiguration", ["ClusterTypes"]),
@@ -130,8 +131,8 @@ let package = Package(
                 .systemLibrary(name: "CKronosnet", pkgConfig: "libknet", providers: [.apt(["libknet-dev"])]),
                 .target(name: "CCorosync", dependencies: ["CLateLibraries"]),
             ]),
-        // Pacemaker's job: the CIB, the scheduler, agents, fencing, and the controller that ties them together.
-        wing(
+        // The replacement for Pacemaker: the CIB, the scheduler, agents, fencing and the controller.
+        layer(
             "Management",
             [
                 library("TransitionGraph", ["ClusterTypes", "XMLTree"]),
@@ -213,8 +214,8 @@ let package = Package(
                 library("ClusterClient", ["Accounts", "APIMessages", "HTTPMessages", "JSONText"]),
                 tests("ClusterClient", ["APIMessages", "CIB", "ClusterTypes", "JSONText", "XMLTree"]),
             ]),
-        // One daemon out of both.
-        wing(
+        // The daemon, which combines Messaging and Management.
+        layer(
             "Node",
             [
                 library(
@@ -237,8 +238,8 @@ let package = Package(
                     ]),
                 .executableTarget(name: "lockstepd", dependencies: ["NodeRuntime"], swiftSettings: strict),
             ]),
-        // What people and scripts type.
-        wing(
+        // The command-line tools and the web UI.
+        layer(
             "Tools",
             [
                 library("ToolReports", ["Agents", "ClusterTypes", "JSONText", "Scheduler", "XMLTree"]),
@@ -355,8 +356,8 @@ let package = Package(
                     ],
                     swiftSettings: strict, linkerSettings: quickStart),
             ]),
-        // Simulated clusters and drawn CIBs.
-        wing(
+        // The cluster simulator and the random CIB generator.
+        layer(
             "Laboratory",
             [
                 library(
@@ -383,7 +384,7 @@ let package = Package(
                 .executableTarget(
                     name: "lockstep-cib-generator", dependencies: ["SchedulerComparison"], swiftSettings: strict),
             ]),
-        // Rules of the house, read from the sources themselves.
+        // Tests that check the source files against the project's coding rules.
         [.testTarget(name: "SourceTests", swiftSettings: strict)],
     ].flatMap { $0 }
 )

@@ -1,10 +1,10 @@
 #pragma once
 #include <stddef.h>
 
-/// The address of a symbol; ends the process, as the dynamic linker would, when the library is not installed.
+/// Returns the address of a symbol. If the library is not installed, exits the process as the dynamic linker would.
 void *lockstep_late_symbol(const char *library, const char *symbol);
 
-/// Defines a function of a library, for this program alone, that calls the library's own.
+/// Defines a hidden stub for a library function. The stub loads the library on first use and forwards the call.
 #define LATE(library, result, name, parameters, arguments)                                                       \
     __attribute__((visibility("hidden"))) result name parameters {                                               \
         static _Atomic(__typeof__(&name)) known;                                                                 \

@@ -1,7 +1,7 @@
 #include "../CLibXML2/shim.h"
 #include "late.h"
 
-// With 2.14 came another ABI.
+// libxml2 2.14 changed its ABI and its soname.
 #if LIBXML_VERSION >= 21400
 #define LIBXML2 "libxml2.so.16"
 #else

@@ -5,24 +5,24 @@ internal import EventLoop
 internal import Glibc
 internal import SystemAccess
 
-/// One run of an agent's program: from its start to its end, its timeout and its output.
+/// One execution of an agent, including its timeout and its output.
 ///
-/// The run is over when the program itself ends, even when children of it still hold its output open: a service that an
-/// agent started and left running is no part of the run. A run that is cut short takes its whole process group with it.
+/// The run ends when the agent's own process exits, even if its children still hold the output pipes open: a service
+/// that the agent started is not part of the run. If a run is aborted, its whole process group is killed.
 final class AgentProcess {
     private enum State {
         case starting
-        /// Given up before the program was started; the answer follows.
+        /// The run was aborted before the process started. The outcome has yet to be delivered.
         case cancelled
         case running(pid_t, descriptor: Int32)
-        /// SIGTERM or SIGKILL was sent, for this reason.
+        /// SIGTERM or SIGKILL was sent, for the given reason.
         case ending(pid_t, descriptor: Int32, as: AgentOutcome.Ending)
-        /// Answered, though not even SIGKILL has ended it yet: still to be reaped.
+        /// The outcome was delivered, but the process has survived SIGKILL so far and must still be reaped.
         case lingering(pid_t, descriptor: Int32)
         case over
     }
 
-    /// How long a killed process may take to vanish before the run is answered without it (uninterruptible sleep).
+    /// How long to wait for a killed process, which may be in uninterruptible sleep, before delivering the outcome.
     private static let vanishGrace = Duration.seconds(1)
 
     private let job: SpawnJob
@@ -42,7 +42,7 @@ final class AgentProcess {
         errorOutput = OutputCapture(limit: job.invocation.outputLimit)
     }
 
-    /// The process, until it is reaped.
+    /// The process ID, until the process is reaped.
     var processID: pid_t? {
         switch state {
         case .starting, .cancelled, .over: nil
@@ -73,7 +73,7 @@ final class AgentProcess {
         }
     }
 
-    /// Ends the process group, politely first; `ending` is what the outcome will say.
+    /// Sends SIGTERM to the process group, and SIGKILL after the grace period. The outcome will report `ending`.
     func terminate(as ending: AgentOutcome.Ending) {
         if case .starting = state {
             job.cancel()
@@ -86,7 +86,7 @@ final class AgentProcess {
         arm(invocation.killGrace) { $0.killHard() }
     }
 
-    /// Kills the process group without an answer.
+    /// Kills the process group without delivering an outcome.
     func abandon() {
         switch state {
         case .starting, .cancelled, .over: job.cancel()
@@ -99,13 +99,13 @@ final class AgentProcess {
         settle(.over)
     }
 
-    // MARK: - From start to end
+    // MARK: - Watching the process
 
     private func watch(_ process: pid_t) {
         let descriptor = lockstep_pidfd_open(process)
         guard descriptor >= 0 else { return giveUpWatching(process, "pidfd_open: \(String(cString: strerror(errno)))") }
         do {
-            // Strong on purpose: the loop keeps the run alive until its process is reaped.
+            // The strong reference is intentional: the loop keeps the run alive until its process is reaped.
             try loop.watch(descriptor, for: .readable) { _ in self.processEnded() }
         } catch {
             close(descriptor)
@@ -115,7 +115,7 @@ final class AgentProcess {
         arm(invocation.timeout) { $0.terminate(as: .timedOut) }
     }
 
-    /// A process that cannot be watched cannot be let run.
+    /// Kills a process that cannot be watched, and reports that it did not start.
     private func giveUpWatching(_ process: pid_t, _ reason: String) {
         kill(-process, SIGKILL)
         loop.reapLater(process)
@@ -134,7 +134,7 @@ final class AgentProcess {
         case .running(let process, let descriptor):
             answer(reap(process, descriptor), leaving: .over)
         case .ending(let process, let descriptor, as: let ending):
-            // While its leader is not reaped the group's number cannot belong to somebody else.
+            // Kill the group before reaping its leader, while the process group ID cannot be reused.
             kill(-process, SIGKILL)
             _ = reap(process, descriptor)
             answer(ending, leaving: .over)
@@ -153,7 +153,7 @@ final class AgentProcess {
         }
     }
 
-    // MARK: - The answer
+    // MARK: - Delivering the outcome
 
     private func answer(_ ending: AgentOutcome.Ending, leaving next: State) {
         output.drain()

@@ -3,9 +3,9 @@ internal import CLinux
 package import EventLoop
 internal import Glibc
 
-/// Runs agents as child processes, watched on an event loop.
+/// Runs agents as child processes and watches them on an event loop.
 ///
-/// Each run answers exactly once, never from within `run`. Confined to the loop's thread.
+/// Each run completes exactly once, and never from within `run`. Confined to the loop's thread.
 package final class AgentRunner<Key: Hashable> {
     private let loop: EventLoop
     private let completion: (Key, AgentOutcome) -> Void
@@ -13,9 +13,9 @@ package final class AgentRunner<Key: Hashable> {
     private var processes: [Key: AgentProcess] = [:]
 
     /// - Parameters:
-    ///   - startsInBackground: whether programs are started on other threads, so that a hung file system cannot block the loop.
-    ///     `processIDs` then lacks a program until the loop has heard of its start.
-    ///   - completion: called on the loop's thread with the outcome of each run.
+    ///   - startsInBackground: Whether processes are started on other threads, so that a hung file system cannot block
+    ///     the loop. `processIDs` then omits a process until the loop has been notified of its start.
+    ///   - completion: Called on the loop's thread with the outcome of each run.
     package init(
         loop: EventLoop, startsInBackground: Bool = false, completion: @escaping (Key, AgentOutcome) -> Void
     ) {
@@ -24,13 +24,13 @@ package final class AgentRunner<Key: Hashable> {
         self.completion = completion
     }
 
-    /// How many runs have not answered yet.
+    /// The number of runs that have not completed yet.
     package var runningCount: Int { processes.count }
 
-    /// The processes of the runs that have not answered yet: children that nobody else may reap.
+    /// The process IDs of the runs that have not completed yet. No other code may reap these children.
     package var processIDs: [Int32] { processes.values.compactMap(\.processID) }
 
-    /// Starts a run. `key` must not name one that has not answered yet.
+    /// Starts a run. `key` must not belong to a run that is still in progress.
     package func run(_ key: Key, _ invocation: AgentInvocation, prepare: AgentPreparation? = nil) {
         precondition(processes[key] == nil, "a run with this key is still in progress")
         let process = AgentProcess(SpawnJob(invocation, prepare: prepare), loop: loop) { [weak self] outcome in
@@ -40,10 +40,11 @@ package final class AgentRunner<Key: Hashable> {
         process.start(with: spawner)
     }
 
-    /// Ends a run before its time: SIGTERM to its process group, SIGKILL after its grace. The outcome still comes.
+    /// Aborts a run: sends SIGTERM to its process group, and SIGKILL after the grace period. The outcome is still
+    /// delivered.
     package func terminate(_ key: Key) { processes[key]?.terminate(as: .terminated) }
 
-    /// Kills every process group at once, without answers: the daemon is ending.
+    /// Kills every process group at once, without delivering outcomes. Used when the daemon exits.
     package func killAll() {
         for process in processes.values { process.abandon() }
         processes.removeAll()

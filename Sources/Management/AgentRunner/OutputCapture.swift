@@ -1,7 +1,7 @@
 internal import EventLoop
 internal import Glibc
 
-/// Reads what a program prints, keeps the beginning of it, and drops the rest so that the program never blocks.
+/// Captures the first `limit` bytes of a process's output, and discards the rest so that the process never blocks.
 final class OutputCapture {
     private let limit: Int
     private var descriptor: Int32 = -1
@@ -10,15 +10,15 @@ final class OutputCapture {
 
     init(limit: Int) { self.limit = limit }
 
-    /// What was kept, bytes that are not UTF-8 replaced.
+    /// The captured output, with invalid UTF-8 replaced.
     var text: String { String(decoding: bytes, as: UTF8.self) }
 
-    /// Takes over the non-blocking read end of a pipe.
+    /// Takes ownership of the non-blocking read end of a pipe.
     func open(_ descriptor: Int32, on loop: EventLoop) {
         self.descriptor = descriptor
         do {
             try loop.watch(descriptor, for: .readable) { [weak self] _ in
-                // At the end of file the descriptor stays readable, so the watch must end.
+                // At end of file the descriptor stays readable, so stop watching it.
                 if self?.readOnce() == .ended { self?.close(on: loop) }
             }
         } catch {
@@ -26,7 +26,7 @@ final class OutputCapture {
         }
     }
 
-    /// Reads what is there now: at most what a full pipe holds, since whoever still writes may never stop.
+    /// Reads the pending output, but no more than a full pipe holds, because a remaining writer may never stop.
     func drain() {
         for _ in 0..<32 where readOnce() != .more { return }
     }

@@ -2,7 +2,7 @@ internal import Agents
 internal import Glibc
 internal import SystemAccess
 
-/// A started program and our ends of its pipes.
+/// A started process and the read ends of its output pipes.
 struct SpawnedProcess {
     let process: pid_t
     let output: Int32
@@ -13,7 +13,7 @@ struct SpawnedProcess {
 func spawn(_ path: String, _ invocation: AgentInvocation) -> Result<SpawnedProcess, SpawnFailure> {
     let words = [path] + invocation.arguments
     let variables = invocation.environment.map { $0.name + "=" + $0.value }
-    // A string with a NUL would reach the program cut short.
+    // A NUL byte would silently truncate the string that the program receives.
     if (words + variables).contains(where: { text in text.withCString(strlen) != text.utf8.count }) {
         return .failure(SpawnFailure(.refused("an argument or variable contains a NUL byte")))
     }
@@ -32,7 +32,7 @@ func spawn(_ path: String, _ invocation: AgentInvocation) -> Result<SpawnedProce
     }
 }
 
-/// Why nothing was started.
+/// The reason why a process could not be started.
 struct SpawnFailure: Error {
     let reason: AgentOutcome.StartFailure
 
@@ -42,7 +42,7 @@ struct SpawnFailure: Error {
 private func reason(_ code: Int32, _ path: String) -> AgentOutcome.StartFailure {
     switch code {
     case EACCES, ENOEXEC, EISDIR, EPERM: .notExecutable(path)
-    // The file itself is there, so it is what its first line names that is not.
+    // The file itself exists, so the missing file is the interpreter in its `#!` line.
     case ENOENT: .refused("\(path): its interpreter is missing")
     default: .refused("\(path): \(String(cString: strerror(code)))")
     }

@@ -3,12 +3,12 @@ internal import EventLoop
 internal import Glibc
 internal import Synchronization
 
-/// Completes an invocation just before its program starts. It may block, and may run on another thread.
+/// Completes an invocation just before its process starts. It may block, and may run on another thread.
 ///
-/// Returns why the program must not start; `nil` when it may.
+/// Returns the reason why the process must not start, or `nil` if it may.
 package typealias AgentPreparation = @Sendable (inout AgentInvocation) -> AgentOutcome.StartFailure?
 
-/// One start of a program, which can be cancelled from another thread.
+/// A request to start a process, which can be cancelled from another thread.
 final class SpawnJob: Sendable {
     let invocation: AgentInvocation
     private let prepare: AgentPreparation?
@@ -21,14 +21,14 @@ final class SpawnJob: Sendable {
 
     func cancel() { isCancelled.store(true, ordering: .sequentiallyConsistent) }
 
-    /// Blocks while the kernel looks for the program and loads it.
+    /// Starts the process. Blocks while the kernel looks up and loads the executable.
     func perform() -> Result<SpawnedProcess, SpawnFailure> {
         var invocation = invocation
         if let failure = prepare?(&invocation) { return .failure(SpawnFailure(failure)) }
         guard let path = invocation.executables.first(where: { access($0, F_OK) == 0 }) else {
             return .failure(SpawnFailure(.missing(invocation.executables.last ?? "")))
         }
-        // A start that was given up must not happen when the file system answers at last.
+        // Do not start a job that was cancelled while the file system was hung.
         if isCancelled.load(ordering: .sequentiallyConsistent) { return .failure(SpawnFailure(.refused("cancelled"))) }
         let result = spawn(path, invocation)
         if case .success(let child) = result, isCancelled.load(ordering: .sequentiallyConsistent) {
@@ -38,14 +38,15 @@ final class SpawnJob: Sendable {
     }
 }
 
-/// Starts programs on threads of its own, so that an agent on a hung file system delays only the runs of that agent.
+/// Starts processes on worker threads, so that an agent on a hung file system delays only the runs of that agent.
 ///
-/// Confined to one loop. The threads live as long as it does, because a program is killed when the thread that started it ends.
+/// Confined to one loop. The threads live as long as the spawner, because a process is killed when the thread that
+/// started it exits.
 final class Spawner {
-    /// Each stuck agent occupies one thread; beyond this many, agents share them.
+    /// The maximum number of threads. Each stuck agent occupies one; beyond the limit, agents share threads.
     private static let threadLimit = 32
 
-    /// What a start reads from disk.
+    /// The files that are read to start an agent.
     private struct Files: Equatable {
         var executables: [String]
         var readsSecrets: Bool
@@ -56,7 +57,8 @@ final class Spawner {
 
     init(loop: EventLoop) { self.loop = loop }
 
-    /// - Parameter completion: called on the loop; from within this call only when no thread can be created.
+    /// - Parameter completion: Called on the loop. It is called before this method returns only if no thread can be
+    ///   created.
     func start(_ job: SpawnJob, completion: @escaping (Result<SpawnedProcess, SpawnFailure>) -> Void) {
         let files = Files(executables: job.invocation.executables, readsSecrets: job.invocation.secretsOwner != nil)
         guard let queue = queue(for: files) else { return completion(job.perform()) }

@@ -1,16 +1,16 @@
 internal import Accounts
 internal import Glibc
 
-/// Which CIB a program works on.
+/// The CIB that a command operates on.
 package enum CIBSource: Sendable, Equatable {
-    /// That of the running cluster.
+    /// The live CIB of the running cluster.
     case cluster
-    /// A document in a file.
+    /// A CIB in the file at this path.
     case file(String)
-    /// A copy that changes are tried on, by its name.
+    /// The shadow CIB with this name.
     case shadow(String)
 
-    /// What a program's environment asks for: `CIB_shadow` counts before `CIB_file`, as for the incumbents' programs.
+    /// Selects the source from the environment. As in Pacemaker's tools, `CIB_shadow` takes precedence over `CIB_file`.
     package init(environment: (String) -> String?) {
         if let name = environment("CIB_shadow"), !name.isEmpty {
             self = .shadow(name)
@@ -22,15 +22,15 @@ package enum CIBSource: Sendable, Equatable {
     }
 }
 
-/// Where copies of the CIB are, `shadow.NAME` each: those of the incumbents' tools, and in the same folder.
+/// The directory that holds shadow CIBs, each in a file `shadow.NAME`. It is shared with Pacemaker's tools.
 ///
 /// - Source: behaviour of crm_shadow(8) 2.1.5.
 package struct ShadowDirectory: Sendable, Equatable {
     package let path: String
 
     /// - Parameters:
-    ///   - system: the folder for root and the cluster's own user; others have `~/.cib`.
-    ///   - environment: `CIB_shadow_dir` counts before both.
+    ///   - system: The directory for root and `hacluster`. Other users use `~/.cib`.
+    ///   - environment: Looks up a variable. `CIB_shadow_dir` overrides both locations.
     package init(system: String, environment: (String) -> String?) {
         if let directory = environment("CIB_shadow_dir"), !directory.isEmpty {
             path = directory

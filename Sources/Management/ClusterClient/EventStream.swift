@@ -4,9 +4,9 @@ package import JSONText
 package struct TimelineEvent: Sendable, Equatable {
     /// Seconds since 1970-01-01T00:00:00Z.
     package var seconds: Double
-    /// Such as `node-joined` or `action-finished`.
+    /// The kind of event, such as `node-joined` or `action-finished`.
     package var name: String
-    /// All members of the event, `time` and `event` included.
+    /// The event's whole JSON object, including `time` and `event`.
     package var fields: JSON
 
     package init(seconds: Double, name: String, fields: JSON) {
@@ -15,9 +15,9 @@ package struct TimelineEvent: Sendable, Equatable {
         self.fields = fields
     }
 
-    /// Reads a line of the event stream, or of the timeline that each node keeps.
+    /// Parses a line of the event stream or of a node's timeline file.
     ///
-    /// - Throws: `.badAnswer` for anything else.
+    /// - Throws: `.badAnswer` if the line is not a valid event.
     package init(line: some Sequence<UInt8>) throws(RequestFailure) {
         do { fields = try JSON(parsing: Array(line)) } catch {
             throw RequestFailure(.badAnswer, "a line in the event stream is not valid JSON: \(error)")
@@ -36,7 +36,7 @@ package struct TimelineEvent: Sendable, Equatable {
     }
 }
 
-/// The timeline of a running cluster, event by event.
+/// The live stream of events from a running cluster.
 package struct EventStream: ~Copyable {
     private var connection: HTTPConnection
     private var buffer: [UInt8] = []
@@ -45,9 +45,9 @@ package struct EventStream: ~Copyable {
 
     /// Waits for the next event.
     ///
-    /// - Parameter timeout: how long to wait; `nil` for ever.
-    /// - Returns: `nil` when the daemon ended the stream.
-    /// - Throws: `.timedOut` when none came in time (the stream stays usable), `.badAnswer`.
+    /// - Parameter timeout: How long to wait; `nil` waits forever.
+    /// - Returns: `nil` if the daemon has ended the stream.
+    /// - Throws: `.timedOut` if no event arrived in time (the stream remains usable), or `.badAnswer`.
     package mutating func next(timeout: Duration? = nil) throws(RequestFailure) -> TimelineEvent? {
         connection.setTimeout(timeout)
         while true {

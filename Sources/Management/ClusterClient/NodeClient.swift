@@ -1,18 +1,19 @@
 package import APIMessages
 internal import JSONText
 
-/// Talks to the daemon of one node through its local API.
+/// A client for the local API of a node's daemon.
 ///
-/// Blocking: each call opens a connection, sends one request and waits for the answer. Starts nothing and keeps nothing
-/// open, so a tool that agents call often costs little more than its own start.
+/// Each call opens a connection, sends one request and blocks until the response arrives. The client starts no threads
+/// and keeps nothing open, so it adds little to the run time of the tools that agents call frequently.
 package struct NodeClient: Sendable {
     /// The path of the daemon's socket, at most 107 bytes.
     package let socketPath: String
-    /// The program that asks, as it shall appear in the CIB (`update-client`) and in the log.
+    /// The name of the calling program, as it should appear in the CIB (`update-client`) and in the log.
     package let clientName: String
-    /// How long to wait for the answer to a request. Default: one minute; a change waits for every member's disk.
+    /// How long to wait for a response. The default is one minute, because a change waits for every member's disk.
     package var timeout: Duration
-    /// The user in whose name to ask, with no more rights than that user has: for root and `hacluster`. `nil`: one's own.
+    /// The user to act as, with only that user's permissions; `nil` for the calling user. Only root and `hacluster` may
+    /// act as another user.
     package let user: String?
 
     package init(socketPath: String, clientName: String, timeout: Duration = .seconds(60), user: String? = nil) {
@@ -68,7 +69,7 @@ extension NodeClient {
         return connection
     }
 
-    /// The failure that an answer states, or one made from its status alone.
+    /// Returns the failure that the response body describes, or else one derived from the HTTP status.
     private static func failure(_ status: Int, _ body: [UInt8]) -> RequestFailure {
         let error = (try? JSON(parsing: body))?["error"]
         let code: RequestFailure.Code =

@@ -1,30 +1,30 @@
-/// Why a request to the daemon failed: where, what, and what was expected.
+/// The reason why a request to the daemon failed.
 package struct RequestFailure: Error, Sendable, Equatable, CustomStringConvertible {
     package enum Code: String, Sendable {
-        /// No daemon answers at the socket.
+        /// No daemon is listening on the socket.
         case notRunning = "not-running"
-        /// The caller's user may not do that.
+        /// The calling user is not permitted to make the request.
         case forbidden
-        /// The request makes no sense, or its result would break the schema.
+        /// The request is malformed, or its result would violate the schema.
         case invalid
-        /// What should be created is already there.
+        /// The object to create already exists.
         case exists
-        /// The CIB is at another version than expected.
+        /// The CIB is not at the expected version.
         case versionConflict = "version-conflict"
         /// The resource, node or element does not exist.
         case notFound = "not-found"
-        /// The node is not in the cluster yet, or leaves it.
+        /// The node has not joined the cluster yet, or is leaving it.
         case unavailable
-        /// The daemon tried and failed.
+        /// The daemon attempted the request, but it failed.
         case failed
-        /// No answer in time.
+        /// The daemon did not respond in time.
         case timedOut = "timed-out"
-        /// The answer cannot be understood.
+        /// The response cannot be decoded.
         case badAnswer = "bad-answer"
     }
 
     package var code: Code
-    /// In words, with the path of the socket or the address of the request where that helps.
+    /// A human-readable description, including the socket path or request URL where that helps.
     package var message: String
 
     package init(_ code: Code, _ message: String) {

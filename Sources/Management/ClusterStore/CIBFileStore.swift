@@ -3,34 +3,34 @@ internal import Glibc
 package import SystemAccess
 internal import XMLTree
 
-/// The CIB on this node's disk, with a history of earlier versions.
+/// Stores the CIB on this node's disk, with a history of earlier versions.
 ///
-/// The files are Pacemaker's: `cib.xml` with its digest in `cib.xml.sig`, and numbered copies `cib-N.raw` with
-/// `cib-N.raw.sig`. A write makes the next numbered copy first and then replaces `cib.xml`, so at every moment at least one
-/// copy with a matching digest is on disk. They are separate files, so that damage to one leaves the other.
-/// `cib.lineage` is ours. Blocking: belongs on a thread of its own.
+/// The files are the same as Pacemaker's: `cib.xml` with its digest in `cib.xml.sig`, and numbered backups `cib-N.raw`
+/// with `cib-N.raw.sig`. A write creates the next backup first and then replaces `cib.xml`, so at least one copy with a
+/// matching digest is always on disk. The copies are separate files, so damage to one does not affect the other.
+/// `cib.lineage` is specific to Lockstep. All methods block, so use the store from a dedicated thread.
 package struct CIBFileStore: Sendable {
-    /// What was found on disk.
+    /// The result of loading the CIB from disk.
     package struct Loaded: Sendable, Equatable {
         /// `nil` when there is no intact copy.
         package var document: CIBDocument?
-        /// What was stored after the document; `.none` when the last copy is lost.
+        /// The lineage that was stored after the CIB; `.none` if the latest copy is lost.
         package var lineage = CIBLineage.none
-        /// What the operator should know, in words: damaged files, which copy was taken instead.
+        /// Messages for the administrator about damaged files and the backup that was used instead.
         package var notes: [String] = []
     }
 
     private let directory: String
     private let historyLimit: Int
-    /// The number of the next copy; `nil` until the directory was looked at.
+    /// The number of the next backup; `nil` until the first write has scanned the directory.
     private var nextNumber: Int?
-    /// What is in the file; `nil` until it was written.
+    /// The content of `cib.lineage`; `nil` until this store has written it.
     private var storedLineage: CIBLineage?
 
     /// - Parameters:
-    ///   - directory: exists already; belongs to the daemon alone.
-    ///   - historyLimit: how many numbered copies are kept, at least 2; more take more space only. Default 100, as with the
-    ///     incumbent: `pcs config checkpoint` goes back to them.
+    ///   - directory: An existing directory that only the daemon uses.
+    ///   - historyLimit: How many numbered backups to keep, at least 2. More backups cost only disk space. The default
+    ///     is 100, as in Pacemaker; `pcs config checkpoint` restores from them.
     package init(directory: String, historyLimit: Int = 100) {
         self.directory = directory
         self.historyLimit = max(2, historyLimit)
@@ -42,16 +42,16 @@ package struct CIBFileStore: Sendable {
 // MARK: - Writing
 
 extension CIBFileStore {
-    /// Writes a document; when this returns, it survives a power cut.
+    /// Writes a CIB durably: once this returns, the CIB survives a power failure.
     ///
-    /// - Throws: `SystemCallFailure`; what was on disk before is then still there and intact.
+    /// - Throws: `SystemCallFailure`. The previous CIB is then still intact on disk.
     package mutating func store(_ document: CIBDocument) throws(SystemCallFailure) {
         let form = document.storageForm
         let numbers = copyNumbers()
         let number = nextNumber ?? (numbers.last ?? 0) + 1
         let copy = path("cib-\(number).raw")
         let (text, digest) = (Array(form.formatted().utf8), Array(storageDigest(of: form).utf8))
-        // The temporary names do not vary, so a failure that repeats has the same words each time.
+        // The temporary names are fixed, so that a recurring failure produces the same message each time.
         let files = [
             (temporary: path("cib.raw.sig.new"), name: copy + ".sig", content: digest),
             (temporary: path("cib.new"), name: copy, content: text),
@@ -77,16 +77,17 @@ extension CIBFileStore {
         }
     }
 
-    /// Writes the lineage of the document that was stored last, into a file of its own: Pacemaker's have no place for it.
+    /// Writes the lineage of the most recently stored CIB. It has its own file, because Pacemaker's formats have no
+    /// field for it.
     ///
-    /// - Throws: `SystemCallFailure`; the file is then as it was.
+    /// - Throws: `SystemCallFailure`. The file is then unchanged.
     package mutating func store(_ lineage: CIBLineage) throws(SystemCallFailure) {
         if lineage == storedLineage { return }
         try replaceStoredFile(path("cib.lineage"), with: "\(lineage)\n")
         storedLineage = lineage
     }
 
-    /// The numbers of the copies in the history, ascending.
+    /// Returns the numbers of the backups, in ascending order.
     private func copyNumbers() -> [Int] {
         Directory.names(in: directory).compactMap { name in
             guard name.hasPrefix("cib-"), name.hasSuffix(".raw") else { return nil }
@@ -102,13 +103,14 @@ extension CIBFileStore {
         case absent
         case intact(CIBDocument)
         case damaged(String)
-        /// Readable, but not as it was written: restored or edited by hand. With the reason why it cannot be taken.
+        /// The file is readable but does not match its digest, so it was restored or edited by hand. The associated
+        /// value is the reason for rejecting it.
         case foreign(String)
     }
 
-    /// Reads the newest intact copy: `cib.xml`, else the last of the history that is intact.
+    /// Loads the newest intact copy: `cib.xml`, or else the latest intact backup.
     ///
-    /// A damaged `cib.xml` is kept as `cib.xml.damaged` for the operator to look at.
+    /// A damaged `cib.xml` is renamed to `cib.xml.damaged`, so that the administrator can inspect it.
     package func load() -> Loaded {
         var loaded = Loaded()
         switch read("cib.xml", &loaded.notes) {
@@ -121,7 +123,8 @@ extension CIBFileStore {
             loaded.notes.append("\(path("cib.xml")) is damaged (\(reason)) and was renamed to cib.xml.damaged")
             setAside(&loaded.notes)
         case .foreign(let reason):
-            // Whoever copies a backup to its place means it, but other nodes may have a newer one: they have to be told.
+            // The administrator probably restored a backup on purpose. Other nodes may have a newer CIB, however, so
+            // the restore must go through the cluster.
             let kept = path("cib.xml.damaged")
             loaded.notes.append(
                 "\(path("cib.xml")) was modified outside the cluster (\(reason)) and was renamed to cib.xml.damaged. To restore it, run: "
@@ -136,7 +139,7 @@ extension CIBFileStore {
                 loaded.notes.append("using the backup \(path(name)) (version \(document.version)) instead")
                 loaded.document = document
                 let lineage = readLineage(&loaded.notes)
-                // An earlier copy than the last is less than what the lineage promises.
+                // The lineage describes the latest backup; an older backup may lack some of its changes.
                 loaded.lineage = number == numbers.last ? lineage : lineage.withoutCopy
                 return loaded
             case .absent: break
@@ -150,16 +153,17 @@ extension CIBFileStore {
         return loaded
     }
 
-    /// The numbers of the copies that are kept, ascending. After the largest number they begin anew, which no cluster lives to see.
+    /// The numbers of the backups, in ascending order. They wrap around after `Int.max`, which is never reached in
+    /// practice.
     package var copies: [Int] { copyNumbers() }
 
-    /// A copy of the history; `nil` when it is gone or not as it was written.
+    /// Returns a backup, or `nil` if it is missing or damaged.
     package func copy(_ number: Int) -> CIBDocument? {
         var notes: [String] = []
         return if case .intact(let document) = read("cib-\(number).raw", &notes) { document } else { nil }
     }
 
-    /// When a copy of the history was written, in seconds since 1970; `nil` when it is gone.
+    /// Returns when a backup was written, in seconds since 1970, or `nil` if it is missing.
     package func timeOfCopy(_ number: Int) -> Double? { File.modificationTime(of: path("cib-\(number).raw")) }
 
     private func setAside(_ notes: inout [String]) {

@@ -3,20 +3,20 @@ internal import ClusterTypes
 internal import Synchronization
 package import SystemAccess
 
-/// A `SecretDirectory` together with the changes that have not reached it yet, so that agents get a new value while the disk is
-/// frozen or full, and never see a secret whose two files are half replaced.
+/// A write-back cache for a `SecretDirectory`. It lets agents get a new value while the disk is frozen or full, and
+/// ensures that they never see a secret when only one of its two files has been replaced.
 ///
 /// `stage` never blocks. The other methods access the disk; `flush` must be called from one thread only.
 package final class SecretCache: Sendable {
     private struct Staged: Equatable {
         var secret: Secret
-        /// Counts only if the disk has no later one.
+        /// Whether the secret was copied from another node. A copy applies only if the disk has no newer secret.
         var isCopy: Bool
     }
 
     private struct State {
         var staged: [[String]: Staged] = [:]
-        /// Counts the writes that have begun.
+        /// The number of writes that have begun.
         var writes = 0
     }
 
@@ -25,7 +25,7 @@ package final class SecretCache: Sendable {
 
     package init(_ directory: SecretDirectory) { self.directory = directory }
 
-    /// Puts a secret into effect. `isCopy`: as for `SecretDirectory.store`.
+    /// Puts a secret into effect without writing it. `isCopy` has the same meaning as in `SecretDirectory.store`.
     package func stage(_ secret: Secret, isCopy: Bool) {
         let key = [secret.resource, secret.parameter]
         state.withLock { state in
@@ -35,9 +35,9 @@ package final class SecretCache: Sendable {
         }
     }
 
-    /// Writes what is staged for a parameter, if anything is.
+    /// Writes the staged secret for a parameter, if there is one.
     ///
-    /// - Throws: `SystemCallFailure`; the secret then stays staged.
+    /// - Throws: `SystemCallFailure`. The secret then remains staged.
     package func flush(_ parameter: String, ofResource resource: String) throws(SystemCallFailure) {
         let key = [resource, parameter]
         guard var staged = state.withLock({ $0.staged[key] }) else { return }
@@ -53,7 +53,7 @@ package final class SecretCache: Sendable {
         state.withLock { state in if state.staged[key] == staged { state.staged[key] = nil } }
     }
 
-    /// - Returns: `nil` when there is none, or the stored one does not fit its digest.
+    /// Returns a secret's value, or `nil` if there is none or the stored value does not match its digest.
     package func value(of parameter: String, ofResource resource: String) -> String? {
         while true {
             let (staged, writes) = state.withLock { ($0.staged[[resource, parameter]], $0.writes) }
@@ -66,7 +66,7 @@ package final class SecretCache: Sendable {
         }
     }
 
-    /// All secrets that are in effect, deleted ones too.
+    /// Returns all secrets that are in effect, including deletion markers.
     package func all() -> [Secret] {
         let staged = state.withLock { $0.staged }.filter { !$1.isCopy || !directory.supersedes($1.secret) }
         return directory.all().filter { staged[[$0.resource, $0.parameter]] == nil } + staged.values.map(\.secret)

@@ -4,10 +4,12 @@ internal import Glibc
 package import SystemAccess
 internal import XMLTree
 
-/// The secrets of a node: a folder a resource, in it a file a parameter, and beside that its MD5 digest in `PARAMETER.sign`.
+/// A node's secrets on disk: one directory per resource, with one file per parameter and its MD5 digest in
+/// `PARAMETER.sign`.
 ///
-/// These are the folder and the form of cibsecret(8) of Pacemaker, so that what is there stays in use. A file's time says when the
-/// secret was changed; of one that was deleted a `.sign` with the word `deleted` remains, so that no other node brings it back.
+/// The location and format are those of Pacemaker's cibsecret(8), so existing secrets keep working. A file's
+/// modification time records when the secret changed. A deleted secret leaves a `.sign` file that contains `deleted`,
+/// so that no other node restores it.
 package struct SecretDirectory: Sendable {
     private static let deleted = "deleted"
 
@@ -15,17 +17,17 @@ package struct SecretDirectory: Sendable {
 
     package init(path: String) { self.path = path }
 
-    /// - Returns: `nil` when there is none, or it does not fit its digest.
+    /// Returns a secret's value, or `nil` if there is none or it does not match its digest.
     package func value(of parameter: String, ofResource resource: String) -> String? {
         let secret = Secret(resource: resource, parameter: parameter, value: nil, changed: WallTime(seconds: 0))
         guard secret.isWellFormed, let value = text(file(secret)) else { return nil }
         return md5Digest(of: Array(value.utf8)) == text(file(secret) + ".sign") ? value : nil
     }
 
-    /// All that there are, deleted ones too.
+    /// Returns all secrets, including deletion markers.
     package func all() -> [Secret] {
         Directory.names(in: path).flatMap { resource in
-            // What a crash has left half written is no secret.
+            // Ignore temporary files left by a crash.
             Directory.names(in: "\(path)/\(resource)").filter { !$0.hasSuffix(".new") }.compactMap { name in
                 let isDigest = name.hasSuffix(".sign")
                 let parameter = isDigest ? String(name.dropLast(5)) : name
@@ -40,17 +42,17 @@ package struct SecretDirectory: Sendable {
         }
     }
 
-    /// Whether the secret on disk was changed or deleted at the same time as this one, or later.
+    /// Returns whether the secret on disk was changed or deleted at the same time as `secret`, or later.
     package func supersedes(_ secret: Secret) -> Bool { changeTime(of: secret).map { $0 >= secret.changed } ?? false }
 
     private func changeTime(of secret: Secret) -> WallTime? {
         changeTime(file(secret)) ?? changeTime(file(secret) + ".sign")
     }
 
-    /// Keeps a secret.
+    /// Writes a secret to disk.
     ///
-    /// - Parameter isCopy: another node has had it before: the one that is here stays if it was changed later. A new one always counts,
-    ///   and is noted as the later one, whatever the clocks say.
+    /// - Parameter isCopy: Whether the secret was copied from another node. A copy does not replace a newer local
+    ///   secret. A new secret always replaces it, and gets a later timestamp even if the clocks disagree.
     package func store(_ secret: Secret, isCopy: Bool) throws(SystemCallFailure) {
         let file = file(secret)
         guard secret.isWellFormed else { throw SystemCallFailure("cannot create \(file)", code: EINVAL) }
@@ -75,7 +77,7 @@ package struct SecretDirectory: Sendable {
 
     private func file(_ secret: Secret) -> String { "\(path)/\(secret.resource)/\(secret.parameter)" }
 
-    /// The content without white space at its end, as the incumbent reads it.
+    /// Returns a file's content without trailing whitespace, as Pacemaker reads it.
     private func text(_ file: String) -> String? {
         guard let bytes = (try? readStoredFile(file)) ?? nil else { return nil }
         let end = bytes.lastIndex { $0 > 0x20 }.map { $0 + 1 } ?? 0

@@ -4,27 +4,29 @@ internal import Glibc
 package import ResourceManager
 internal import Synchronization
 
-/// Serves the local API of a node: HTTP/1.1 on a Unix socket, described in docs/local-api.yaml.
+/// Serves a node's local API: HTTP/1.1 on a Unix socket, as described in docs/local-api.yaml.
 ///
-/// Runs on a thread of its own. Requests go to the resource manager through a closure; answers and events come back
-/// through `respond` and `publish`, from any thread. A slow or hostile client costs its own connection only.
+/// The server runs on its own thread. It passes requests to the resource manager through a closure; responses and
+/// events come back through `respond` and `publish`, from any thread. A slow or hostile client affects only its own
+/// connection.
 package final class LocalServer: Sendable {
     package struct Settings: Sendable {
-        /// Where the socket is made, mode 666: rights follow the peer's user. At most 107 bytes.
+        /// The path of the socket, at most 107 bytes. Its mode is 666, because access depends on the peer's user ID.
         package var socketPath: String
-        /// Beside root and the daemon's own user, members of this group may do everything. Default: `haclient`.
+        /// The group whose members may connect, in addition to root and the daemon's own user. Default: `haclient`.
         package var group = "haclient"
-        /// The largest body of a request, in bytes. Default: 64 MiB, a CIB of some 100,000 resources.
+        /// The maximum size of a request body, in bytes. Default: 64 MiB, enough for a CIB of about 100,000 resources.
         package var bodyLimit = 64 << 20
-        /// Connections at a time; further ones are closed at once. `ConnectionQuota` shares them among users. Default: 256.
+        /// The maximum number of open connections; further ones are closed at once. `ConnectionQuota` divides them
+        /// among users. Default: 256.
         package var connectionLimit = 256
-        /// Events kept for a reader of the event stream that does not read; then it is disconnected. Default: 4096.
+        /// How many events may be queued for an event stream subscriber before it is disconnected. Default: 4096.
         package var eventBacklogLimit = 4096
 
         package init(socketPath: String) { self.socketPath = socketPath }
     }
 
-    /// What the server's thread is told.
+    /// A message to the server's thread.
     enum Message: Sendable {
         case answer(RequestID, ClientResponse)
         case publish(ClusterEvent)
@@ -33,7 +35,7 @@ package final class LocalServer: Sendable {
 
     private struct Service {
         var mailbox: Mailbox<Message>
-        /// `nil` until it runs.
+        /// `nil` until the thread has started.
         var thread: EventLoopThread?
     }
 
@@ -41,8 +43,8 @@ package final class LocalServer: Sendable {
     private let submit: @Sendable (RequestID, ClientRequest, ClientIdentity) -> Void
     private let service = Mutex<Service?>(nil)
 
-    /// - Parameter submit: hands a request to the resource manager's thread and returns at once. `respond` with the same
-    ///   number must follow, sooner or later.
+    /// - Parameter submit: Passes a request to the resource manager's thread and returns at once. `respond` must
+    ///   eventually be called with the same request ID.
     package init(
         settings: Settings, submit: @escaping @Sendable (RequestID, ClientRequest, ClientIdentity) -> Void
     ) {
@@ -50,16 +52,16 @@ package final class LocalServer: Sendable {
         self.submit = submit
     }
 
-    /// Makes the socket (in place of a stale one) and begins to serve.
+    /// Creates the socket, replacing a stale one, and starts serving.
     ///
-    /// - Throws: an error that says what could not be done, where.
+    /// - Throws: `LocalServerFailure` with the socket path and the reason.
     package func start() throws {
         do {
             let station = try LoopWorker<Message>()
             let mailbox = station.mailbox
             let table = try ConnectionTable(settings, loop: station.loop, submit: submit)
             station.settle { table.receive($0) }
-            // Before the thread runs: a client may ask, and be answered, while this one still waits.
+            // Set this before the thread starts, because a request may need a response before this call returns.
             service.withLock { $0 = Service(mailbox: mailbox) }
             let thread = try LoopWorker.start(station, name: "local API")
             service.withLock { $0?.thread = thread }
@@ -70,15 +72,15 @@ package final class LocalServer: Sendable {
         }
     }
 
-    /// Answers a request. An answer to a client that is gone is dropped.
+    /// Responds to a request. The response is dropped if the client has disconnected.
     package func respond(_ request: RequestID, _ response: ClientResponse) { post(.answer(request, response)) }
 
-    /// Sends an event to all readers of the event stream.
+    /// Sends an event to all subscribers of the event stream.
     package func publish(_ event: ClusterEvent) { post(.publish(event)) }
 
     private func post(_ message: Message) { service.withLock { $0 }?.mailbox.post(message) }
 
-    /// Closes all connections, removes the socket, ends the thread. Answers given before this are still sent.
+    /// Closes all connections, removes the socket and stops the thread. Responses posted earlier are still sent.
     package func stop() {
         let stopped = service.withLock { service in
             defer { service = nil }
@@ -91,7 +93,7 @@ package final class LocalServer: Sendable {
     }
 }
 
-/// Why the local API cannot be served.
+/// The reason why the local API cannot be served.
 package struct LocalServerFailure: Error, Sendable, CustomStringConvertible {
     package var path: String
     package var reason: String

@@ -1,3 +1,3 @@
-// The functions of libxml2, bzip2 and libmd that we call, as their own headers declare them: each library is loaded by the first call.
-// Loading all of them takes longer than most of what a short command does, and most commands need none.
+// Stubs that load libxml2, bzip2 and libmd on first use. The libraries' own headers declare the functions.
+// Loading all of them at startup would dominate the run time of a short command, and most commands need none.
 #pragma once

@@ -45,7 +45,7 @@ enum AttributeBody {
         ])
     }
 
-    /// Reads what the body of a request says about a secret parameter of a resource.
+    /// Parses the body of a request that sets or deletes a secret resource parameter.
     static func readSecret(_ body: [UInt8]) throws(RouteFailure) -> ClientRequest {
         let json = try JSON(requestBody: body)
         guard let resource = json["resource"]?.string, let parameter = json["parameter"]?.string else {

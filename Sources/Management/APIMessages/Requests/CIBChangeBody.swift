@@ -4,7 +4,7 @@ internal import XMLTree
 
 /// Reads and writes the body of `POST /v1/cib/changes`.
 enum CIBChangeBody {
-    /// Edits in one change, at most.
+    /// The maximum number of operations in one change.
     static let operationLimit = 100_000
 
     static func read(_ body: [UInt8]) throws(RouteFailure) -> ClientRequest {

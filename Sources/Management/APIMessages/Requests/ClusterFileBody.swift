@@ -62,7 +62,7 @@ enum ClusterFileBody {
         return basis
     }
 
-    /// What stands in corosync.conf as one value.
+    /// Returns whether the text can be written to corosync.conf as a single value.
     private static func isWord(_ text: String) -> Bool {
         !text.isEmpty && !text.contains { $0.isWhitespace || $0 == "{" || $0 == "}" || $0 == "#" }
     }

@@ -1,11 +1,11 @@
 internal import ClusterTypes
 
-/// The target of a request: the segments of its path and the parameters of its query, decoded.
+/// The decoded path segments and query parameters of a request URL.
 struct RequestTarget: Equatable {
     var path: [String]
     var query: [String: String]
 
-    /// - Throws: `RouteFailure` 400 when it does not begin with `/`, or an escape is broken.
+    /// - Throws: `RouteFailure` 400 if the text does not begin with `/` or has an invalid percent escape.
     init(_ text: String) throws(RouteFailure) {
         let malformed = RouteFailure(400, "invalid", "the request URL is malformed")
         guard text.utf8.first == UInt8(ascii: "/") else { throw malformed }

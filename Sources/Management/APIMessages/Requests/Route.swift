@@ -2,19 +2,19 @@ internal import ClusterTypes
 internal import Fencing
 internal import JSONText
 
-/// What a request of the local API asks for.
+/// The decoded meaning of an HTTP request to the local API.
 package enum Route: Sendable, Equatable {
-    /// The resource manager answers.
+    /// A request for the resource manager.
     case request(ClientRequest)
-    /// The connection becomes a reader of the event stream.
+    /// A subscription to the event stream.
     case events
 }
 
-/// Why a request is not even tried.
+/// An HTTP error response, such as the rejection of a malformed request.
 package struct RouteFailure: Error, Sendable, Equatable {
-    /// The status code of HTTP.
+    /// The HTTP status code.
     package var status: Int
-    /// The machine-readable reason, as in `error.code` of the answer.
+    /// The machine-readable reason, sent as `error.code` in the response.
     package var code: String
     package var message: String
 
@@ -28,13 +28,14 @@ package struct RouteFailure: Error, Sendable, Equatable {
 }
 
 extension Route {
-    /// Finds what a request asks for.
+    /// Decodes an HTTP request.
     ///
     /// - Parameters:
-    ///   - method: of HTTP, upper case.
-    ///   - target: path and query as they came, percent-encoded.
-    ///   - body: empty when there is none.
-    /// - Throws: `RouteFailure` 400 (target), 404 (no such place), 405 (method), 422 (parameters or body).
+    ///   - method: The HTTP method, in upper case.
+    ///   - target: The percent-encoded path and query, as received.
+    ///   - body: The request body, or empty if there is none.
+    /// - Throws: `RouteFailure` 400 (malformed URL), 404 (unknown path), 405 (wrong method) or 422 (invalid parameters
+    ///   or body).
     package init(method: String, target: String, body: [UInt8]) throws(RouteFailure) {
         let target = try RequestTarget(target)
         guard target.path.first == "v1" else { throw Self.unknownPlace(target) }
@@ -141,7 +142,7 @@ extension Route {
 }
 
 extension JSON {
-    /// Parses the body of a request. The limit leaves room for the most edits that one change may have.
+    /// Parses a request body. The value limit allows for a change with the maximum number of operations.
     init(requestBody body: [UInt8]) throws(RouteFailure) {
         do { try self.init(parsingUntrusted: body, valueLimit: 8 * CIBChangeBody.operationLimit) } catch {
             throw .invalid("the request body is not valid JSON: \(error)")

@@ -4,9 +4,9 @@ internal import Fencing
 package import JSONText
 internal import XMLTree
 
-/// An answer of the local API, ready to be sent.
+/// An encoded response of the local API.
 package struct Answer: Sendable, Equatable {
-    /// The status code of HTTP.
+    /// The HTTP status code.
     package var status: Int
     package var contentType: String
     package var body: [UInt8]
@@ -30,7 +30,7 @@ package struct Answer: Sendable, Equatable {
             json: .object(["error": .object(["code": .string(failure.code), "message": .string(failure.message)])]))
     }
 
-    /// - Parameter request: what is answered; a query of the whole CIB is answered by the document itself.
+    /// Encodes the response to `request`. A query for the whole CIB returns the CIB without an `elements` wrapper.
     package init(_ response: ClientResponse, to request: ClientRequest) {
         switch response {
         case .status(let status): self.init(200, json: status.json)

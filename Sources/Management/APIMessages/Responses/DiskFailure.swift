@@ -3,7 +3,7 @@ internal import JSONText
 /// A member that cannot write the CIB: its disk is full, read-only, broken or frozen.
 package struct DiskFailure: Sendable, Equatable {
     package var node: String
-    /// In words; it names the file or directory where the node knows it.
+    /// A human-readable reason, including the file or directory if it is known.
     package var reason: String
 
     package init(node: String, reason: String) {

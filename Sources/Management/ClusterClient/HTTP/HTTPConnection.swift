@@ -1,8 +1,8 @@
 internal import HTTPMessages
 
-/// One request and its answer over HTTP/1.1.
+/// An HTTP/1.1 connection for a single request and its response.
 struct HTTPConnection: ~Copyable {
-    /// The largest body of an answer, in bytes.
+    /// The maximum size of a response body, in bytes.
     private static let bodyLimit = 512 << 20
 
     private var socket: UnixSocket
@@ -31,10 +31,10 @@ struct HTTPConnection: ~Copyable {
         try socket.send(message + (body ?? []))
     }
 
-    /// Waits for the answer and returns its status code.
+    /// Waits for the response and returns its status code.
     mutating func readStatus() throws(RequestFailure) -> Int {
         while true {
-            // Before the answer may come word that it will.
+            // Skip interim (1xx) responses.
             if case .head(let head) = try nextPart(), head.start.status >= 200 { return head.start.status }
         }
     }
@@ -51,7 +51,7 @@ struct HTTPConnection: ~Copyable {
         }
     }
 
-    /// What has come of the body, at least one byte; empty at its end. After a timeout the next call goes on where this one was.
+    /// Returns the next part of the body, or an empty slice at its end. After a timeout, the next call resumes reading.
     mutating func readPiece() throws(RequestFailure) -> ArraySlice<UInt8> {
         if case .body(let bytes) = try nextPart() { bytes } else { [] }
     }

@@ -1,12 +1,12 @@
 internal import Glibc
 
-/// A connected stream socket in the file system, with one deadline for everything that waits.
+/// A connected Unix stream socket, with one deadline for all blocking operations.
 package struct UnixSocket: ~Copyable {
     private let descriptor: Int32
-    /// On the monotonic clock, in nanoseconds; `nil` waits for ever.
+    /// The deadline in nanoseconds on the monotonic clock; `nil` waits forever.
     private var deadline: UInt64?
 
-    /// - Throws: `.notRunning` when nobody listens there, `.forbidden` when the caller may not connect.
+    /// - Throws: `.notRunning` if no process is listening at `path`, or `.forbidden` if the caller may not connect.
     package init(path: String) throws(RequestFailure) { descriptor = try Self.connect(to: path) }
 
     private static func connect(to path: String) throws(RequestFailure) -> Int32 {
@@ -40,7 +40,7 @@ package struct UnixSocket: ~Copyable {
 
     deinit { close(descriptor) }
 
-    /// Everything that follows must be done within this time; `nil` for any time.
+    /// Sets one deadline for all subsequent operations; `nil` removes it.
     package mutating func setTimeout(_ timeout: Duration?) {
         deadline = timeout.map { timeout in
             let (seconds, attoseconds) = timeout.components
@@ -65,7 +65,7 @@ package struct UnixSocket: ~Copyable {
         }
     }
 
-    /// Some bytes, at least one; empty at the end of the stream.
+    /// Waits for data and returns at least one byte, or an empty array at the end of the stream.
     package func receive(atMost limit: Int = 65536) throws(RequestFailure) -> [UInt8] {
         var bytes = [UInt8](repeating: 0, count: limit)
         while true {

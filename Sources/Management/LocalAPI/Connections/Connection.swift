@@ -9,20 +9,20 @@ internal import HTTPMessages
 internal import ResourceManager
 internal import SystemAccess
 
-/// One client: reads a request at a time, has it answered, and becomes a reader of the event stream on demand.
+/// A client connection. It handles one request at a time, and can become a subscriber of the event stream.
 ///
-/// Everything a client can do wrong or slowly ends its connection and nothing else: a request must be complete, and an
-/// answer read, within a minute; a body is bounded; a reader of events that does not read is dropped.
+/// A slow or misbehaving client only loses its own connection. A request must be complete within a minute, and its
+/// response must be read within a minute. Bodies are limited in size, and a subscriber that stops reading is dropped.
 final class Connection {
-    /// How long a client may take to send a request, or to read an answer.
+    /// How long a client may take to send a request or to read a response.
     private static let patience = Duration.seconds(60)
 
-    /// A request of which nothing is wrong so far.
+    /// A request that is being received and is valid so far.
     private struct Request {
         var head: HTTPHead<RequestLine>
         var identity: ClientIdentity
         var body: [UInt8] = []
-        /// How large the access rules let the body be, as far as they were asked.
+        /// The body size, in bytes, that the ACL check has permitted so far.
         var permittedSize = 0
     }
 
@@ -30,13 +30,13 @@ final class Connection {
         /// Between requests.
         case idle
         case receiving
-        /// The resource manager checks whether the user may send so large a body; nothing more is read meanwhile.
+        /// The resource manager is checking whether the user may send a body of this size. Reading is paused.
         case checkingSize
-        /// The resource manager has the request.
+        /// Waiting for the resource manager's response.
         case waiting
         case sending
         case streaming
-        /// The last answer is gone; what the client still sends is thrown away until it has read that.
+        /// The last response has been sent. Further input is discarded until the client closes the connection.
         case leaving
         case closed
     }
@@ -52,17 +52,17 @@ final class Connection {
     private var watched: Readiness?
     private var deadline: TimerID?
 
-    // How the request that is being answered wants its answer.
+    // How to send the response to the current request.
     private var keepsAlive = true
     private var wantsHeadOnly = false
     private var isOldVersion = false
 
-    /// Who reads the event stream, where access rules may forbid that.
+    /// The identity of the event stream subscriber, if it is subject to ACLs.
     private var follower: ClientIdentity?
-    /// The request that the resource manager has and has not answered.
+    /// The request that the resource manager has not responded to yet.
     private(set) var question: RequestID?
 
-    /// - Parameter descriptor: a connected socket that does not block; closed in the end.
+    /// - Parameter descriptor: A connected, non-blocking socket. The connection takes ownership of it.
     init(_ descriptor: Int32, peer: PeerCredentials, table: ConnectionTable, loop: EventLoop) {
         self.descriptor = descriptor
         self.peer = peer
@@ -71,7 +71,7 @@ final class Connection {
         reader = HTTPReader(bodyLimit: table.settings.bodyLimit)
     }
 
-    /// Listens to the client.
+    /// Starts reading from the client.
     func begin() {
         armDeadline()
         watch()
@@ -97,7 +97,7 @@ final class Connection {
 extension Connection {
     private var listens: Bool { state == .idle || state == .receiving || state == .leaving }
 
-    /// A client that waits for its answer is not listened to: what it sends stays with it.
+    /// Updates the readiness events that the loop watches for. Input stays in the socket while a response is pending.
     private func watch() {
         guard state != .closed else { return }
         var wanted: Readiness = listens ? .readable : []
@@ -124,7 +124,7 @@ extension Connection {
         if count == 0 || count < 0 && errno != EAGAIN && errno != EINTR { close() }
     }
 
-    /// Takes up what has arrived, as far as it is its turn.
+    /// Processes buffered input until it runs out or a response is pending.
     private func proceed() {
         do throws(HTTPFailure) {
             while state == .idle || state == .receiving, let part = try reader.next() {
@@ -145,7 +145,7 @@ extension Connection {
         guard outgoing.isEmpty, state == .sending else { return }
         armDeadline()
         if keepsAlive { return state = .idle }
-        // Closed at once, the socket would take the answer back from a client that still sends.
+        // Closing the socket at once could discard the response if the client is still sending.
         shutdown(descriptor, Int32(SHUT_WR))
         state = .leaving
     }
@@ -178,10 +178,10 @@ extension Connection {
         flush()
     }
 
-    /// Asks the access rules before more of a restricted user's body is read, and before any of it is parsed.
+    /// Checks the ACLs before more of a restricted user's request body is read, and before any of it is parsed.
     private func checkSize() {
         guard let request, request.identity.subject != nil, request.body.count > request.permittedSize else { return }
-        // A chunked body does not announce its size: it is asked for in steps.
+        // A chunked body does not announce its size, so the size is checked in increments.
         let step = RequestLimits.smallRequest
         let announced = request.head.values("content-length").first.flatMap { Int($0) }
         let size = announced ?? (request.body.count + step - 1) / step * step
@@ -190,7 +190,7 @@ extension Connection {
         question = table.ask(.checkSize(bytes: size), by: request.identity, for: self)
     }
 
-    /// The answer to that.
+    /// Handles the response to `checkSize`.
     func sizeChecked(_ response: ClientResponse) {
         question = nil
         if case .refused(let failure) = response {
@@ -205,14 +205,14 @@ extension Connection {
         let visitor = table.admit(peer)
         guard visitor.isAllowed else { return nil }
         let client = Self.clientName(head)
-        // Only those who may do everything can ask in another's name.
+        // Only an unrestricted user may act on behalf of another user.
         if visitor.subject == nil, let other = head.values("lockstep-user").first, !other.isEmpty {
             return ClientIdentity(user: other, client: client, subject: AccessSubject(restricted: other, groups: []))
         }
         return ClientIdentity(user: visitor.name, client: client, subject: visitor.subject)
     }
 
-    /// What the client calls itself: the first word of `User-Agent`, at most 64 printable characters.
+    /// Returns the client's name: the first word of `User-Agent`, up to 64 printable characters.
     private static func clientName(_ head: HTTPHead<RequestLine>) -> String {
         let agent = head.values("user-agent").first ?? ""
         return String(decoding: agent.utf8.prefix { $0 > 0x20 && $0 < 0x7F }.prefix(64), as: UTF8.self)
@@ -236,7 +236,7 @@ extension Connection {
         } catch { send(Answer(error)) }
     }
 
-    /// Answers before the request is complete, and ends the connection.
+    /// Sends an error response before the request is complete, and ends the connection.
     private func refuse(_ failure: RouteFailure) {
         request = nil
         keepsAlive = false
@@ -252,7 +252,7 @@ extension Connection {
         armDeadline()
         let head = ResponseHead(answer, keepsAlive: keepsAlive, isOldVersion: isOldVersion).bytes
         let body = wantsHeadOnly ? [] : answer.body
-        // A small body goes with the head; a large one is not copied.
+        // A small body is sent together with the head. A large one is queued separately, to avoid copying it.
         if body.count <= 65536 {
             outgoing.append(head + body)
         } else {
@@ -262,7 +262,7 @@ extension Connection {
         flush()
     }
 
-    /// The answer of the resource manager.
+    /// Sends the resource manager's response to the client.
     func answer(_ answer: Answer) {
         question = nil
         let text =
@@ -279,18 +279,18 @@ extension Connection {
         flush()
     }
 
-    /// Asks the access rules whether the client may read the event stream, or may still: after a change of the configuration.
+    /// Checks whether the ACLs let the client read the event stream. This is repeated after each configuration change.
     func askWhetherToFollow() {
         guard let follower, question == nil else { return }
         question = table.ask(.followEvents, by: follower, for: self)
     }
 
-    /// The resource manager wants to be asked again, with the user's groups.
+    /// Resubmits a request because the resource manager needs the user's groups.
     func ask(again request: ClientRequest, by identity: ClientIdentity) {
         question = table.ask(request, by: identity, for: self)
     }
 
-    /// The answer to that.
+    /// Handles the response to `askWhetherToFollow`.
     func decide(_ response: ClientResponse) {
         question = nil
         switch (state, response) {

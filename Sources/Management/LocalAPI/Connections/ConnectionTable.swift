@@ -6,7 +6,7 @@ internal import Glibc
 internal import LocalIPC
 internal import ResourceManager
 
-/// Which connection waits for which answer, and which read the event stream. Lives on the server's thread alone.
+/// Tracks the open connections, their pending requests and the event subscribers. Confined to the server's thread.
 final class ConnectionTable {
     let settings: LocalServer.Settings
     private let loop: EventLoop
@@ -19,10 +19,10 @@ final class ConnectionTable {
     private var waiting: [RequestID: (connection: Connection, request: ClientRequest, identity: ClientIdentity)] = [:]
     private var readers: [ObjectIdentifier: Connection] = [:]
     private var connections: [ObjectIdentifier: Connection] = [:]
-    /// What a client has sent, on its way to the connection's reader.
+    /// The receive buffer, shared by all connections.
     private var buffer = [UInt8](repeating: 0, count: 64 << 10)
 
-    /// Makes the socket; clients are served once the loop runs.
+    /// Creates the socket. Clients are served once the loop is running.
     init(
         _ settings: LocalServer.Settings, loop: EventLoop,
         submit: @escaping @Sendable (RequestID, ClientRequest, ClientIdentity) -> Void
@@ -56,7 +56,7 @@ final class ConnectionTable {
         return peer.user == rights.clusterUser ? .cluster : .member
     }
 
-    /// Bytes of answers that an unprivileged user may leave unread before further large ones are refused.
+    /// How many bytes of responses an unprivileged user may leave unread before further large responses are refused.
     static let unreadLimit = 32 << 20
 
     func mayQueue(_ bytes: Int, for peer: PeerCredentials) -> Bool {
@@ -65,9 +65,9 @@ final class ConnectionTable {
             < Self.unreadLimit
     }
 
-    /// Reads what a client has sent, as far as it fits into one piece.
+    /// Reads up to one buffer of data from a client and passes it to `take`.
     ///
-    /// - Returns: as recv(2).
+    /// - Returns: The result of recv(2).
     func receive(from descriptor: Int32, _ take: (ArraySlice<UInt8>) -> Void) -> Int {
         let count = buffer.withUnsafeMutableBytes { recv(descriptor, $0.baseAddress, $0.count, Int32(MSG_DONTWAIT)) }
         if count > 0 { take(buffer[..<count]) }
@@ -87,7 +87,7 @@ final class ConnectionTable {
         case .publish(let event): publish(event)
         case .stop:
             listener.close()
-            // What a client has not taken by now is lost to it.
+            // Any output that a client has not read yet is discarded.
             for connection in connections.values { connection.close() }
             loop.stop()
         }
@@ -95,7 +95,7 @@ final class ConnectionTable {
 
     func admit(_ peer: PeerCredentials) -> Visitor { rights.check(peer) }
 
-    /// Hands a request to the resource manager and returns its number.
+    /// Submits a request to the resource manager and returns its ID.
     func ask(_ request: ClientRequest, by identity: ClientIdentity, for connection: Connection) -> RequestID {
         let id = RequestID(nextRequest)
         nextRequest += 1
@@ -118,7 +118,7 @@ final class ConnectionTable {
     private func publish(_ event: ClusterEvent) {
         guard !readers.isEmpty else { return }
         let line = event.line
-        // In any order: the readers do not see each other.
+        // The order does not matter, because subscribers are independent of each other.
         for reader in readers.values { reader.sendEvent(line) }
         if event.kind.concernsConfiguration {
             rights.configurationChanged()

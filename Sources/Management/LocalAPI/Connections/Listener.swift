@@ -4,13 +4,13 @@ internal import Glibc
 internal import LocalIPC
 internal import SystemAccess
 
-/// The socket in the file system where clients come in. Lives on the server's thread alone, once it is made.
+/// The listening Unix socket. After creation it is confined to the server's thread.
 final class Listener {
     private let loop: EventLoop
     private let descriptor: Int32
     private var welcome: (Int32) -> Void = { _ in }
 
-    /// Makes the socket, in place of a stale one. Clients can connect from now on and wait until somebody serves them.
+    /// Creates the socket, replacing a stale one. Clients can connect at once, and wait in the backlog until accepted.
     init(path: String, loop: EventLoop) throws(LocalServerFailure) {
         self.loop = loop
         let place = UnixSocketAddress.file(path)
@@ -28,7 +28,9 @@ final class Listener {
         if lstat(path, &status) == 0, status.st_mode & S_IFMT == S_IFSOCK { unlink(path) }
     }
 
-    /// - Parameter welcome: gets the descriptor of each client, which does not block, and closes it in the end.
+    /// Starts accepting clients.
+    ///
+    /// - Parameter welcome: Receives each client's non-blocking descriptor and takes ownership of it.
     func serve(_ welcome: @escaping (Int32) -> Void) throws(SystemCallFailure) {
         self.welcome = welcome
         try loop.watch(descriptor, for: .readable) { [unowned self] _ in accept() }
@@ -37,7 +39,7 @@ final class Listener {
     private func accept() {
         let client = lockstep_accept(descriptor)
         if client >= 0 { return welcome(client) }
-        // Without a free descriptor nobody can be let in, and the socket stays ready.
+        // Without free descriptors or memory, accept fails while the socket stays readable. Pause to avoid a busy loop.
         guard errno == EMFILE || errno == ENFILE || errno == ENOMEM || errno == ENOBUFS else { return }
         loop.unwatch(descriptor)
         pause = loop.schedule(after: .seconds(1)) { [unowned self] in try? serve(welcome) }

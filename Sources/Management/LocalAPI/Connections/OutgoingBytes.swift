@@ -1,25 +1,25 @@
 internal import CLinux
 internal import Glibc
 
-/// Bytes on their way to a client, which takes them when it likes.
+/// A queue of output for a client, which may read it at its own pace.
 struct OutgoingBytes {
     private var pieces: [[UInt8]] = []
-    /// Pieces that are gone already, and bytes of the next one.
+    /// The number of pieces that were sent completely, and the number of bytes sent of the next piece.
     private var sentPieces = 0
     private var sentBytes = 0
 
     var isEmpty: Bool { sentPieces == pieces.count }
-    /// Pieces that are not gone yet, or not whole.
+    /// The number of pieces that have not been sent completely.
     var count: Int { pieces.count - sentPieces }
 
-    /// Bytes of those pieces.
+    /// The total size of those pieces, in bytes.
     var size: Int { pieces[sentPieces...].reduce(0) { $0 + $1.count } }
 
     mutating func append(_ piece: [UInt8]) { if !piece.isEmpty { pieces.append(piece) } }
 
-    /// Sends what the client takes now.
+    /// Sends as much as the socket accepts without blocking.
     ///
-    /// - Returns: `false` when it takes nothing any more, ever.
+    /// - Returns: `false` if the connection is broken.
     mutating func flush(to descriptor: Int32) -> Bool {
         defer { forgetSentPieces() }
         while !isEmpty {
@@ -40,7 +40,7 @@ struct OutgoingBytes {
     }
 
     private mutating func forgetSentPieces() {
-        // Seldom enough to cost nothing, often enough that a reader who is always behind costs no memory.
+        // Compact in batches. That is cheap, and still bounds memory use for a client that never quite catches up.
         guard isEmpty || sentPieces >= 256 else { return }
         pieces.removeFirst(sentPieces)
         sentPieces = 0

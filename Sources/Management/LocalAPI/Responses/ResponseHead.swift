@@ -1,11 +1,11 @@
 internal import APIMessages
 
-/// What an answer of HTTP says before its body.
+/// The status line and header fields of an HTTP response.
 struct ResponseHead {
     private var status: Int
     private var fields: [(name: String, value: String)]
 
-    /// - Parameter isOldVersion: whether the client speaks HTTP/1.0, where a connection ends unless both sides say otherwise.
+    /// - Parameter isOldVersion: Whether the client uses HTTP/1.0, where keep-alive must be confirmed explicitly.
     init(_ answer: Answer, keepsAlive: Bool, isOldVersion: Bool) {
         status = answer.status
         fields = [("Content-Type", answer.contentType), ("Content-Length", String(answer.body.count))]
@@ -16,7 +16,8 @@ struct ResponseHead {
         }
     }
 
-    /// The event stream's: nobody knows its length, so it comes in chunks, or ends with the connection.
+    /// Creates the head of the event stream. Its length is unknown, so the body is chunked or, for HTTP/1.0, ends when
+    /// the connection closes.
     init(streamTo isOldVersion: Bool) {
         status = 200
         fields = [("Content-Type", "application/x-ndjson")]
@@ -29,7 +30,7 @@ struct ResponseHead {
         return Array((text + "\r\n").utf8)
     }
 
-    /// What people read beside the number; programs do not.
+    /// Returns the reason phrase for a status code.
     private static func phrase(_ status: Int) -> String {
         switch status {
         case 200: "OK"
