@@ -24,7 +24,7 @@ for name in cpg cib_rw; do
     wait_for 10 "the holder of $name in the log" grep -q "process $squatter (python3) of user 54321 holds the local socket @$name" "$log"
 done
 kill "$squatter"
-for name in cpg cib_rw; do wait_for 10 "the socket $name" grep -q "socket @$name is free again" "$log"; done
+for name in cpg cib_rw; do wait_for 10 "the socket $name" grep -q "socket @$name is available again" "$log"; done
 
 for user in 54321 54322 54323; do stranger $user hold cpg cib_ro "$scratch/n1/run/lockstep.sock"; done
 daemon=$(cat "$scratch/n1/run/lockstepd.lock")

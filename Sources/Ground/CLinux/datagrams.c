@@ -165,7 +165,7 @@ int lockstep_take_datagram_error(int socket, struct lockstep_datagram_error *err
         error->code = (int)found.ee_errno;
         error->is_local = found.ee_origin == SO_EE_ORIGIN_LOCAL;
         error->limit = found.ee_info;
-        // An address follows: SO_EE_OFFENDER.
+        // The offender's address follows the error structure (SO_EE_OFFENDER).
         size_t length = part->cmsg_len - CMSG_LEN(0) - sizeof found;
         if (length > sizeof error->reporter) length = sizeof error->reporter;
         memcpy(&error->reporter, CMSG_DATA(part) + sizeof found, length);

@@ -30,7 +30,8 @@ package enum MessageLimits {
     package static let payload = 1_000_000
 }
 
-/// The members of a process group after a change. Every member sees the same sequence of these, between the same messages.
+/// The members of a process group after a change. Every member sees the same changes at the same points in the message
+/// stream.
 package struct GroupConfiguration: Sendable, Equatable {
     package var group: GroupName
     package var ring: RingID

@@ -95,7 +95,7 @@ package final class EventLoop {
 
     // MARK: Running
 
-    /// Serves events until ``stop()``. Work posted from then on is discarded.
+    /// Runs the loop until ``stop()`` is called. Work that is posted after that is discarded.
     package func run() {
         isStopping = false
         while !isStopping { runOnce(waitingAtMost: nil) }

@@ -58,7 +58,7 @@ package struct TimerQueue<Payload> {
         return removeEntry(at: slots[timer.slot].place)
     }
 
-    /// Takes the earliest timer whose deadline is not after `now`.
+    /// Removes and returns the earliest timer that is due at `now`.
     package mutating func popDue(at now: Instant) -> Payload? {
         guard let first = heap.first, slots[first].deadline <= now else { return nil }
         return removeEntry(at: 0)

@@ -68,7 +68,7 @@ private struct Reader {
         guard valueCount <= valueLimit else { throw failure("more than the limit of \(valueLimit) values") }
         skipWhiteSpace()
         switch next {
-        case nil: throw failure("the text ends where a value is expected")
+        case nil: throw failure("unexpected end of input; expected a value")
         case UInt8(ascii: "{"): return try readObject(depth: depth)
         case UInt8(ascii: "["): return try readArray(depth: depth)
         case UInt8(ascii: "\""): return .string(try readString())
@@ -80,7 +80,7 @@ private struct Reader {
     }
 
     mutating func readWord(_ word: String, _ value: JSON) throws(JSONFailure) -> JSON {
-        guard bytes[position...].starts(with: word.utf8) else { throw failure("a value is expected") }
+        guard bytes[position...].starts(with: word.utf8) else { throw failure("expected a value") }
         position += word.utf8.count
         return value
     }
@@ -92,14 +92,14 @@ private struct Reader {
         if take(UInt8(ascii: "}")) { return .object(members) }
         while true {
             skipWhiteSpace()
-            guard next == UInt8(ascii: "\"") else { throw failure("the name of a member is expected") }
+            guard next == UInt8(ascii: "\"") else { throw failure("expected a member name") }
             let name = try readString()
             skipWhiteSpace()
-            guard take(UInt8(ascii: ":")) else { throw failure("\":\" is expected") }
+            guard take(UInt8(ascii: ":")) else { throw failure("expected \":\"") }
             members.append(JSON.Member(name, try readValue(depth: depth + 1)))
             skipWhiteSpace()
             if take(UInt8(ascii: "}")) { return .object(members) }
-            guard take(UInt8(ascii: ",")) else { throw failure("\",\" or \"}\" is expected") }
+            guard take(UInt8(ascii: ",")) else { throw failure("expected \",\" or \"}\"") }
         }
     }
 
@@ -112,7 +112,7 @@ private struct Reader {
             values.append(try readValue(depth: depth + 1))
             skipWhiteSpace()
             if take(UInt8(ascii: "]")) { return .array(values) }
-            guard take(UInt8(ascii: ",")) else { throw failure("\",\" or \"]\" is expected") }
+            guard take(UInt8(ascii: ",")) else { throw failure("expected \",\" or \"]\"") }
         }
     }
 
@@ -122,18 +122,18 @@ private struct Reader {
         let whole = takeDigits()
         guard whole > 0, whole == 1 || bytes[position - whole] != UInt8(ascii: "0") else {
             position = start
-            throw failure("a value is expected")
+            throw failure("expected a value")
         }
         var isInteger = true
         if take(UInt8(ascii: ".")) {
             isInteger = false
-            guard takeDigits() > 0 else { throw failure("a digit is expected") }
+            guard takeDigits() > 0 else { throw failure("expected a digit") }
         }
         if next == UInt8(ascii: "e") || next == UInt8(ascii: "E") {
             isInteger = false
             position += 1
             if next == UInt8(ascii: "+") || next == UInt8(ascii: "-") { position += 1 }
-            guard takeDigits() > 0 else { throw failure("a digit is expected") }
+            guard takeDigits() > 0 else { throw failure("expected a digit") }
         }
         let text = String(decoding: bytes[start..<position], as: UTF8.self)
         if isInteger, let value = Int64(text) { return .integer(value) }
@@ -168,11 +168,11 @@ private struct Reader {
             default: text.append(byte)
             }
         }
-        throw failure("the text ends within a string")
+        throw failure("unterminated string")
     }
 
     mutating func readEscape(into text: inout [UInt8]) throws(JSONFailure) {
-        guard let byte = next else { throw failure("the text ends within a string") }
+        guard let byte = next else { throw failure("unterminated string") }
         position += 1
         switch byte {
         case UInt8(ascii: "\""), UInt8(ascii: "\\"), UInt8(ascii: "/"): text.append(byte)
@@ -189,12 +189,12 @@ private struct Reader {
     mutating func readCodePoint(into text: inout [UInt8]) throws(JSONFailure) {
         var code = try readFourDigits()
         if (0xD800..<0xDC00).contains(code) {
-            guard take(UInt8(ascii: "\\")), take(UInt8(ascii: "u")) else { throw failure("half a surrogate pair") }
+            guard take(UInt8(ascii: "\\")), take(UInt8(ascii: "u")) else { throw failure("unpaired UTF-16 surrogate") }
             let low = try readFourDigits()
-            guard (0xDC00..<0xE000).contains(low) else { throw failure("half a surrogate pair") }
+            guard (0xDC00..<0xE000).contains(low) else { throw failure("unpaired UTF-16 surrogate") }
             code = 0x10000 + (code - 0xD800) << 10 + (low - 0xDC00)
         }
-        guard let scalar = Unicode.Scalar(code) else { throw failure("half a surrogate pair") }
+        guard let scalar = Unicode.Scalar(code) else { throw failure("unpaired UTF-16 surrogate") }
         text.append(contentsOf: String(Character(scalar)).utf8)
     }
 
@@ -203,7 +203,7 @@ private struct Reader {
             let digits = String(validating: bytes[position..<position + 4], as: UTF8.self),
             digits.utf8.allSatisfy({ $0 != UInt8(ascii: "+") && $0 != UInt8(ascii: "-") }),
             let code = UInt32(digits, radix: 16)
-        else { throw failure("four hexadecimal digits are expected") }
+        else { throw failure("expected four hexadecimal digits") }
         position += 4
         return code
     }

@@ -56,9 +56,9 @@ final class Connection {
         close(descriptor)
     }
 
-    /// True while events wait for room in the ring.
+    /// Whether events are waiting for space in the ring buffer.
     var hasWaitingEvents: Bool { firstWaiting < waitingEvents.count }
-    /// True while the socket was full at the last announcement.
+    /// Whether the client has yet to be notified of some events, because its socket was full.
     var mustAnnounce: Bool { unannouncedEvents > 0 }
 
     // MARK: Requests

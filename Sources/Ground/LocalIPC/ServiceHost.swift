@@ -135,8 +135,8 @@ package final class ServiceHost {
             handler(
                 .reported(
                     "\(holder) holds the local socket \(place) and is not a cluster daemon. Clients of \(service.name) reach that "
-                        + "process instead of this node until it ends"
-                        + (holder.processID == 0 ? "" : ". To end it, run: kill \(holder.processID)")))
+                        + "process instead of this node until it exits"
+                        + (holder.processID == 0 ? "" : ". To stop it, run: kill \(holder.processID)")))
             listenLater(listener, at: place)
         }
     }
@@ -145,7 +145,7 @@ package final class ServiceHost {
         openTimers[place.description] = loop.schedule(after: Self.openInterval) { [unowned self] in
             openTimers[place.description] = nil
             guard (try? listen(listener, at: place)) != nil else { return listenLater(listener, at: place) }
-            handler(.reported("the local socket \(place) is free again, and this node serves it now"))
+            handler(.reported("the local socket \(place) is available again, and this node is now listening on it"))
         }
     }
 
@@ -154,7 +154,7 @@ package final class ServiceHost {
         user == 0 || user == geteuid() ? .administrator : user == clusterUser ? .cluster : nil
     }
 
-    /// Reports something that a client can cause as often as it likes: once a minute for each `kind`.
+    /// Logs a problem that a client can trigger at will, at most once a minute for each `kind`.
     func complain(of kind: String, _ text: @autoclosure () -> String) {
         if complaints.admits(kind, at: .now()) { handler(.reported(text())) }
     }

@@ -15,7 +15,7 @@ struct Frame: Equatable {
 
     /// A part of an encoded message.
     struct Fragment: Equatable {
-        /// Bytes in a frame in front of a fragment's own.
+        /// The size of the headers that precede a fragment's data in a frame, in bytes.
         static let headerSize = 19
 
         var version: ProtocolVersion
@@ -37,7 +37,7 @@ struct Frame: Equatable {
 
     private static let releaseLimit = 32
 
-    /// The view in which it was sent. It is ignored in any other.
+    /// The view in which the frame was sent. The frame is ignored in any other view.
     var view: GroupView.ID
     var content: Content
 

@@ -4,7 +4,7 @@ import ClusterTypes
 package struct Greeting: Sendable, Equatable {
     /// The protocol versions that the sender can speak.
     package var versions: ClosedRange<ProtocolVersion>
-    /// How long the sender has been doing the service's work, in milliseconds; 0 for a newcomer.
+    /// How long the sender has been serving, in milliseconds; 0 for a newcomer.
     package var seniority: UInt64
     /// The sender's software release, for display only.
     package var release: String

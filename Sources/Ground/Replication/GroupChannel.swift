@@ -19,7 +19,7 @@ package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
         /// `nil` if this member has left the group.
         case viewChanged(GroupView?)
         case delivered(Message, from: GroupMember)
-        /// One of this member's messages that no member will get.
+        /// One of this member's messages will not be delivered to any member.
         case undelivered(Message, SendFailure)
         /// This member could not read a message; it is asking the group to exclude the sender or itself. Other members
         /// may have applied the message, so the replicas must be compared in full in the next view.
@@ -52,10 +52,10 @@ package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
         self.settings = settings
     }
 
-    /// Whether one of this member's messages that has not been delivered yet meets a condition.
+    /// Returns whether any of this member's undelivered messages satisfies a condition.
     package func hasUndelivered(where predicate: (Message) -> Bool) -> Bool { outbox.contains(where: predicate) }
 
-    /// This member is doing the service's work from now on. In a conflict with a newcomer, the newcomer is excluded.
+    /// Marks this member as serving. From now on, a conflict with a newcomer excludes the newcomer.
     package mutating func beginServing(at now: Instant) { servingSince = servingSince ?? now }
 
     // MARK: - Sending
@@ -148,7 +148,8 @@ package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
         guard let view, view.members.contains(sender) else { return [] }
         do throws(DecodingFailure) {
             let frame = try Frame(decoding: payload)
-            // Obeyed in any view: if members ever disagreed about the view, this is what keeps them from both going on.
+            // Obey an exclusion from any view. If members ever disagreed about the view, this keeps them from both
+            // continuing.
             if case .exclusion(let exclusion) = frame.content, exclusion.member == member {
                 return exclude([exclusion], from: view, at: now)
             }
@@ -158,8 +159,8 @@ package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
         } catch { return reject(from: sender, error) }
     }
 
-    /// A member sent something that this member cannot use. They cannot go on together, so one of them is excluded: this member if it
-    /// is a newcomer and the sender may be serving, otherwise the sender.
+    /// Handles a frame that this member cannot use. The two members cannot stay in one view, so one of them is
+    /// excluded: this member if it is a newcomer and the sender may be serving, otherwise the sender.
     package mutating func reject(from sender: GroupMember, _ failure: DecodingFailure) -> [Effect] {
         guard !hasRejected else { return [] }
         hasRejected = true

@@ -33,7 +33,8 @@ package struct GroupView: Sendable, Equatable {
 /// The calculation is part of the frame format and must never change: members that disagree about it cannot greet each other.
 struct ViewSequence: Sendable {
     private var ring: RingID?
-    /// How often each member list was installed in the current ring, by its digest. Everyone on a list was present each time.
+    /// How often each member list was installed in the current ring, keyed by the list's digest. All members of a list
+    /// took part in each installation, so their counts agree.
     private var installations: [UInt64: UInt32] = [:]
 
     mutating func next(ring: RingID, members: [GroupMember], left: [GroupMembershipChange]) -> GroupView {

@@ -2,7 +2,7 @@ internal import Glibc
 
 /// A fast parser for machine-generated XML: ASCII elements, attributes, text, comments and the predefined entities.
 ///
-/// On any other construct, and on any error, it gives up, and libxml2 parses the document or reports the error. It
+/// On any other construct, and on any error, it gives up, and libxml2 parses the input or reports the error. It
 /// therefore accepts nothing that libxml2 would reject or parse differently. A tool that sees only such documents never
 /// loads libxml2, which would take longer than most of its actual work.
 struct FastXMLParser {
@@ -69,7 +69,7 @@ struct FastXMLParser {
         UnsafeBufferPointer(start: start + range.lowerBound, count: range.count)
     }
 
-    // MARK: - The document
+    // MARK: - Document structure
 
     private mutating func readAll() -> Bool {
         if byte(at: 1) == UInt8(ascii: "?") {

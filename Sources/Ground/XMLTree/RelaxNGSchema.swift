@@ -17,11 +17,11 @@ package struct RelaxNGSchema: Sendable {
         package var failure: XMLFailure
     }
 
-    /// Checks a document against the schema.
+    /// Validates an XML document against the schema.
     ///
-    /// - Returns: the violation deepest in the document; `nil` when it conforms.
-    /// - Complexity: rebuilds the document in libxml2, so at least linear in its size.
-    /// - Throws: `XMLFailure` `.limitExceeded` when memory runs out.
+    /// - Returns: The most deeply nested violation, or `nil` if the XML is valid.
+    /// - Complexity: At least linear in the size of the XML, because the tree is rebuilt in libxml2.
+    /// - Throws: `XMLFailure` `.limitExceeded` if memory runs out.
     package func violation(in root: XMLElement) throws(XMLFailure) -> Violation? {
         try root.withDocument { (document) throws(XMLFailure) -> Violation? in
             guard let context = xmlRelaxNGNewValidCtxt(schema.pointer) else {

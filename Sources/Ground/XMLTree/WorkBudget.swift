@@ -20,7 +20,7 @@ package struct WorkBudget: Sendable {
         used += steps
     }
 
-    /// Runs `body` with what is left, but with at most `steps`, and charges what it spends.
+    /// Runs `body` with the remaining budget, capped at `steps`, and charges the steps that it uses.
     mutating func lend<Result>(
         atMost steps: Int, _ body: (inout WorkBudget) throws(XMLFailure) -> Result
     ) throws(XMLFailure) -> Result {

@@ -83,7 +83,7 @@ extension XMLElement {
         commentsBefore = comments
     }
 
-    /// Removes a child and returns it; the comments before it stay.
+    /// Removes a child and returns it. Any comments before it are kept.
     @discardableResult
     package mutating func removeChild(at index: Int) -> XMLElement {
         let child = children.remove(at: index)
@@ -96,7 +96,7 @@ extension XMLElement {
         return child.withoutCommentsBefore
     }
 
-    /// Removes the children that satisfy the condition; the comments before them stay.
+    /// Removes the children that satisfy the condition. Any comments before them are kept.
     package mutating func removeChildren(where isGone: (XMLElement) -> Bool) {
         for index in children.indices.reversed() where isGone(children[index]) { removeChild(at: index) }
     }

@@ -13,7 +13,7 @@ extension XMLElement {
         return String(decoding: output, as: UTF8.self)
     }
 
-    /// Appends the UTF-8 text; `indentation` is in levels, `nil` for none.
+    /// Appends the element as UTF-8 text. `indentation` is the nesting level, or `nil` for no indentation.
     package func write(to output: inout [UInt8], indentation: Int?) {
         XMLText.appendMargin(indentation, to: &output)
         output.append(UInt8(ascii: "<"))

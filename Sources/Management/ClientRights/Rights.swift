@@ -18,7 +18,7 @@ package struct PeerCredentials: Sendable, Equatable {
 }
 
 /// The user at the other end of a connection.
-package struct Visitor: Sendable, Equatable {
+package struct PeerUser: Sendable, Equatable {
     /// The user name, or the numeric user ID if it has no name.
     package var name: String
     /// Whether the user may connect at all.
@@ -35,33 +35,33 @@ package struct Rights {
     private let ownUser = geteuid()
     /// The `hacluster` user, for whom connections are reserved.
     package let clusterUser = Account.clusterUser
-    private var findings: [UInt32: (visitor: Visitor, isValidUntil: Int)] = [:]
+    private var findings: [UInt32: (peerUser: PeerUser, isValidUntil: Int)] = [:]
     private var memberships: [String: (groups: [String], isValidUntil: Int)] = [:]
     /// Whether ACLs are known to be enabled. Groups are looked up only in that case.
     private var needsGroups = false
 
     package init(group: String) { self.group = group }
 
-    package mutating func check(_ peer: PeerCredentials) -> Visitor {
-        if peer.user == 0 { return Visitor(name: "root", isAllowed: true) }
+    package mutating func check(_ peer: PeerCredentials) -> PeerUser {
+        if peer.user == 0 { return PeerUser(name: "root", isAllowed: true) }
         let now = time(nil)
-        if let finding = findings[peer.user], finding.isValidUntil > now { return finding.visitor }
+        if let finding = findings[peer.user], finding.isValidUntil > now { return finding.peerUser }
         // Bound the cache, or denied users could exhaust memory with one entry each.
         if findings.count >= 1024 { findings = [:] }
-        let visitor = look(at: peer)
-        findings[peer.user] = (visitor, now + 60)
-        return visitor
+        let peerUser = look(at: peer)
+        findings[peer.user] = (peerUser, now + 60)
+        return peerUser
     }
 
-    private func look(at peer: PeerCredentials) -> Visitor {
+    private func look(at peer: PeerCredentials) -> PeerUser {
         let account = Account(number: peer.user)
         let name = account?.name ?? String(peer.user)
-        if peer.user == ownUser { return Visitor(name: name, isAllowed: true) }
+        if peer.user == ownUser { return PeerUser(name: name, isAllowed: true) }
         let members = Account.groupNumber(named: group)
         guard let members, peer.group == members || account?.groups.contains(members) == true else {
-            return Visitor(name: name, isAllowed: false)
+            return PeerUser(name: name, isAllowed: false)
         }
-        return Visitor(name: name, isAllowed: true, subject: AccessSubject(restricted: name, groups: []))
+        return PeerUser(name: name, isAllowed: true, subject: AccessSubject(restricted: name, groups: []))
     }
 
     /// Returns the identity to send to the resource manager, adding the user's groups if ACLs need them.

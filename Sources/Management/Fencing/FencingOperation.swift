@@ -104,7 +104,7 @@ package struct FencingOperation: Sendable, Equatable {
     /// Chooses a new coordinator after the current one has left or restarted.
     mutating func findSuccessor(controller: String, _ world: World) {
         coordinator = Self.coordinator(for: request.target, among: world.members, controller: controller)
-        // A node that is left alone does not fence itself on behalf of nodes that are gone.
+        // If only the target remains, it does not fence itself on behalf of the nodes that left.
         if coordinator == request.target {
             stage = .ended(.failed(reason: "all nodes that could fence it have left the cluster"))
         }

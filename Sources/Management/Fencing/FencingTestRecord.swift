@@ -38,7 +38,7 @@ extension FencingConfiguration {
         /// Fencing was tested at the given time, but the device configuration has changed since.
         case changedSince(Int64)
         /// Fencing was tested at the given time.
-        case proven(Int64)
+        case verified(Int64)
     }
 
     /// Returns the alternative lists of devices that can fence a node, best first. All devices of a list must succeed.
@@ -73,7 +73,7 @@ extension FencingConfiguration {
         let attributes = nodes.first { $0.name == node }?.attributes ?? []
         let text = attributes.first { $0.name == FencingTestRecord.attribute }?.value
         guard let proof = text.flatMap({ FencingTestRecord($0) }) else { return .neverTested }
-        return proof.devices == devicesDigest(of: node) ? .proven(proof.time) : .changedSince(proof.time)
+        return proof.devices == devicesDigest(of: node) ? .verified(proof.time) : .changedSince(proof.time)
     }
 
     /// Returns a digest of all settings that determine how a node is fenced, except delays.

@@ -25,7 +25,7 @@ struct World {
         configuration.device(device).map { DeviceOptions(device: $0, metadata: metadata[$0.agent]) }
     }
 
-    /// Whether a device might be able to fence a node, judging only by its configuration.
+    /// Returns whether a device might be able to fence a node, based only on its configuration.
     func mayFence(_ device: String, _ target: String) -> Bool {
         guard let options = options(device), options.device.agent != FencingConfiguration.watchdogAgent else {
             return false

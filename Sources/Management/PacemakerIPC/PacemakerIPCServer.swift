@@ -149,15 +149,15 @@ package final class PacemakerIPCServer {
     }
 
     private func admit(_ client: IPCClient) {
-        let visitor = rights.check(
+        let peerUser = rights.check(
             PeerCredentials(processID: client.processID, user: client.userID, group: client.groupID))
-        guard visitor.isAllowed, let service = PacemakerService(rawValue: client.service.number) else {
-            host?.disconnect(client.id, reason: "user \(visitor.name) is not permitted to access the cluster")
+        guard peerUser.isAllowed, let service = PacemakerService(rawValue: client.service.number) else {
+            host?.disconnect(client.id, reason: "user \(peerUser.name) is not permitted to access the cluster")
             return
         }
-        let identity = ClientIdentity(user: visitor.name, client: client.processName, subject: visitor.subject)
+        let identity = ClientIdentity(user: peerUser.name, client: client.processName, subject: peerUser.subject)
         readings[client.id] = MessageReading()
-        if visitor.subject != nil { gates[client.id] = LargeMessageGate() }
+        if peerUser.subject != nil { gates[client.id] = LargeMessageGate() }
         process(
             .connected(Program(id: client.id, service: service, processID: client.processID, identity: identity)))
     }

@@ -76,8 +76,8 @@ extension KronosnetProtocol {
     }
 
     /// Returns the link that a control packet refers to. Both ends use the same link number. If an address change left
-    /// several links with that number, prefers the one that the packet arrived on, so that each link is judged by its
-    /// own pongs.
+    /// several links with that number, prefers the one that the packet arrived on, so that each link's health depends
+    /// on its own pongs.
     private func index(_ node: UInt16, _ number: UInt8, _ source: Endpoint, _ place: Endpoint?) -> LinkIndex? {
         guard let peer = places[node] else { return nil }
         let exact = peers[peer].links.firstIndex {

@@ -32,8 +32,8 @@ struct LinkHealth: Equatable {
     /// The deadline for a pong after an ICMP error.
     private var doubt: Instant?
     /// The number of extra pings that may still be sent ahead of schedule. Until the link first comes up, the peer is
-    /// pinged as soon as it is heard from and again after each pong. Otherwise, cluster startup would take three ping
-    /// intervals.
+    /// pinged as soon as a packet from it arrives, and again after each pong. Otherwise, cluster startup would take
+    /// three ping intervals.
     private var eagerPings = 10
     private var isEager = false
 

@@ -58,7 +58,7 @@ package struct MessagingDaemon: Sendable {
     package enum Effect: Sendable, Equatable {
         /// Limited to the effects that concern the network, the disk, the membership and in-process clients.
         case messaging(MessagingNode.Effect)
-        /// Never `.messaging`.
+        /// An effect of a local service. It is never `.messaging`.
         case service(ServiceEffect)
     }
 

@@ -351,7 +351,7 @@ extension MessagingNode {
                 let run = ProcessGroupMessage.run(group, processID: processID, payloads, source: localNode)
                 send(run, lane: lane, at: now)
             case .pacemakerGroupChanged:
-                // Never held back: a client must know this before it acts on the quorum of a new ring.
+                // This event is never delayed, because a client needs it before it acts on the quorum of a new ring.
                 let event = MessagingEvent.pacemakerNodesChanged(groups.pacemakerNodes)
                 for client in clients { effects.append(.deliver(event, processID: client)) }
             case .deliverMessages(let processIDs, let messages): deliver(messages, to: processIDs, into: &effects)

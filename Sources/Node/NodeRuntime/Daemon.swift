@@ -49,7 +49,7 @@ package enum Daemon {
         }
         let messaging = settings.transport == nil ? "messaging by corosync" : "encryption \(protection ?? "off")"
         print(
-            "\(settings.cluster.file): valid; \(count) nodes, this one is \(settings.local.name) (id \(settings.local.id)), "
+            "\(settings.cluster.file): valid; \(count) nodes, local node is \(settings.local.name) (id \(settings.local.id)), "
                 + messaging)
     }
 

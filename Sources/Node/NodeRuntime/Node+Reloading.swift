@@ -110,7 +110,7 @@ extension Node {
         log.change(Daemon.logSettings(changed))
     }
 
-    /// Returns the new settings for the built-in messaging layer, or `nil` when Corosync does the messaging.
+    /// Returns the new settings for the built-in messaging layer, or `nil` if the node runs on Corosync.
     private static func reloaded(_ settings: NodeSettings) -> MessagingDriver.Reloaded? {
         settings.transport.map {
             .init(

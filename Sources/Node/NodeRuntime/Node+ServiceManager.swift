@@ -18,8 +18,8 @@ extension Node {
         if !isShutdownRequested { serviceManager.isReady(ring) }
     }
 
-    /// Pings the messaging, resource manager and agent threads, and sends the systemd watchdog keep-alive once all have
-    /// replied. Otherwise a hung thread could leave resources running unmanaged.
+    /// Pings the messaging thread, the resource manager thread and the agent thread, and sends the systemd watchdog
+    /// keep-alive once all have replied. Otherwise a hung thread could leave resources running unmanaged.
     private func callThreads(_ own: Mailbox<Message>) {
         guard let patience = serviceManager.patience else { return }
         if serviceManager.awaitedAnswers == 0 {

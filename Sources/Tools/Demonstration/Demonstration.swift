@@ -18,18 +18,18 @@ struct Demonstration {
     /// Runs the demo. Returns 0 on success, 130 if it was interrupted, or 69 (EX_UNAVAILABLE) on failure.
     static func run(_ messaging: DemoMessaging) -> Int32 {
         Interruption.watch()
-        let story: Demonstration
-        do { story = try Demonstration(messaging) } catch {
+        let demo: Demonstration
+        do { demo = try Demonstration(messaging) } catch {
             print("lockstep demo: \(error)")
             return 69
         }
-        defer { story.cluster.remove() }
+        defer { demo.cluster.remove() }
         do {
-            try story.tell()
+            try demo.perform()
             return 0
         } catch {
-            story.output.failed("\(error)")
-            story.showLogs()
+            demo.output.failed("\(error)")
+            demo.showLogs()
             return Interruption.happened ? 130 : 69
         }
     }
@@ -42,7 +42,7 @@ struct Demonstration {
     private var first: DemoNode { cluster.nodes[0] }
     private var second: DemoNode { cluster.nodes[1] }
 
-    private func tell() throws(DemoFailure) {
+    private func perform() throws(DemoFailure) {
         try startPair()
         try loseActiveNode()
         try bringNodeBack()

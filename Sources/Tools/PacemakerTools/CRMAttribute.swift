@@ -344,7 +344,7 @@ private func changeStanding(
         try session.changeWithRollback([.modify(XMLElement("nvpair", ["id": id, "value": value]))], expecting: nil)
         return true
     } catch {
-        // The attribute was removed meanwhile, or the value is not allowed: the full edit handles both.
+        // The attribute has since been removed, or the value is not allowed. The full edit handles both cases.
         guard [.noSuchObject, .dataError, .insufficientPrivileges].contains(error.code) else { throw error }
         return false
     }

@@ -109,7 +109,7 @@ private func detail(_ name: String, _ value: String) -> String {
 
 // MARK: - Changes
 
-/// What the options make of a ticket's state. Those who grant tickets set several attributes at once.
+/// The changes to a ticket's state that the options request. Ticket managers set several attributes in one call.
 private struct TicketChange {
     /// The attributes to set, in command-line order.
     private var values: [(key: String, value: String)] = []

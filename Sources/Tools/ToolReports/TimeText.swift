@@ -57,7 +57,7 @@ private struct CalendarDate {
         let rest = Int(seconds - days * 86_400)
         clock = [rest / 3600, rest / 60 % 60, rest % 60].map { Self.two($0) }.joined(separator: ":")
         weekday = Int(((days + 4) % 7 + 7) % 7)
-        // Civil date from a count of days, with years that begin in March so that leap days are last.
+        // Converts a day count to a calendar date. Years are taken to begin in March, so that the leap day comes last.
         let shifted = days + 719_468
         let era = (shifted >= 0 ? shifted : shifted - 146_096) / 146_097
         let dayOfEra = shifted - era * 146_097

@@ -18,7 +18,7 @@ final class ClusterWebBackend: WebBackend {
     private let root: String?
     private let programName: String
     private let dispatcher: any CommandDispatcher
-    private let errands: String
+    private let helperSocket: String
     private let metricsToken: String
     let timeline: TimelineFollower
 
@@ -29,11 +29,14 @@ final class ClusterWebBackend: WebBackend {
     }
     private let memory = Mutex(Memory())
 
-    init(root: String?, programName: String, dispatcher: any CommandDispatcher, errands: String, metricsToken: String) {
+    init(
+        root: String?, programName: String, dispatcher: any CommandDispatcher, helperSocket: String,
+        metricsToken: String
+    ) {
         self.root = root
         self.programName = programName
         self.dispatcher = dispatcher
-        self.errands = errands
+        self.helperSocket = helperSocket
         self.metricsToken = metricsToken
         timeline = TimelineFollower(path: NodeDirectory(root: root).timeline)
     }
@@ -43,7 +46,8 @@ final class ClusterWebBackend: WebBackend {
     func logIn(_ user: String, password: String, from origin: String) throws(LoginRefusal) -> WebLogin {
         let answer: JSON
         do {
-            answer = try PrivilegedRequest.password(user: user, password: password, origin: origin).run(at: errands)
+            answer = try PrivilegedRequest.password(user: user, password: password, origin: origin).run(
+                at: helperSocket)
         } catch {
             throw LoginRefusal("The password could not be checked. Try again, or restart the web UI: crm web enable")
         }
@@ -58,7 +62,7 @@ final class ClusterWebBackend: WebBackend {
     func admits(_ login: WebLogin) -> Bool {
         let now = ContinuousClock.now
         if let end = memory.withLock({ $0.admitted[login] }), end > now { return true }
-        guard (try? PrivilegedRequest.account(login).run(at: errands))?["user"] != nil else { return false }
+        guard (try? PrivilegedRequest.account(login).run(at: helperSocket))?["user"] != nil else { return false }
         memory.withLock { memory in
             memory.admitted = memory.admitted.filter { $0.value > now }
             memory.admitted[login] = now + .seconds(5)
@@ -203,7 +207,7 @@ final class ClusterWebBackend: WebBackend {
     func messaging() -> JSON {
         let now = ContinuousClock.now
         if let known = memory.withLock({ $0.messaging }), known.isValidUntil > now { return known.answer }
-        let answer = (try? PrivilegedRequest.messaging.run(at: errands)) ?? .null
+        let answer = (try? PrivilegedRequest.messaging.run(at: helperSocket)) ?? .null
         let links = (answer["nodes"]?.array ?? []).flatMap { $0["links"]?.array ?? [] }
         let isWell = !links.isEmpty && links.allSatisfy { $0["connected"]?.bool == true }
         memory.withLock { $0.messaging = (answer, now + .seconds(isWell ? 4 : 1)) }

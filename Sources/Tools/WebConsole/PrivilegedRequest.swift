@@ -94,13 +94,13 @@ enum PrivilegedRequest {
             ]
             guard poll(&entries, 2, -1) > 0 else { continue }
             if entries[1].revents != 0 { return }
-            let visitor = lockstep_accept(STDIN_FILENO)
-            guard visitor >= 0 else { continue }
-            defer { close(visitor) }
+            let client = lockstep_accept(STDIN_FILENO)
+            guard client >= 0 else { continue }
+            defer { close(client) }
             var (process, user, group): (pid_t, uid_t, gid_t) = (0, 0, 0)
-            guard lockstep_peer_credentials(visitor, &process, &user, &group) == 0, user == 0 || user == account?.number
+            guard lockstep_peer_credentials(client, &process, &user, &group) == 0, user == 0 || user == account?.number
             else { continue }
-            _ = try? startProcess(serveArguments(session), visitor, handlerMarker)
+            _ = try? startProcess(serveArguments(session), client, handlerMarker)
         }
     }
 

@@ -49,7 +49,7 @@ struct WebAction {
 
     /// The predicted effects of an action.
     struct Plan {
-        /// Each completes a sentence that begins with "this".
+        /// Descriptions of the action's effects. Each completes a sentence that begins with "this".
         var phrases: [String] = []
         var remarks: [String] = []
     }

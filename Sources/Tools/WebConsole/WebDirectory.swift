@@ -38,7 +38,7 @@ struct WebDirectory {
     /// The PID file of the web server, which is used only without systemd.
     var processFile: String { directory.run + "/web.pid" }
     /// The socket of the privileged helper.
-    var errands: String { directory.run + "/web.sock" }
+    var helperSocket: String { directory.run + "/web.sock" }
 
     /// Returns the settings, or `nil` if the web UI is disabled.
     func settings() throws(CommandFailure) -> Settings? {

@@ -20,13 +20,13 @@ func serveWeb(_ session: Session, _ arguments: Arguments) throws {
     let listener = try listen(settings)
     // The daemon creates this directory too. It must be accessible to every client of the daemon.
     mkdir(NodeDirectory(root: session.root).run, 0o755)
-    try PrivilegedRequest.startHelper(at: directory.errands, PrivilegedRequest.serveArguments(session))
+    try PrivilegedRequest.startHelper(at: directory.helperSocket, PrivilegedRequest.serveArguments(session))
     // The cluster daemon has priority over the web server.
     setpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0, 10)
     try dropPrivileges(root: session.root)
     let desk = ClusterWebBackend(
         root: session.root, programName: session.programName, dispatcher: session.dispatcher,
-        errands: directory.errands,
+        helperSocket: directory.helperSocket,
         metricsToken: word)
     let site = WebRouter(desk)
     do throws(WebServerError) {

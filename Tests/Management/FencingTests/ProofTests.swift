@@ -55,10 +55,10 @@ import XMLTree
         let proof = FencingTestRecord(time: 7, devices: configuration.devicesDigest(of: "a"))
         #expect(FencingTestRecord(proof.text) == proof && FencingTestRecord("yesterday") == nil)
         configuration.nodes[0].attributes = [.init(FencingTestRecord.attribute, proof.text)]
-        #expect(configuration.standing(of: "a") == .proven(7))
+        #expect(configuration.standing(of: "a") == .verified(7))
         configuration.devices[0].parameters.append(.init("pcmk_delay_base", "2s"))
         configuration.devices[1].parameters = [.init("pcmk_host_list", "b")]
-        #expect(configuration.standing(of: "a") == .proven(7))
+        #expect(configuration.standing(of: "a") == .verified(7))
         configuration.devices[0].parameters.append(.init("port", "3"))
         #expect(configuration.standing(of: "a") == .changedSince(7))
     }

@@ -225,7 +225,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
         #expect(cluster.operations.count { $0.hasSuffix("fences n1") } == 1)
         let document = cluster[2].document
         let fencing = FencingConfiguration(configuration: document.configuration)
-        guard case .proven = fencing.standing(of: "n1") else { return #expect(!isTrial) }
+        guard case .verified = fencing.standing(of: "n1") else { return #expect(!isTrial) }
         #expect(isTrial)
     }
 
@@ -239,7 +239,7 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
         cluster.start(2)
         cluster.run(.seconds(5))
         let fencing = FencingConfiguration(configuration: cluster[1].document.configuration)
-        guard case .proven = fencing.standing(of: "n2") else { return #expect(Bool(false)) }
+        guard case .verified = fencing.standing(of: "n2") else { return #expect(Bool(false)) }
     }
 
     @Test func aDeviceThatSomebodyRegistersFencesLikeOneOfTheConfiguration() throws {

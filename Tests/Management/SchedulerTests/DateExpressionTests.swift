@@ -8,7 +8,7 @@ import XMLTree
 private let clock = CivilClock(now: WallTime(seconds: 1_772_625_600), offset: 3600)
 
 private func judge(_ text: String) throws -> (DateEvaluation, Int64?) {
-    let result = DateExpression(try XMLElement(parsing: text), clock: clock).judge()
+    let result = DateExpression(try XMLElement(parsing: text), clock: clock).evaluate()
     return (result.judgement, result.nextChange.map { $0 - clock.now.seconds })
 }
 

@@ -50,7 +50,7 @@ private struct CivilDurationReader {
         return duration
     }
 
-    /// An optional sign (or colon) and up to ten digits.
+    /// Parses an optional sign (or colon) and up to ten digits.
     private mutating func number() throws(CivilTimeFailure) -> Int64 {
         let start = rest
         let sign = rest.first

@@ -14,7 +14,8 @@ package struct CivilDuration: Sendable, Equatable {
         self.seconds = seconds
     }
 
-    /// The length with months of 30 days and years of 365, for intervals; saturates.
+    /// The approximate length for use as an interval, counting 30 days per month and 365 per year. Saturates on
+    /// overflow.
     package var approximateSeconds: Int64 {
         let (product, overflow) = (years * 365 + months * 30 + days).multipliedReportingOverflow(by: 86_400)
         return overflow ? (years < 0 ? .min : .max) : product + seconds
@@ -49,7 +50,7 @@ extension CivilTime {
         let length = CivilDate.daysIn(year: year)
         let day: Int64
         if yearDay > length, clipsYear || months > 0, months >= 0 {
-            // There is no 366th day to count months from.
+            // The target year has no day 366, so use its last day.
             day = CivilDate.eve(ofYear: year) + length
         } else if months == 0 {
             day = CivilDate.eve(ofYear: year) + yearDay

@@ -109,7 +109,7 @@ private struct CivilTimeReader {
             throw refusal(" because '\(week)' is not a valid week of the year (max \(weeks))")
         }
         guard (1...7).contains(day) else { throw refusal(" because '\(day)' is not a valid day of the week") }
-        // 4 January is in the first week.
+        // In ISO 8601, week 1 is the week that contains 4 January.
         let fourth = CivilDate.eve(ofYear: year) + 4
         let monday = fourth - (CivilDate.weekDay(ofDay: fourth) - 1)
         return monday + (week - 1) * 7 + day - 1
@@ -141,7 +141,7 @@ private struct CivilTimeReader {
     }
 
     private func offset(_ rest: ArraySlice<UInt8>) throws(CivilTimeFailure) -> Int64 {
-        // The second half of a period has dashes of its own.
+        // Ignore the part after the slash of a period, whose dashes would look like a negative offset.
         let rest = rest.prefix { $0 != UInt8(ascii: "/") }
         if rest.contains(UInt8(ascii: "Z")) { return 0 }
         guard let start = rest.firstIndex(where: { " +-".utf8.contains($0) }) else { return clock.offset }

@@ -1,8 +1,10 @@
-/// An element indexed for XPath 1.0 expressions. Keep it to evaluate several: indexing takes longer than most expressions do.
+/// An XML tree that is indexed for evaluating XPath 1.0 expressions. Reuse it for several expressions, because indexing
+/// takes longer than most evaluations.
 ///
-/// Expressions come from clients, so every step of an evaluation is charged to a `WorkBudget`. They do not see comments.
+/// Expressions come from clients, so every evaluation step is charged to a `WorkBudget`. Comments are not visible to
+/// them.
 package struct XPathDocument: Sendable {
-    /// The document node, an element, an attribute or an element's text. The order is document order.
+    /// An XPath node: the root node, an element, an attribute or an element's text. Nodes sort in document order.
     struct Node: Comparable {
         static let document = Node(element: -1)
         static let textPart = Int32.max
@@ -31,7 +33,7 @@ package struct XPathDocument: Sendable {
     /// The maximum number of steps per expression, regardless of the request's budget. This also bounds its memory.
     private static let stepLimit = 50_000_000
 
-    /// The root of the document.
+    /// The document element.
     package let root: XMLElement
     /// In document order.
     private(set) var entries: [Entry] = []
@@ -52,11 +54,11 @@ package struct XPathDocument: Sendable {
         entries[number].end = Int32(entries.count)
     }
 
-    /// The steps to charge for indexing the document.
+    /// The number of steps to charge for building the index.
     package var indexingSteps: Int { entries.count * 4 }
 
     /// Returns the elements that an expression selects, in document order. A selected attribute or text node yields its
-    /// element, and the document node yields the root.
+    /// element, and XPath's root node yields the document element.
     ///
     /// - Throws: `XMLFailure` `.expression` if the expression is invalid or does not yield a node set, or
     ///   `.limitExceeded` if it takes too many steps.

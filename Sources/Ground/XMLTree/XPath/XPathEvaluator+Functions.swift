@@ -50,7 +50,7 @@ extension XPathEvaluator {
         case .last: return .number(Double(context.size))
         case .position: return .number(Double(context.position))
         case .count: return .number(Double(try nodes(first).count))
-        // Without a document type no attribute is an ID.
+        // Without a DTD, no attribute has the type ID.
         case .id: return .nodes([])
         case .name, .localName: return .string(try nodes(first).first.map { name(of: $0) } ?? "")
         case .namespaceURI: return .string("")

@@ -3,7 +3,7 @@ struct XPathEvaluator {
     typealias Node = XPathDocument.Node
 
     enum Value {
-        /// In document order, each once.
+        /// A node set, in document order and without duplicates.
         case nodes([Node])
         case string(String)
         case number(Double)
@@ -167,7 +167,7 @@ struct XPathEvaluator {
         }
     }
 
-    /// Empty for the document node and for text.
+    /// Returns the node's name, which is empty for the root node and for text nodes.
     func name(of node: Node) -> String {
         if node.element < 0 || node.part == Node.textPart { return "" }
         let number = Int(node.element)
@@ -222,7 +222,7 @@ struct XPathEvaluator {
         }
     }
 
-    /// The number of the first element after an element, or the document node, and its descendants.
+    /// Returns the index of the first element that follows an element (or the root node) and all its descendants.
     func end(of element: Int32) -> Int32 { element < 0 ? Int32(entries.count) : entries[Int(element)].end }
 
     private func parent(of node: Node) -> Node? {

@@ -44,7 +44,7 @@ indirect enum XPathExpression {
 
     case literal(String)
     case number(Double)
-    /// The document node.
+    /// XPath's root node, the parent of the document element.
     case root
     /// The context node.
     case context

@@ -11,11 +11,11 @@ extension AccessRules {
     ///   `//nvpair[@value='Stopped']`, is evaluated before or after the change. If more than a value changes, both are
     ///   checked.
     /// - Throws: `.forbidden`, naming the element that the user may not change.
-    func judge(_ change: CIBChange, from old: XMLElement, _ before: AccessTree, to new: XMLElement) throws(CIBFailure) {
+    func check(_ change: CIBChange, from old: XMLElement, _ before: AccessTree, to new: XMLElement) throws(CIBFailure) {
         let raisesEpoch = change.operations.contains(.bump)
         guard old != new || raisesEpoch else { return }
         let comparison = CIBComparison(
-            user: subject.user, judgesResult: !change.operations.allSatisfy(\.mergesValues))
+            user: subject.user, checksResult: !change.operations.allSatisfy(\.mergesValues))
         if raisesEpoch { try comparison.permit(before, to: "change", old, near: nil) }
         try comparison.compare(old, before, new, try access(to: new), near: nil, isRule: false)
     }
@@ -33,7 +33,7 @@ extension CIBOperation {
 
 private struct CIBComparison {
     let user: String
-    let judgesResult: Bool
+    let checksResult: Bool
 
     /// - Parameters:
     ///   - place: The nearest ancestor that the user may read.
@@ -43,7 +43,7 @@ private struct CIBComparison {
         isRule: Bool
     ) throws(CIBFailure) {
         guard old != new else { return }
-        let access = judgesResult ? newAccess : oldAccess
+        let access = checksResult ? newAccess : oldAccess
         if Set(old.attributes) != Set(new.attributes) || old.text != new.text {
             try permit(access, to: "change", new, near: place)
             // Otherwise a user could rename any nvpair so that it matches a permission like

@@ -65,7 +65,7 @@ extension CIBDocument {
         for operation in change.operations { try draft.edit(operation.withOwnSection, &trace) }
         if let rules { try hidden?.restore(in: &draft.root, by: rules) }
         if change.isFromClient { try ProtectedStatus(self).restore(in: &draft, &trace) }
-        if let rules, let access { try rules.judge(change, from: root, access, to: draft.root) }
+        if let rules, let access { try rules.check(change, from: root, access, to: draft.root) }
         guard draft.version >= version else {
             throw CIBFailure(
                 .olderVersion, "the change would lower the CIB version from \(version) to \(draft.version)")

@@ -202,14 +202,14 @@ extension Connection {
     }
 
     private func identity(_ head: HTTPHead<RequestLine>) -> ClientIdentity? {
-        let visitor = table.admit(peer)
-        guard visitor.isAllowed else { return nil }
+        let peerUser = table.admit(peer)
+        guard peerUser.isAllowed else { return nil }
         let client = Self.clientName(head)
         // Only an unrestricted user may act on behalf of another user.
-        if visitor.subject == nil, let other = head.values("lockstep-user").first, !other.isEmpty {
+        if peerUser.subject == nil, let other = head.values("lockstep-user").first, !other.isEmpty {
             return ClientIdentity(user: other, client: client, subject: AccessSubject(restricted: other, groups: []))
         }
-        return ClientIdentity(user: visitor.name, client: client, subject: visitor.subject)
+        return ClientIdentity(user: peerUser.name, client: client, subject: peerUser.subject)
     }
 
     /// Returns the client's name: the first word of `User-Agent`, up to 64 printable characters.

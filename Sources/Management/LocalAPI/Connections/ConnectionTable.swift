@@ -93,7 +93,7 @@ final class ConnectionTable {
         }
     }
 
-    func admit(_ peer: PeerCredentials) -> Visitor { rights.check(peer) }
+    func admit(_ peer: PeerCredentials) -> PeerUser { rights.check(peer) }
 
     /// Submits a request to the resource manager and returns its ID.
     func ask(_ request: ClientRequest, by identity: ClientIdentity, for connection: Connection) -> RequestID {

@@ -166,7 +166,8 @@ struct ClientRequests: Sendable {
         }
         let update = access.change(try edits.operations(for: change, node: owner))
         try cluster.requireRunning()
-        // Agents set transient attributes all the time, and the checks above are all that those need.
+        // Skip the dry run for an unrestricted user's transient attributes: agents set them frequently, and the checks
+        // above are sufficient.
         if update.subject != nil || change.lifetime == .forever { try access.dryRunBeforeSending(update) }
         let submit = ComponentEffect.changeForClient(update, id, .setAttribute(change))
         guard change.isRemoval else { return [submit] }

@@ -13,9 +13,10 @@ package enum RequestLimits {
     static let name = 1024
     /// A secret's resource and parameter are used as file names, and the parameter gets a suffix.
     static let secretName = 250
-    /// The value of a node attribute or a secret.
+    /// The maximum size of a node attribute's or secret's value.
     static let value = 64 << 10
-    /// All transient attributes of one node in the CIB; likewise all private and dampened attributes of the cluster.
+    /// The maximum total size of one node's transient attributes in the CIB. The same limit applies to all private and
+    /// dampened attributes of the cluster.
     static let attributes = 8 << 20
     /// The name of a client program, as recorded in the CIB.
     static let clientName = 64

@@ -27,9 +27,11 @@ struct WatchdogFencingTimeout {
         return [.log(.warning, "\(problem): \(effect). \(limits.advice)")]
     }
 
-    /// Rejects a change that sets a timeout after which a lost node may still be running.
+    /// Rejects a change that sets `stonith-watchdog-timeout` so low that an unclean node could still be running when it
+    /// expires.
     ///
-    /// A value that is already in the CIB does not block other changes; the longer wait applies to it.
+    /// A value that is already in the CIB does not block other changes; the cluster then waits for the safe minimum
+    /// instead.
     static func check(_ changed: CIBDocument, in cluster: ClusterView) throws(ClientFailure) {
         guard let limits = cluster.settings.watchdog else { return }
         let known = limits.unsafeSettings(in: cluster.document)

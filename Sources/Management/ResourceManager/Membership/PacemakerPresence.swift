@@ -40,8 +40,9 @@ struct PacemakerPresence: Sendable {
         ]
     }
 
-    /// Makes the scheduler act as it does without quorum under `no-quorum-policy=freeze`: it keeps what is running, and can still stop
-    /// resources and shut nodes down. The controller withholds the few starts that this policy allows.
+    /// Makes the scheduler behave as it does without quorum under `no-quorum-policy=freeze`: it keeps active resources
+    /// running, and can still stop resources and shut down nodes. The controller withholds the few starts that this
+    /// policy allows.
     func restrain(_ snapshot: inout XMLElement) {
         guard !nodes.isEmpty else { return }
         snapshot["have-quorum"] = "0"

@@ -58,7 +58,7 @@ struct Hello: Equatable {
     var isController: Bool
     /// The node's name. If corosync.conf does not specify it, only the node itself knows it.
     var name = ""
-    /// The number of CPUs of its node, which determines how many actions it runs at a time.
+    /// The number of CPUs on the sender's node, which determines how many actions the node runs at a time.
     var processors: UInt16 = 1
     /// The `standby` value to set when the DC records the node as a member, or `nil` to leave it unchanged.
     var startsInStandby: Bool?

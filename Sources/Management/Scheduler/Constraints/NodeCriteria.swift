@@ -42,7 +42,7 @@ extension ConstraintReader {
             for child in children(of: index) { applyFailureThreshold(child, node) }
             return
         }
-        if state.chores.clearsFailCount(of: index, on: node) { return }
+        if state.requiredActions.clearsFailCount(of: index, on: node) { return }
         if let banned = thresholdReached(index, on: node) {
             addScore(banned, on: node, .minusInfinity, because: .failureThreshold)
         }
@@ -80,7 +80,7 @@ extension ConstraintReader {
                 resource.activeNodes == [node] && standing.flags.contains(.startPending)
                 && !state.input.options.matchesPacemaker
             if !resource.activeNodes.isEmpty, !startsThere {
-                constraints.chores.append(.clearHistory(index, on: node))
+                constraints.requiredActions.append(.clearHistory(index, on: node))
                 placement[index].lockNode = nil
                 placement[index].lockTime = 0
             }

@@ -56,10 +56,11 @@ extension OrderingPhase {
 }
 
 extension ConstraintReader {
-    /// Returns an ordering end for a named action that belongs to no resource, and records the chore that creates it.
-    mutating func point(_ name: String, _ chore: RequiredAction) -> OrderingEnd {
+    /// Returns an ordering end for a named action that belongs to no resource, and records the required action that
+    /// creates it.
+    mutating func point(_ name: String, _ requiredAction: RequiredAction) -> OrderingEnd {
         let task = notes.task(named: name)
-        constraints.chores.append(chore, point: task)
+        constraints.requiredActions.append(requiredAction, point: task)
         return OrderingEnd(key: ActionKey(task), task: task)
     }
 

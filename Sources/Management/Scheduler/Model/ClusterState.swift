@@ -8,7 +8,7 @@ struct ClusterState: Sendable {
     /// The current state of all resources and nodes.
     var present = Placement()
     /// The actions that the current state requires.
-    var chores = RequiredActions()
+    var requiredActions = RequiredActions()
     var options = ClusterOptions()
     var nodes = Table<Node>()
     /// The nodes in natural name order.

@@ -10,7 +10,7 @@ struct ConstraintSet: Sendable {
     /// All tickets by name, including those that appear only in constraints.
     var tickets: [String: Ticket] = [:]
     /// The actions that constraints require regardless of placement.
-    var chores = RequiredActions()
+    var requiredActions = RequiredActions()
     /// The state and the initial scores before any resource is placed.
     var outset = Placement()
 }

@@ -24,7 +24,7 @@ enum RequiredAction: Sendable {
     static func reliefName(of node: String) -> String { "load_stopped_\(node)" }
 }
 
-/// The chores in the order they were found.
+/// The required actions, in the order in which they were found.
 struct RequiredActions: Sendable {
     private struct Place: Hashable {
         var resource: ResourceIndex
@@ -36,8 +36,8 @@ struct RequiredActions: Sendable {
     private var clearedFailCounts: Set<Place> = []
     private var points: Set<Task> = []
 
-    mutating func append(_ chore: RequiredAction) {
-        switch chore {
+    mutating func append(_ requiredAction: RequiredAction) {
+        switch requiredAction {
         case .stop(let resource, let node): stops.insert(Place(resource: resource, node: node))
         case .clearFailCount(let resource, let node, _, _):
             clearedFailCounts.insert(Place(resource: resource, node: node))
@@ -45,11 +45,13 @@ struct RequiredActions: Sendable {
             if stops.isEmpty || !stops.contains(Place(resource: resource, node: node)) { return }
         case .demote, .keepRecurring, .fence, .clearHistory, .reachPoint, .unfence, .relieve: break
         }
-        all.append(chore)
+        all.append(requiredAction)
     }
 
-    /// Adds a chore that creates a named action, unless one with that name already exists.
-    mutating func append(_ chore: RequiredAction, point: Task) { if points.insert(point).inserted { append(chore) } }
+    /// Adds a required action that creates a named action, unless one with that name already exists.
+    mutating func append(_ requiredAction: RequiredAction, point: Task) {
+        if points.insert(point).inserted { append(requiredAction) }
+    }
 
     func clearsFailCount(of resource: ResourceIndex, on node: NodeIndex) -> Bool {
         clearedFailCounts.contains(Place(resource: resource, node: node))

@@ -6,7 +6,7 @@ func planRequiredActions(_ state: ClusterState, _ constraints: ConstraintSet, _ 
     plan.orderings = constraints.orderings
     plan.delayedChecks = state.delayedChecks
     var planner = Planner(state: state, placement: constraints.outset, notes: notes, plan: plan)
-    for chore in state.chores.all + constraints.chores.all { planner.plan(chore) }
+    for requiredAction in state.requiredActions.all + constraints.requiredActions.all { planner.plan(requiredAction) }
     planner.planForChanges()
     notes = planner.notes
     return planner.plan
@@ -15,11 +15,11 @@ func planRequiredActions(_ state: ClusterState, _ constraints: ConstraintSet, _ 
 /// The fourth phase: schedules the actions that move each resource to its assigned node and role, and decides which of
 /// them are required.
 ///
-/// - Parameter chores: The part of the plan that does not depend on placement.
+/// - Parameter requiredPlan: The part of the plan that does not depend on placement.
 func planActions(
-    _ state: ClusterState, _ placement: Placement, _ chores: ActionPlan, _ notes: inout Notes
+    _ state: ClusterState, _ placement: Placement, _ requiredPlan: ActionPlan, _ notes: inout Notes
 ) -> ActionPlan {
-    var planner = Planner(state: state, placement: placement, notes: notes, plan: chores)
+    var planner = Planner(state: state, placement: placement, notes: notes, plan: requiredPlan)
     planner.planActions()
     planner.orderActions()
     planner.selectActions()

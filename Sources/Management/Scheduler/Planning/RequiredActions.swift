@@ -1,8 +1,8 @@
 import ClusterTypes
 
 extension Planner {
-    mutating func plan(_ chore: RequiredAction) {
-        switch chore {
+    mutating func plan(_ requiredAction: RequiredAction) {
+        switch requiredAction {
         case .stop(let resource, let node): _ = stopAction(resource, on: node, optional: false)
         case .stopIsOptional(let resource, let node):
             for stop in plan.find(resource, ActionKey(.stop), on: node) { plan.actions[stop].flags.insert(.optional) }

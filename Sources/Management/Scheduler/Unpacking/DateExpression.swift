@@ -23,11 +23,11 @@ package struct DateExpression: Sendable {
     /// Evaluates the expression at the current time.
     ///
     /// - Returns: The result and, if known, the time at which it will change, in seconds since the epoch.
-    package func judge() -> (judgement: DateEvaluation, nextChange: Int64?) {
+    package func evaluate() -> (judgement: DateEvaluation, nextChange: Int64?) {
         guard element.id != nil else { return (.malformed, nil) }
         return switch element["operation"]?.lowercased() {
         case nil, "in_range": evaluateRange()
-        case "date_spec": (element.child("date_spec").map(judge(specification:)) ?? .malformed, nil)
+        case "date_spec": (element.child("date_spec").map(evaluate(specification:)) ?? .malformed, nil)
         case "gt": evaluateAfterStart()
         case "lt": evaluateBeforeEnd()
         default: (.malformed, nil)
@@ -63,7 +63,7 @@ package struct DateExpression: Sendable {
     }
 
     /// Evaluates a `date_spec`. The first field that does not match, in the order below, determines the result.
-    private func judge(specification: XMLElement) -> DateEvaluation {
+    private func evaluate(specification: XMLElement) -> DateEvaluation {
         let now = clock.time
         let (date, week) = (now.date, now.week)
         let fields: [(String, Int64)] = [

@@ -33,7 +33,7 @@ extension ClusterReader {
         }
         if clears {
             let hasRemote = state.options.isFencingEnabled && state.resources[index].remoteReconnect > 0
-            state.chores.append(
+            state.requiredActions.append(
                 .clearFailCount(
                     index, on: reading.node, because: reason,
                     afterFencing: hasRemote ? state.node(named: state.resources[index].id) : nil))

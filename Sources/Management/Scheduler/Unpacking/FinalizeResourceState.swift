@@ -30,7 +30,7 @@ extension ClusterReader {
             // Only active anonymous instances keep the instance number from the node's history.
             state.resources[index].historyID = nil
         } else {
-            state.chores.append(.stopIsOptional(index, on: node))
+            state.requiredActions.append(.stopIsOptional(index, on: node))
         }
         if placement[index].currentRole == .stopped, !state.resources[index].activeNodes.isEmpty,
             placement[index].migrationTarget != nil, placement[index].migrationSource == node
@@ -78,7 +78,7 @@ extension ClusterReader {
         case .ignore: break
         case .demote:
             placement[index].flags.insert(.failed)
-            state.chores.append(.demote(index, on: node))
+            state.requiredActions.append(.demote(index, on: node))
         case .fence: fence(node, because: "\(state.resources[index].id) failed there")
         case .standby: placement[node].flags.formUnion([.standby, .failStandby])
         case .block:

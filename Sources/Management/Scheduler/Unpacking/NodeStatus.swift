@@ -248,12 +248,12 @@ extension ClusterReader {
 
     /// Requires a resource to stop on a node, and fences the node if the stop cannot run.
     mutating func requireStop(of index: ResourceIndex, on node: NodeIndex) {
-        state.chores.append(.stop(index, on: node))
+        state.requiredActions.append(.stop(index, on: node))
         if cannotStop(index, on: node) { fence(node, because: "stop is unrunnable") }
     }
 
     /// Schedules the fencing of a node. For a guest node, marks its container as failed instead.
     mutating func fence(_ node: NodeIndex, because reason: String, prioritised: Bool = false) {
-        if markUnclean(node) { state.chores.append(.fence(node, because: reason, isPrioritised: prioritised)) }
+        if markUnclean(node) { state.requiredActions.append(.fence(node, because: reason, isPrioritised: prioritised)) }
     }
 }

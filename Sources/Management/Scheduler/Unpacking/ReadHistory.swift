@@ -65,7 +65,7 @@ extension ClusterReader {
             // The lock has expired, so the resource may move, but the history of a pending start must not be cleared.
             let isStarting = entry.children.contains { $0["operation"] == "start" && $0["op-status"] == "-1" }
             if state.input.options.matchesPacemaker || !isStarting {
-                state.chores.append(.clearHistory(index, on: node))
+                state.requiredActions.append(.clearHistory(index, on: node))
             }
         } else {
             placement[index].lockNode = node
@@ -88,7 +88,7 @@ extension ClusterReader {
             let interval = interval(element)
             guard interval > 0, element["op-status"] != "-1", let name = element["operation"] else { continue }
             let task = notes.task(named: name)
-            state.chores.append(.keepRecurring(index, task, interval: interval, on: node))
+            state.requiredActions.append(.keepRecurring(index, task, interval: interval, on: node))
         }
     }
 

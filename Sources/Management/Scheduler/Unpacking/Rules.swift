@@ -113,7 +113,7 @@ struct RuleEvaluator {
     // MARK: - Dates
 
     private mutating func passesDate(_ expression: XMLElement) -> Bool {
-        let (judgement, nextChange) = DateExpression(expression, clock: clock).judge()
+        let (judgement, nextChange) = DateExpression(expression, clock: clock).evaluate()
         if let nextChange { noteChange(at: nextChange) }
         return judgement == .within
     }

@@ -12,7 +12,7 @@ struct ResourceServices: Sendable {
 
     init(lease: WatchdogLease?) { watchdog = WatchdogService(lease: lease) }
 
-    /// Whether `quorumConfirmed` matters.
+    /// Whether the watchdog has a lease, and therefore needs `quorumConfirmed` events.
     var hasLease: Bool { watchdog.lease != nil }
 
     mutating func start(_ map: inout ConfigurationMapService, at now: Instant, into asked: inout [ServiceEffect]) {

@@ -21,7 +21,7 @@ struct TieBreaker: Sendable, Equatable {
     /// Records the members of the current quorate partition.
     mutating func becameQuorate(members: [NodeID]) { quorateMembers = members }
 
-    /// The node whose half keeps quorum.
+    /// The node whose partition keeps quorum in an even split.
     var node: NodeID? {
         switch rule {
         case .none: nil

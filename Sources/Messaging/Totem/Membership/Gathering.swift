@@ -91,7 +91,7 @@ struct Gathering: Sendable, Equatable {
             learn(NodeSet([join.sender]), .rejectsThisNode)
         } else {
             for each in join.failed.nodes where !failed.contains(each) && !failed.contains(join.sender) {
-                judge(each, accusedBy: join.sender, members: members, silentSince: silentSince)
+                evaluateReport(each, accusedBy: join.sender, members: members, silentSince: silentSince)
             }
         }
         // Two nodes that reject each other's reports must not keep replying forever; the consensus timeout decides.
@@ -106,7 +106,7 @@ struct Gathering: Sendable, Equatable {
     /// outsider is then excluded, or else the node with more reports against it. Every node that can reach both makes
     /// the same choice. If the first report won instead, each side would gain followers that report the other side, and
     /// in a large cluster every node would soon be reported as failed.
-    private mutating func judge(
+    private mutating func evaluateReport(
         _ accused: NodeID, accusedBy accuser: NodeID, members: NodeSet, silentSince: Instant?
     ) {
         if accused == accuser { return learn(NodeSet([accused]), .leftCleanly) }

@@ -53,7 +53,7 @@ struct CommitToken: Sendable, Equatable {
         for _ in 0..<count {
             let oldRing = try reader.ring("the old ring of a member")
             let received = try reader.sequence("all-received-up-to of a member")
-            let delivered = try reader.sequence("what a member delivered")
+            let delivered = try reader.sequence("the highest sequence delivered by a member")
             entries.append(
                 Entry(
                     oldRing: oldRing, allReceivedUpTo: received, highestDelivered: delivered,

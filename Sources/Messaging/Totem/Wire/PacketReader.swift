@@ -1,9 +1,9 @@
 internal import ClusterTypes
 
-/// Reads the fields of a packet one after the other; every read checks the length first.
+/// Reads the fields of a packet in sequence. Every read checks the remaining length first.
 struct PacketReader {
     private var reader: ByteReader
-    /// The order of the fields still to be read.
+    /// The byte order of the remaining fields.
     var order: ByteOrder
 
     /// Reads `bytes` from `offset` to the end.
@@ -41,7 +41,7 @@ struct PacketReader {
         return nodes
     }
 
-    /// A count that stands before a list, refused above `limit`.
+    /// Reads the element count that precedes a list, and rejects a count above `limit`.
     mutating func count(limit: Int, _ field: StaticString) throws(WireFailure) -> Int {
         let at = offset
         let value = try uint32(field)

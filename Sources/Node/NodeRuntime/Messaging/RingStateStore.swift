@@ -26,7 +26,7 @@ struct RingStateStore {
     private let retryInterval: Duration
 
     /// - Parameters:
-    ///   - folder: `NodeDirectory.ring`.
+    ///   - directory: `NodeDirectory.ring`.
     ///   - retryInterval: the delay before retrying a failed write.
     init(directory: String, retryInterval: Duration = .seconds(1)) {
         self.retryInterval = retryInterval

@@ -4,7 +4,7 @@ internal import XMLTree
 
 // A binary diff of an XML document against a version that the receiver already has. A `CIBPatch` identifies elements by
 // name, so that people and other replicas can use it. This format identifies children by position: it applies only to
-// that one version, and reproduces the document exactly.
+// that one version, and reproduces the new version exactly.
 
 /// How an element is encoded.
 private enum ElementEncoding: UInt8 {

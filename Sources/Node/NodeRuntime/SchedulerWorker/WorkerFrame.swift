@@ -44,9 +44,11 @@ struct WorkerFrameReader {
         guard received.count >= WorkerFrame.headerLength else { return nil }
         var header = ByteReader(received[...])
         let length = Int(try header.read(UInt32.self))
-        guard length <= WorkerFrame.contentLimit else { throw header.failure("a frame of \(length) bytes") }
+        guard length <= WorkerFrame.contentLimit else {
+            throw header.failure("a frame of \(length) bytes is too large")
+        }
         let code = try header.read(UInt8.self)
-        guard let kind = WorkerFrame.Kind(rawValue: code) else { throw header.failure("a frame of kind \(code)") }
+        guard let kind = WorkerFrame.Kind(rawValue: code) else { throw header.failure("unknown frame kind \(code)") }
         let number = try header.read(UInt64.self)
         let end = WorkerFrame.headerLength + length
         guard received.count >= end else { return nil }

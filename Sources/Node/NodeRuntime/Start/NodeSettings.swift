@@ -13,7 +13,7 @@ package struct NodeSettings: Sendable {
     /// The text of the configuration file that `cluster` was parsed from.
     package let text: String
     package private(set) var local: ConfiguredNode
-    /// The transport settings, or `nil` when Corosync does the messaging.
+    /// The transport settings, or `nil` if the node runs on Corosync.
     package private(set) var transport: TransportSettings?
     /// Where Corosync clients may connect to this node.
     package let servicePlaces: [ServiceSocketLocation]

@@ -113,7 +113,7 @@ struct FailureSimulation {
 
     // MARK: - Parts
 
-    /// What one part of the cluster does by itself.
+    /// The simulated outcome for one partition of the cluster.
     private struct Part {
         var nodes: [String]
         var isQuorate: Bool

@@ -33,7 +33,8 @@ package final class Redaction {
 
     // MARK: Values to look for
 
-    /// Remembers a value, to hide it where it appears without its name. Flags and short numbers would match all over a log.
+    /// Remembers a sensitive value, so that it is also redacted where it appears without its name. Flags and short
+    /// numbers are skipped, because they would match all over a log.
     func learn(value: String) {
         guard value.count > 3, value != Secret.placeholder, Bool(flagText: value) == nil,
             value.count > 5 || Int(value) == nil
@@ -51,7 +52,7 @@ package final class Redaction {
 
     // MARK: Hiding
 
-    /// Hides the values of a CIB, also where they are part of another value or of an agent's message.
+    /// Redacts the sensitive values in a CIB, even where they are part of another value or of an agent's message.
     func hide(in element: inout XMLElement) {
         for attribute in ["value", "exit-reason", "description"] {
             guard let value = element[attribute] else { continue }

@@ -52,7 +52,7 @@ final class ReportCollection {
 
     // MARK: Configuration
 
-    /// Comes first: it finds the values that are hidden in everything else.
+    /// Collects the configuration. This must run first, because it finds the values to redact from everything else.
     private func takeConfiguration() {
         let store = CIBFileStore(directory: directory.cib)
         // If the daemon is down, use the last CIB saved on disk.

@@ -40,7 +40,7 @@ package func showFencing(_ session: Session, _ arguments: Arguments) throws {
         }
         let standing = fencing.standing(of: name)
         say("  " + console.styled(standing.words, standing.isGood ? .green : .yellow))
-        if let last = events.last(where: { $0.target == name && $0.action != "on" }), !standing.isProven(by: last) {
+        if let last = events.last(where: { $0.target == name && $0.action != "on" }), !standing.isVerified(by: last) {
             say("  last: " + FencingReport([last], view, .local).line(last))
         }
     }
@@ -62,15 +62,17 @@ extension FencingConfiguration.Standing {
         case .impossible: "cannot be fenced"
         case .neverTested: "never tested"
         case .changedSince(let time): "tested on \(TimeText.local.local(time)), but the devices have changed since"
-        case .proven(let time): "tested successfully on \(TimeText.local.local(time))"
+        case .verified(let time): "tested successfully on \(TimeText.local.local(time))"
         }
     }
 
-    package var isGood: Bool { if case .proven = self { true } else { false } }
+    package var isGood: Bool { if case .verified = self { true } else { false } }
 
     /// Returns whether this event is the fencing test that verified the devices.
-    func isProven(by event: FencingEvent) -> Bool {
-        guard case .proven(let time) = self, event.state == .succeeded, let end = event.completed else { return false }
+    func isVerified(by event: FencingEvent) -> Bool {
+        guard case .verified(let time) = self, event.state == .succeeded, let end = event.completed else {
+            return false
+        }
         return abs(end - time) <= 5
     }
 }

@@ -1,5 +1,5 @@
-internal import Agents
 package import APIMessages
+internal import Agents
 internal import ClusterClient
 internal import ClusterConfiguration
 package import ClusterSession
@@ -179,11 +179,11 @@ package struct StatusWarnings {
         else { return nil }
         if let danger = danger(in: fencing, status) { return danger }
         let nodes = status.nodes.filter { $0.kind == .member }.map(\.name)
-        let unproven = nodes.filter { !fencing.standing(of: $0).isGood }
-        guard let first = unproven.first, nodes.count > 1 else { return nil }
+        let untested = nodes.filter { !fencing.standing(of: $0).isGood }
+        guard let first = untested.first, nodes.count > 1 else { return nil }
         // Suggest another node, because a user who fences the local node cannot see the result.
-        let other = unproven.first { $0 != activity?.node }
-        return "Fencing of \(list(unproven, last: "and")) has not been tested with the current devices. To test it, "
+        let other = untested.first { $0 != activity?.node }
+        return "Fencing of \(list(untested, last: "and")) has not been tested with the current devices. To test it, "
             + "run: \(programName) fencing test --for-real \(other ?? first)"
     }
 

@@ -75,8 +75,9 @@ extension Session {
         let known = (try? LocalCorosyncConfiguration(self))?.settings.nodes.map(\.name) ?? []
         let names = names.isEmpty ? known : names.map { NodeName($0).spelling(among: known) }
         guard !names.isEmpty else { return (true, []) }
-        if let stranger = names.first(where: { !known.contains($0) }) {
-            throw .noSuchObject("node \"\(stranger)\" does not exist", advice: suggestion(for: stranger, among: known))
+        if let unknownName = names.first(where: { !known.contains($0) }) {
+            throw .noSuchObject(
+                "node \"\(unknownName)\" does not exist", advice: suggestion(for: unknownName, among: known))
         }
         let own = (try? connection().activity())?.node ?? nodeName(Arguments(words: []))
         return (names.contains(own), names.filter { $0 != own })

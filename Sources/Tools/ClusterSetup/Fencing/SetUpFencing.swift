@@ -38,9 +38,9 @@ private func offerFencingTests(_ session: Session, _ arguments: Arguments) throw
     let present = try session.clusterSnapshot(of: session.connection().document())
     let nodes = try session.fencedNodes([], present.status)
     let own = try session.connection().activity()?.node
-    let unproven = nodes.filter { !present.fencing().standing(of: $0).isGood }
-    guard nodes.count > 1, !unproven.isEmpty else { return }
-    let order = unproven.filter { $0 != own } + unproven.filter { $0 == own }
+    let untested = nodes.filter { !present.fencing().standing(of: $0).isGood }
+    guard nodes.count > 1, !untested.isEmpty else { return }
+    let order = untested.filter { $0 != own } + untested.filter { $0 == own }
     let warning =
         "To test fencing, \(order.joined(separator: ", and then ")) will now be power-cycled without a clean shutdown."
         + (order.last == own ? " Your connection to this node will be lost." : "")
@@ -252,9 +252,10 @@ private struct FencingSetup {
         return answer.isEmpty ? nil : answer
     }
 
-    // MARK: - Trying and writing
+    // MARK: - Testing and saving devices
 
-    /// Refuses two devices that would switch the same machine: both answer well, and one node is never made sure to be off.
+    /// Rejects two devices that would control the same host. Both would report success, but one node would never
+    /// actually be fenced.
     func requireDistinctTargets(_ devices: [PlannedDevice], beside others: [FencingDevice]) throws(CommandFailure) {
         guard let own = form?.questions.first(where: \.isForOneNode)?.parameter else { return }
         var taken = others.map { (id: $0.id, agent: $0.agent, address: $0["ip"], machine: $0[own]) }

@@ -6,9 +6,9 @@ internal import CommandLineSupport
 internal import NetworkAddresses
 internal import ToolReports
 
-// What all nodes have alike in their files, and change together while services run.
+// Commands that change the files shared by all nodes, on all nodes together and while resources keep running.
 
-/// `cluster address`: a node moves to another network.
+/// `cluster address`: changes a node's address, for example to move it to another network.
 let addressCommand = Command(
     "address", "Change the address of a node", usage: ["NODE ADDRESS …"],
     details: """

@@ -64,7 +64,7 @@ private func daemonProgram() throws(CommandFailure) -> String {
     return program
 }
 
-/// Runs a program on this terminal; true when it ended with status 0.
+/// Runs a program on this terminal and returns whether it exited with status 0.
 private func succeeds(_ program: String, _ arguments: [String]) -> Bool {
     runShellLine("\"$@\" >/dev/null", [program] + arguments)
 }

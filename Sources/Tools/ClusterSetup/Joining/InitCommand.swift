@@ -59,9 +59,9 @@ private let unsupportedOptions = [
 
 private func beginCluster(_ session: Session, _ arguments: Arguments) throws(CommandFailure) {
     let machine = try NewNodeSetup(session)
-    let wish = AddressSelection(arguments)
+    let selection = AddressSelection(arguments)
     let known = InterfaceAddress.ofLocalHost(reachableOnly: true)
-    let addresses = try wish.chosen(from: known, usual: NetworkInterfaces.address(isIPv6: wish.wantsIPv6))
+    let addresses = try selection.chosen(from: known, usual: NetworkInterfaces.address(isIPv6: selection.wantsIPv6))
     let name = session.nodeName(arguments)
     guard Admission.isUsable(name) else {
         throw CommandFailure(
@@ -99,7 +99,7 @@ private func beginCluster(_ session: Session, _ arguments: Arguments) throws(Com
     let places = addresses.map { "\($0.address) (\($0.interface))" }.joined(separator: " and ")
     session.console.note("cluster \"\(cluster)\" is running, with \(name) at \(places) as its only node")
     let others = known.filter { !addresses.contains($0) }
-    if wish.isEmpty, !others.isEmpty {
+    if selection.isEmpty, !others.isEmpty {
         let words = others.map { "\($0.address) (\($0.interface))" }.joined(separator: ", ")
         session.console.note("this host also has \(words); use --address to choose a different address")
     }

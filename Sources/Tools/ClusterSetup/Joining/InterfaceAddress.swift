@@ -38,18 +38,18 @@ struct AddressSelection: Sendable, Equatable {
         let known = machine.map { "\($0.address) (\($0.interface))" }.joined(separator: ", ")
         let fitting = machine.filter { $0.isIPv6 == wantsIPv6 }
         var chosen: [InterfaceAddress] = []
-        for wish in addresses {
-            guard let found = machine.first(where: { $0.address == wish }) else {
+        for requested in addresses {
+            guard let found = machine.first(where: { $0.address == requested }) else {
                 throw .noSuchObject(
-                    "this host does not have the address \(wish); available addresses: \(known.isEmpty ? "none" : known)"
+                    "this host does not have the address \(requested); available addresses: \(known.isEmpty ? "none" : known)"
                 )
             }
             chosen.append(found)
         }
-        for wish in interfaces {
-            guard let found = fitting.first(where: { $0.interface == wish }) else {
+        for requested in interfaces {
+            guard let found = fitting.first(where: { $0.interface == requested }) else {
                 throw .noSuchObject(
-                    "interface \(wish) has no IPv\(wantsIPv6 ? 6 : 4) address; available addresses: \(known.isEmpty ? "none" : known)"
+                    "interface \(requested) has no IPv\(wantsIPv6 ? 6 : 4) address; available addresses: \(known.isEmpty ? "none" : known)"
                 )
             }
             chosen.append(found)

@@ -64,12 +64,13 @@ private func join(
 ) throws(CommandFailure) {
     let line = try call(token, session)
     let usual = NetworkInterfaces.address(towards: token.host)
-    let wish = AddressSelection(arguments)
+    let selection = AddressSelection(arguments)
     let known = InterfaceAddress.ofLocalHost(reachableOnly: true)
     let likely = known.filter { $0.address == usual } + known.filter { $0.address != usual }
     let request = JoinRequest(
         name: session.nodeName(arguments),
-        addresses: try wish.isEmpty ? likely : wish.chosen(from: known, usual: usual), isChosen: !wish.isEmpty)
+        addresses: try selection.isEmpty ? likely : selection.chosen(from: known, usual: usual),
+        isChosen: !selection.isEmpty)
     var prepared: NodeFiles?
     var units: [String] = []
     do {
@@ -143,12 +144,14 @@ private func check(_ files: NodeFiles, clock: Int64, name: String, _ session: Se
         guard let own = settings.node(named: name)?.addresses.first(where: { $0.link == link.number }) else { continue }
         try requireFreePort(link.port, at: own.address)
     }
-    let strangers = settings.nodes.flatMap(\.addresses).map(\.address).filter { (try? HostAddress.all(of: $0)) == nil }
-    guard strangers.isEmpty else {
+    let unresolvable = settings.nodes.flatMap(\.addresses).map(\.address).filter {
+        (try? HostAddress.all(of: $0)) == nil
+    }
+    guard unresolvable.isEmpty else {
         throw CommandFailure(
             .noHost,
             "this host cannot resolve the names of these cluster nodes: "
-                + strangers.joined(separator: ", "),
+                + unresolvable.joined(separator: ", "),
             advice: "Add them to /etc/hosts, then join again.")
     }
     session.warnOfFirewalls()

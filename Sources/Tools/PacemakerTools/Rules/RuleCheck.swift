@@ -47,7 +47,7 @@ struct RuleCheck {
                     .unimplemented, "Rule must either not use date_spec, or use date_spec with years= but not moon=")
             }
         }
-        return switch DateExpression(expression, clock: clock).judge().judgement {
+        return switch DateExpression(expression, clock: clock).evaluate().judgement {
         case .within: expression["operation"]?.lowercased() == "date_spec" ? .satisfied : .inEffect
         case .before: .notYetInEffect
         case .after: .expired

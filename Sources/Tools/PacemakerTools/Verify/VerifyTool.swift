@@ -49,7 +49,7 @@ private struct VerifyTool {
             if let path = arguments.value("save-xml"), !console.save(root.formatted(), path) {
                 throw Refusal(code: .cannotCreate, message: "Couldn't write \(path)")
             }
-            return conclude(judge(root, place))
+            return conclude(checkConfiguration(root, place))
         } catch {
             console.write(.error, "crm_verify: \(error.message)\n")
             return error.code
@@ -105,7 +105,7 @@ private struct VerifyTool {
 
     // MARK: - Checking
 
-    private func judge(_ root: XMLElement, _ place: String) -> Verdict {
+    private func checkConfiguration(_ root: XMLElement, _ place: String) -> Verdict {
         if let failure = schemaFailure(root) {
             if !failure.message.isEmpty {
                 console.write(.error, position(place, failure.line) + failure.message + "\n")
