@@ -93,7 +93,7 @@ let package = Package(
                 library("ClusterConfiguration", ["ClusterTypes"]),
                 tests("ClusterConfiguration", ["ClusterTypes"]),
                 library("Totem", ["ClusterTypes"]),
-                tests("Totem", ["ClusterTypes"], resources: ["Stories"]),
+                tests("Totem", ["ClusterTypes"], resources: ["Transcripts"]),
                 library("Kronosnet", ["ClusterConfiguration", "ClusterTypes"]),
                 tests("Kronosnet", ["ClusterConfiguration", "ClusterTypes"]),
                 library("Messaging", ["ClusterConfiguration", "ClusterTypes", "Totem"]),
@@ -172,7 +172,7 @@ let package = Package(
                         "Agents", "APIMessages", "CIB", "ClusterTypes", "Executor", "Fencing", "PacemakerServices",
                         "RemoteExecution", "Replication", "Scheduler", "TransitionGraph", "XMLTree",
                     ],
-                    resources: ["Language/Documents", "Samples"]),
+                    resources: ["SchemaCoverage/CIBs", "Samples"]),
                 library("AgentRunner", ["Agents", "CLinux", "ClusterTypes", "EventLoop", "SystemAccess"]),
                 tests(
                     "AgentRunner", ["Agents", "CLinux", "ClusterTypes", "EventLoop", "Executor", "Fencing", "XMLTree"]),

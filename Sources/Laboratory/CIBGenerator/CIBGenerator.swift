@@ -1,25 +1,26 @@
 internal import ClusterTypes
 package import XMLTree
 
-/// Draws a whole CIB from a seed: a small cluster with a handful of features at a time, so that a difference has few causes.
+/// Generates a random CIB from a seed. Each CIB is a small cluster that uses only a few features, so that a difference
+/// between two schedulers has few possible causes.
 ///
-/// The documents are valid for Pacemaker's schema 3.7 and use the option names that all releases know.
+/// The CIBs are valid under Pacemaker's schema 3.7 and use option names that all releases accept.
 package struct CIBGenerator {
     var random: SeededGenerator
     var shape = Shape()
     private var idNumber = 0
 
-    /// What later parts of the document refer to.
+    /// The nodes and resources generated so far, which later sections of the CIB refer to.
     struct Shape {
         var nodes: [String] = []
         var remotes: [String] = []
-        /// Everything a constraint may name.
+        /// The resources that constraints can refer to.
         var targets: [Target] = []
         var primitives: [Primitive] = []
         var features: Set<Feature> = []
     }
 
-    /// A family of settings that a document uses or does not.
+    /// A group of related settings. Each generated CIB enables a random subset of them.
     enum Feature: CaseIterable {
         case attributes, bundles, clones, colocations, colocationSets, failures, fencing, groups, guests, health,
             history
@@ -40,7 +41,7 @@ package struct CIBGenerator {
         var type = "Stateful"
         var clone: Clone?
         var parameters: [String: String] = [:]
-        /// Milliseconds.
+        /// The intervals are in milliseconds.
         var monitors: [(interval: Int, role: String?)] = []
         var mayMigrate = false
         var isFenceDevice = false
@@ -54,7 +55,7 @@ package struct CIBGenerator {
 
     package init(seed: UInt64) { random = SeededGenerator(seed: seed &* 0x9E37_79B9 &+ 1) }
 
-    /// The document of this seed.
+    /// Generates the CIB for this seed.
     package mutating func document() -> XMLElement {
         for feature in Feature.allCases where random.chance(feature.probability) { shape.features.insert(feature) }
         let nodes = nodes()
@@ -74,7 +75,7 @@ package struct CIBGenerator {
         return cib
     }
 
-    /// The time at which generated documents are judged.
+    /// The time at which generated CIBs are evaluated, in seconds since the epoch.
     package static let now: Int64 = 1_777_975_200
 
     // MARK: - Choices

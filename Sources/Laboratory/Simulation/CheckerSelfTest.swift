@@ -1,51 +1,52 @@
-/// A lie that the simulated world can tell, to show that its checkers notice.
+/// A deliberate defect that the simulator can introduce to verify that its checkers detect it.
 package enum CheckerSelfTest: String, Sendable, CaseIterable {
-    /// Two messages are handed to one client in the wrong order.
+    /// Two messages are delivered to one client in the wrong order.
     case swapDeliveries = "swap-deliveries"
-    /// One message is not handed to one client.
+    /// One message is not delivered to one client.
     case loseDelivery = "lose-delivery"
-    /// One message is handed to one client twice.
+    /// One message is delivered to one client twice.
     case repeatDelivery = "repeat-delivery"
-    /// A ring is said to have delivered a message that nobody sent.
+    /// The checker sees a ring deliver a message that was never sent.
     case forgeDelivery = "forge-delivery"
-    /// A ring is said not to have given a node one of its own messages.
+    /// The checker does not see a ring deliver one of a node's own messages.
     case hideOwnMessage = "hide-own-message"
-    /// A ring is said to have delivered two messages in the wrong order at one node.
+    /// The checker sees a ring deliver two messages in the wrong order on one node.
     case swapRingDeliveries = "swap-ring-deliveries"
-    /// A ring is said to have delivered a message after those that it caused.
+    /// The checker sees a ring deliver a message after the messages that it caused.
     case delayCause = "delay-cause"
-    /// A ring is said not to have given a node the last message before a configuration change.
+    /// The checker does not see one node's last delivery before a configuration change.
     case shortenRing = "shorten-ring"
-    /// A transitional configuration is not shown.
+    /// The checker does not see a transitional configuration.
     case skipTransitional = "skip-transitional"
-    /// A regular configuration is shown with one member less.
+    /// The checker sees a regular configuration with one member missing.
     case hideMember = "hide-member"
-    /// Messages are sent as agreed ones and said to be safe.
+    /// Messages are sent with agreed delivery but reported to the checker as safe.
     case promiseSafety = "promise-safety"
-    /// A disk confirms the ring's number and forgets it at the next crash.
+    /// Disks acknowledge writes of the ring sequence number but lose them in the next crash.
     case forgetRingSequence = "forget-ring-sequence"
-    /// One node believes that one vote is enough.
+    /// One node considers a single vote enough for quorum.
     case miscountVotes = "miscount-votes"
-    /// A cut between nodes is not healed when all others are.
+    /// One network link stays blocked after all other faults are repaired.
     case leaveCut = "leave-cut"
-    /// One node does nothing for three token timeouts.
+    /// One node is suspended for three token timeouts.
     case suspendNode = "suspend-node"
-    /// The fence device reports success and does nothing.
+    /// The fence device reports success without doing anything.
     case fenceNothing = "fence-nothing"
-    /// Watchdogs never reset their machines.
+    /// Watchdogs never reset their nodes.
     case jamWatchdog = "jam-watchdog"
-    /// A lost node counts as fenced after twice the watchdog's timeout, however long a quorum device may keep it waiting.
+    /// An unclean node counts as fenced after twice the watchdog timeout, even if a quorum device can delay its reset
+    /// for longer.
     case shortenWatchdogWait = "shorten-watchdog-wait"
-    /// A disk confirms the documents and forgets them at the next crash.
+    /// Disks acknowledge writes of the CIB but lose them in the next crash.
     case forgetDocuments = "forget-documents"
-    /// The scheduler does not answer while its node's disk is frozen.
+    /// The scheduler blocks while its node's disk is frozen.
     case waitForDisk = "wait-for-disk"
-    /// The resource managers are not told that multicasts must be tiny.
+    /// The resource managers do not know about the reduced multicast size limit.
     case hidePayloadLimit = "hide-payload-limit"
-    /// The resource managers wait an hour for a silent member.
+    /// The resource managers wait an hour for an unresponsive member.
     case waitForSilentMember = "wait-for-silent-member"
-    /// The requests of a user whom access rules restrict are handed over as root's.
+    /// Requests from a user who is restricted by ACLs are executed as root.
     case trustUsers = "trust-users"
-    /// One message is not handed to one resource manager.
+    /// One message is not delivered to one resource manager.
     case deafenManager = "deafen-manager"
 }

@@ -1,57 +1,58 @@
 internal import ClusterTypes
 
-/// What to simulate. All else follows from the seed.
+/// The parameters of a simulation. Everything else is derived from the seed.
 package struct SimulationOptions: Sendable {
     package enum Scope: String, Sendable, CaseIterable {
-        /// The messaging of every node, under clients that send, join and leave.
+        /// The messaging layer of every node, with clients that send messages and join and leave groups.
         case messaging
-        /// The messaging of every node for an hour on a network with 5 % loss (unless said otherwise), 40 ms delay and 20 ms jitter, with default
-        /// timeouts: nothing breaks, so no ring may end.
+        /// The messaging layer of every node for an hour, with default timeouts, on a network with 40 ms delay, 20 ms
+        /// jitter and (by default) 5% loss. No node fails, so the ring must not change.
         case wideArea = "wide-area"
-        /// Two messaging daemons that get damaged packets, and damaged requests of programs: no reader may trap.
+        /// Two messaging daemons that receive corrupted packets and client requests. No decoder may crash.
         case decoders
-        /// Two nodes of kronosnet's protocol that get damaged packets, plain or sealed.
+        /// Two Kronosnet nodes that receive corrupted packets, with or without encryption.
         case transport
-        /// The clients of our tools with a daemon whose answers are damaged.
+        /// The client code of our tools, connected to a daemon whose responses are corrupted.
         case tools
-        /// Whole nodes: messaging, resource manager and scheduler, with simulated agents and fencing.
+        /// Complete nodes: messaging layer, resource manager and scheduler, with simulated agents and fencing.
         case cluster
     }
 
     package var seed: UInt64
     package var scope = Scope.messaging
-    /// 2 to 128; 2 to 5, drawn, when absent.
+    /// From 2 to 128. If `nil`, a random count from 2 to 5 is used.
     package var nodeCount: Int?
-    /// How many services a cluster of whole nodes runs, drawn from this range; 1 to 4 when absent.
+    /// The range from which the number of resources is chosen in the `cluster` scope. The default is 1 to 4.
     package var resourceCounts: ClosedRange<Int>?
-    /// How long things are broken; drawn when absent.
+    /// The duration of the fault phase. If `nil`, it is chosen at random.
     package var faultTime: Duration?
-    /// How many of a hundred packets the wide-area network loses.
+    /// The packet loss of the wide-area network.
     package var lossPercent = 5
-    /// Two or four nodes, of which a quorum device chooses a half.
+    /// Simulates two or four nodes with a quorum device, which breaks the tie in an even split.
     package var hasQuorumDevice = false
-    /// Whole nodes have no fence device and rely on their watchdogs. A quorum device then also stalls and loses its server.
+    /// Uses watchdog fencing instead of a fence device. A quorum device, if any, then also stalls and loses its server.
     package var hasWatchdogs = false
     package var selfTest: CheckerSelfTest?
-    /// Whether unprivileged users attack half of the hard runs.
+    /// Whether unprivileged users attack the cluster in half of the hard runs.
     package var allowsHostileUsers = true
-    /// The run ends as soon as this is broken, where that shows before the end; `nil`: it tells the whole story.
-    package var soughtPromise: Violation.Promise?
-    /// Without hardship: only faults that strike one by one, and fewer promises.
+    /// Ends the run as soon as this check fails, if the check is evaluated during the run. If `nil`, the run always
+    /// completes.
+    package var stopAtCheck: Violation.Promise?
+    /// A mild run has only simple random faults and fewer checks. A hard run adds a `FaultProfile`.
     package var isMild = true
-    /// Gets a line for every event, as it happens; slow.
+    /// Receives a line for every event as it happens. Tracing is slow.
     package var trace: (@Sendable (String) -> Void)?
 
     package init(seed: UInt64) { self.seed = seed }
 }
 
-/// How a simulation went.
+/// The result and statistics of a simulation.
 package struct SimulationOutcome: Sendable {
     package var seed: UInt64
     package var violations: [Violation] = []
     package var nodeCount = 0
     package var simulatedTime: Duration = .zero
-    /// From the end of the faults to one agreed configuration.
+    /// The time from the end of the faults until all nodes agree on one membership.
     package var convergenceTime: Duration?
     package var packetCount = 0
     package var deliveredCount = 0
@@ -60,7 +61,7 @@ package struct SimulationOutcome: Sendable {
     package var startCount = 0
     package var scheduleCount = 0
     package var acknowledgedCount = 0
-    /// From the forming of the ring to every resource in its place.
+    /// The time from the formation of the ring until all resources are running and stable.
     package var settlingTime: Duration?
 
     package init(seed: UInt64) { self.seed = seed }

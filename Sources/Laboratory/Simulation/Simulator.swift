@@ -1,4 +1,4 @@
-/// Runs one simulation: the same options give the same outcome, on every machine.
+/// Runs one simulation. The same options produce the same outcome on any computer.
 package func simulate(_ options: SimulationOptions) -> SimulationOutcome {
     switch options.scope {
     case .messaging, .wideArea, .cluster: return SimulatedCluster(options).run()

@@ -2,7 +2,7 @@ import Testing
 
 @testable import Accounts
 
-/// Root is on every machine; what else there is differs.
+/// Account lookups. Only root is certain to exist on every host.
 @Suite struct AccountTests {
     @Test func rootIsKnownByNameAndNumber() throws {
         let root = try #require(Account(number: 0))

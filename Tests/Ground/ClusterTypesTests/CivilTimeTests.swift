@@ -2,7 +2,7 @@ import Testing
 
 @testable import ClusterTypes
 
-/// 2026-03-04 12:00:00Z, seen from a zone one hour east.
+/// 2026-03-04 12:00:00Z in the time zone UTC+1.
 private let clock = CivilClock(now: WallTime(seconds: 1_772_625_600), offset: 3600)
 
 @Suite struct CivilTimeTests {
@@ -114,8 +114,9 @@ private let clock = CivilClock(now: WallTime(seconds: 1_772_625_600), offset: 36
     }
 }
 
-/// Whatever the text, reading ends, and what was read can be written, read again and calculated with.
-@Suite struct CivilReadingFuzz {
+/// Fuzzes the date parser. It must terminate on any input, and its results must survive formatting, reparsing and
+/// arithmetic.
+@Suite struct DateParsingFuzzTests {
     @Test func anyTextIsReadOrRefused() {
         var random = SeededGenerator(seed: 7)
         let letters = Array("0123456789-:+TWZP/ .,YMDHSe\u{e9}".utf8)

@@ -1,7 +1,7 @@
 import ClusterTypes
 import Testing
 
-/// The expected values are what Pacemaker 2.1.5's library gives for these texts.
+/// The expected values come from the library of Pacemaker 2.1.5.
 @Suite struct DurationTextTests {
     @Test(arguments: [
         ("20", 20_000), ("20s", 20_000), ("1500ms", 1500), ("5min", 300_000), (" 2 h ", 7_200_000), ("10S", 10_000),

@@ -2,7 +2,7 @@ import ClusterTypes
 import EventLoop
 import Testing
 
-struct ComplaintLimiterTests {
+struct LogRateLimiterTests {
     private func at(_ seconds: Int64) -> Instant { Instant(nanoseconds: seconds * 1_000_000_000) }
 
     @Test("the same complaint passes once a minute, another one at once")

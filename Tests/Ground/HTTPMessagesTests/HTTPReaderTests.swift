@@ -3,7 +3,7 @@ import Testing
 
 @testable import HTTPMessages
 
-/// Everything that a reader finds in some bytes that arrive in pieces of at most that size, in words.
+/// Feeds bytes to an HTTP reader in chunks of at most the given size, and describes everything that it parses.
 private func read<Start: StartLine>(
     _ bytes: [UInt8], as _: Start.Type = RequestLine.self, piece: Int = .max, isClosed: Bool = false
 ) -> [String] {

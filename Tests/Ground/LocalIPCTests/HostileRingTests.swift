@@ -4,7 +4,7 @@ import Testing
 
 @testable import LocalIPC
 
-/// A program may write anything into the memory that it shares, at any time: only its own connection suffers.
+/// A client can write anything to its shared memory at any time. That must affect only its own connection.
 @Suite struct HostileRingTests {
     /// A ring in memory of its own, followed by a page that nobody may touch.
     private final class Memory {

@@ -3,7 +3,7 @@ import Testing
 
 @testable import LocalIPC
 
-/// A ring in plain memory, and both of its sides.
+/// A ring buffer in ordinary memory, with its reader and writer.
 private final class Memory {
     static let chunkLimit = 4000
     let header = UnsafeMutableRawPointer.allocate(byteCount: SharedRing.headerSize, alignment: 4096)

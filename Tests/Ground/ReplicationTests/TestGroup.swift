@@ -3,7 +3,7 @@ import Testing
 
 @testable import Replication
 
-/// A text. From version 2 on it is followed by a marker byte, and the text "poison" cannot be decoded.
+/// A text message. From version 2 on it is followed by a marker byte. The text "poison" cannot be decoded.
 struct Note: ReplicatedMessage, Equatable {
     var text: String
     var lifetime = MessageLifetime.untilDelivered
@@ -26,7 +26,7 @@ struct Note: ReplicatedMessage, Equatable {
     }
 }
 
-/// Channels on an ideal process group. Nodes are numbers.
+/// Group channels on an ideal process group. Nodes are identified by number.
 struct TestGroup {
     struct Node {
         var channel: GroupChannel<Note>

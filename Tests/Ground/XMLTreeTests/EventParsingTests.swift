@@ -2,7 +2,7 @@ import Testing
 
 @testable import XMLTree
 
-/// What libxml2 reads. A document type that is only named changes nothing.
+/// Parsing with libxml2. A document type declaration that only gives a name has no effect.
 struct EventParsingTests {
     private static let documents = [
         "<a/>",

@@ -2,8 +2,8 @@ import Testing
 
 @testable import XMLTree
 
-/// What is read without libxml2 is what libxml2 reads, and nothing that it refuses.
-struct OrdinaryDocumentTests {
+/// The fast parser must produce the same tree as libxml2, and must not accept anything that libxml2 rejects.
+struct FastXMLParserTests {
     private static let ordinary = [
         "<a/>",
         "<?xml version=\"1.0\"?>\n<a b = '1'\tc=\"\"  />\n<!-- end -->\n",

@@ -26,7 +26,7 @@ import XMLTree
     @Test("damaged documents are scheduled: sound graphs that come to rest")
     func survivesDamage() {
         for seed in UInt64(1)...60 {
-            let document = FuzzedDocument(seed: seed)
+            let document = FuzzedCIB(seed: seed)
             let violations = FuzzedSchedule.violations(of: document.cib, seed: seed)
             #expect(violations == [], "seed \(seed)")
         }

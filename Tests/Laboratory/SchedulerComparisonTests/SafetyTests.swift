@@ -3,7 +3,7 @@ import Testing
 import TransitionGraph
 import XMLTree
 
-/// Plans with a planted defect each: the check that is for it says so, and says nothing of the sound plan.
+/// Each safety check must report a transition with a deliberate defect, and accept the correct transition.
 @Suite struct SafetyTests {
     private func action(
         _ id: Int, _ resource: String, _ operation: String, on node: String,

@@ -8,7 +8,7 @@ import XMLTree
     func decidesOldWords() throws {
         var equal = 0
         for seed in UInt64(1)...60 {
-            var (generator, language) = (CIBGenerator(seed: seed), FormerLanguage(seed: seed))
+            var (generator, language) = (CIBGenerator(seed: seed), LegacySyntaxRewriter(seed: seed))
             let (former, present) = language.rewrite(CIBGenerator.withoutRepeatedResults(generator.document()))
             switch UpgradeComparison(former, meaning: present) {
             case .equal: equal += 1

@@ -1,8 +1,8 @@
 import Simulation
 import Testing
 
-/// A checker that never fails proves nothing: each lie of the world must be noticed, by the promise that it breaks.
-@Suite struct SabotageTests {
+/// Verifies the checkers themselves: each deliberate defect must be reported by the check that it violates.
+@Suite struct CheckerSelfTestTests {
     @Test(arguments: [
         (CheckerSelfTest.swapDeliveries, Violation.Promise.agreedOrder), (.loseDelivery, .virtualSynchrony),
         (.repeatDelivery, .integrity), (.forgetRingSequence, .uniqueRings), (.miscountVotes, .oneQuorum),
@@ -19,7 +19,7 @@ import Testing
             options.nodeCount = isRare ? nil : 3
             options.faultTime = isRare ? nil : .seconds(2)
             options.selfTest = lie
-            options.soughtPromise = promise
+            options.stopAtCheck = promise
             return simulate(options).violations.contains { $0.promise == promise }
         }
         #expect(isNoticed)
@@ -36,7 +36,7 @@ import Testing
         #expect(outcome.convergenceTime != nil)
     }
 
-    /// Seeds that once found something; the cause is told where it was mended.
+    /// Seeds that once found something; the cause is told where it was repairTime.
     @Test(arguments: [UInt64(16), 17])
     func whatWasFoundOnceStaysMended(seed: UInt64) {
         #expect(simulate(SimulationOptions(seed: seed)).violations == [])

@@ -1,7 +1,7 @@
 import Simulation
 import Testing
 
-/// A sample of what `lockstep-simulator --scope decoders` does with many seeds.
+/// Runs a few seeds of `lockstep-simulator --scope decoders`.
 @Suite struct DecoderFuzzTests {
     @Test(arguments: UInt64(1)...40) func damagedPacketsAndRequestsTrapNobody(seed: UInt64) {
         var options = SimulationOptions(seed: seed)

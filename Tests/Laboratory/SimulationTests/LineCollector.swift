@@ -1,6 +1,6 @@
 import Synchronization
 
-/// Keeps the lines of a trace.
+/// Collects the lines of a trace.
 final class LineCollector: Sendable {
     private let collected = Mutex<[String]>([])
 

@@ -2,7 +2,8 @@ import Testing
 
 @testable import Simulation
 
-/// Every order of cuts, changes, deaths, fencing and returns: docs/acknowledged.md says what is shown.
+/// Model checks all interleavings of partitions, changes, crashes, fencing and restarts. See docs/acknowledged.md for
+/// the guarantees.
 @Suite struct MergeModelTests {
     /// All states of a pair. Those of three nodes are millions: `make simulate` visits them.
     @Test func whatAPairAcknowledgedAsLastingIsNeverLost() {
@@ -49,7 +50,7 @@ import Testing
     /// With the rule as it was, the model finds what happened on real clusters.
     @Test(arguments: [2, 3]) func theFormerRuleIsCaught(nodeCount: Int) {
         let exploration = MergeExploration(
-            of: MergeModel(nodeCount: nodeCount, rule: .former(nodeCount: nodeCount)), treatsNodesAlike: false)
+            of: MergeModel(nodeCount: nodeCount, rule: .former(nodeCount: nodeCount)), usesSymmetryReduction: false)
         #expect(exploration.fault != nil, "\(exploration.stateCount) states")
     }
 }

@@ -27,7 +27,7 @@ import Testing
         let isNoticed = (UInt64(1)...100).contains { seed in
             var options = options(seed, hasDevice: hasDevice)
             options.selfTest = lie
-            options.soughtPromise = .fencedMeansOff
+            options.stopAtCheck = .fencedMeansOff
             return simulate(options).violations.contains { $0.promise == .fencedMeansOff }
         }
         #expect(isNoticed)

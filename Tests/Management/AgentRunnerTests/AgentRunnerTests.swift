@@ -7,7 +7,7 @@ import Glibc
 import Synchronization
 import Testing
 
-/// Runs one invocation on a loop of its own until it has answered.
+/// Runs one agent invocation on a private event loop and returns its outcome.
 private func outcome(
     of invocation: AgentInvocation, whileRunning: ((AgentRunner<Int>, EventLoop) -> Void)? = nil
 ) throws -> AgentOutcome {
@@ -35,7 +35,7 @@ private func shell(
         standardInput: Array(input.utf8), timeout: timeout, killGrace: .milliseconds(50), outputLimit: outputLimit)
 }
 
-/// Whether a process with that number lives; one that has ended and waits to be collected does not.
+/// Returns whether the process is alive. A zombie does not count as alive.
 private func lives(_ process: Int32) -> Bool {
     guard kill(process, 0) == 0, let file = fopen("/proc/\(process)/stat", "r") else { return false }
     defer { fclose(file) }
@@ -45,7 +45,7 @@ private func lives(_ process: Int32) -> Bool {
     return !(text.split(separator: ")").last?.hasPrefix(" Z") ?? true)
 }
 
-/// Whether a process that was killed goes: SIGKILL is sent at once, but the kernel carries it out when it gets to it.
+/// Returns whether a killed process exits. The kernel handles SIGKILL asynchronously, so this waits.
 private func ends(_ process: Int32) -> Bool {
     let descriptor = lockstep_pidfd_open(process)
     guard descriptor >= 0 else { return errno == ESRCH }

@@ -8,7 +8,7 @@ import Glibc
 import Testing
 import XMLTree
 
-/// An executor and a fencer with real processes, as a node has them.
+/// An executor and a fencer that run real processes, as on a real node.
 private final class Node {
     let loop: EventLoop
     var executor: OperationExecutor

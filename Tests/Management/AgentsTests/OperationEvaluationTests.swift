@@ -2,7 +2,7 @@ import Agents
 import Testing
 import XMLTree
 
-@Suite struct OperationJudgementTests {
+@Suite struct OperationEvaluationTests {
     private func judge(
         _ code: ResultCode, expecting expected: ResultCode = .ok, _ status: ExecutionStatus = .done, probe: Bool = false
     ) -> OperationEvaluation {

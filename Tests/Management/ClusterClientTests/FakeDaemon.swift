@@ -2,7 +2,7 @@ import Glibc
 
 @testable import ClusterClient
 
-/// Answers one connection on a socket in a directory of its own with fixed bytes, and keeps what was asked.
+/// Accepts one connection on a socket in a temporary directory, records the request, and responds with fixed bytes.
 final class FakeDaemon: @unchecked Sendable {
     let path: String
     private let directory: String

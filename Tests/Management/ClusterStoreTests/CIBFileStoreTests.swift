@@ -6,7 +6,7 @@ import XMLTree
 
 @testable import ClusterStore
 
-/// A directory that is gone when the test is over.
+/// A directory that is removed when the test ends.
 final class TemporaryDirectory {
     let path: String
 
@@ -41,7 +41,7 @@ private func document(_ epoch: Int) throws -> CIBDocument {
                 """))
 }
 
-@Suite struct DocumentStoreTests {
+@Suite struct CIBFileStoreTests {
     private let directory: TemporaryDirectory
 
     init() throws { directory = try TemporaryDirectory() }

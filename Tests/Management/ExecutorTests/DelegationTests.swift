@@ -3,18 +3,18 @@ import ClusterTypes
 import Executor
 import Testing
 
-/// Operations that somebody else carries out, and the order of results that come in one second.
+/// Operations that the executor delegates, and the ordering of results that arrive within the same second.
 @Suite struct DelegationTests {
     private let connection = AgentReference(.ocf, provider: "pacemaker", "remote")
 
-    private func delegated(_ bench: Bench) -> [(run: AgentRunID, operation: String)] {
+    private func delegated(_ bench: ExecutorHarness) -> [(run: AgentRunID, operation: String)] {
         bench.effects.compactMap {
             if case .delegate(let run, let request) = $0 { (run, request.operation) } else { nil }
         }
     }
 
     @Test func theConnectionToARemoteNodeIsNoProgram() throws {
-        var bench = Bench()
+        var bench = ExecutorHarness()
         bench.send(.executionRequested(request("start", of: "r1", agent: connection)))
         let start = try #require(delegated(bench).first)
         // What the agent says about itself may be read meanwhile.
@@ -29,7 +29,7 @@ import Testing
     @Test func everythingOnARemoteNodeIsHandedOver() throws {
         var settings = ExecutorSettings(nodeName: "r1")
         settings.isRemote = true
-        var bench = Bench(executor: OperationExecutor(settings: settings, lastCall: 41))
+        var bench = ExecutorHarness(executor: OperationExecutor(settings: settings, lastCall: 41))
         bench.send(.executionRequested(request("monitor", interval: 1000)))
         #expect(bench.runs.isEmpty && delegated(bench).map(\.operation) == ["monitor", "meta-data"])
         let runs = delegated(bench).map(\.run)
@@ -46,7 +46,7 @@ import Testing
     }
 
     @Test func ofTwoResultsInOneSecondTheLaterOneIsNewer() throws {
-        var bench = Bench()
+        var bench = ExecutorHarness()
         let first = try bench.begin(request("monitor", interval: 100))
         bench.end(first, 0)
         let before = try #require(bench.results.first?.lastChange.seconds)

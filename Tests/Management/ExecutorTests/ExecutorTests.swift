@@ -4,8 +4,8 @@ import Executor
 import Testing
 import XMLTree
 
-/// An executor driven by hand: events in, effects kept for looking at.
-struct Bench {
+/// A test harness that feeds events to an executor and records its effects.
+struct ExecutorHarness {
     var executor = OperationExecutor(settings: ExecutorSettings(nodeName: "a"))
     var now = Instant.origin
     var effects: [OperationExecutor.Effect] = []
@@ -54,7 +54,7 @@ func request(
 
 @Suite struct OperationOrderTests {
     @Test func aResourceRunsOneOperationAtATime() throws {
-        var bench = Bench()
+        var bench = ExecutorHarness()
         let start = try bench.begin(request("start"))
         bench.send(.executionRequested(request("monitor")))
         #expect(bench.runs.isEmpty)
@@ -71,21 +71,21 @@ func request(
     /// `record-pending`: whether the history tells of an operation that runs.
     @Test(arguments: [(nil, true), ("true", true), ("false", false)])
     func whatBeginsIsRecordedUnlessNotWanted(value: String?, isRecorded: Bool) {
-        var bench = Bench()
+        var bench = ExecutorHarness()
         bench.send(.executionRequested(request("start", value.map { [.init("CRM_meta_record_pending", $0)] } ?? [])))
         let isBegun = bench.effects.contains { if case .began = $0 { true } else { false } }
         #expect(isBegun == isRecorded && bench.runs.contains { $0.argument == "start" })
     }
 
     @Test func resourcesDoNotWaitForEachOther() throws {
-        var bench = Bench()
+        var bench = ExecutorHarness()
         _ = try bench.begin(request("start", of: "d"))
         bench.send(.executionRequested(request("start", of: "e")))
         #expect(bench.runs.map(\.argument) == ["start"])
     }
 
     @Test func aRecurringOperationRestsFromItsEndAndReportsOnlyChanges() throws {
-        var bench = Bench()
+        var bench = ExecutorHarness()
         let first = try bench.begin(request("monitor", interval: 10_000))
         bench.end(first, 0)
         let timer = OperationExecutor.Timer(OperationKey(resource: "d", operation: "monitor", interval: .seconds(10)))
@@ -102,7 +102,7 @@ func request(
     }
 
     @Test func aStopEndsTheMonitorInFlightAndForgetsIt() throws {
-        var bench = Bench()
+        var bench = ExecutorHarness()
         let monitor = try bench.begin(request("monitor", interval: 10_000))
         bench.send(.executionRequested(request("stop")))
         #expect(bench.effects.first == .terminate(monitor))
@@ -114,7 +114,7 @@ func request(
     }
 
     @Test func aSecondRequestForAMonitorIsAnsweredByTheRunInFlight() throws {
-        var bench = Bench()
+        var bench = ExecutorHarness()
         let run = try bench.begin(request("monitor", interval: 10_000))
         bench.send(.executionRequested(request("monitor", interval: 10_000, transition: 2)))
         #expect(bench.runs.isEmpty)
@@ -124,7 +124,7 @@ func request(
     }
 
     @Test func aMonitorThatRestsRunsAtOnceWhenRequestedAgain() throws {
-        var bench = Bench()
+        var bench = ExecutorHarness()
         bench.end(try bench.begin(request("monitor", interval: 10_000)), 0)
         bench.send(.executionRequested(request("monitor", interval: 10_000, transition: 2)))
         bench.end(try #require(bench.runs.first).id, 0)
@@ -133,7 +133,7 @@ func request(
     }
 
     @Test func everyRequestForAOneOffOperationIsAnswered() throws {
-        var bench = Bench()
+        var bench = ExecutorHarness()
         var run = try bench.begin(request("monitor", transition: 1))
         bench.send(.executionRequested(request("start", transition: 2)))
         bench.send(.executionRequested(request("start", transition: 3)))
@@ -148,7 +148,7 @@ func request(
     }
 
     @Test func cancellingEndsWhatRecursOrWaits() throws {
-        var bench = Bench()
+        var bench = ExecutorHarness()
         let key = OperationKey(resource: "d", operation: "monitor", interval: .seconds(10))
         bench.end(try bench.begin(request("monitor", interval: 10_000)), 0)
         bench.send(.cancellationRequested(key))
@@ -161,7 +161,7 @@ func request(
     }
 
     @Test func aStartDelayIsWaitedOutFirst() throws {
-        var bench = Bench()
+        var bench = ExecutorHarness()
         bench.send(.executionRequested(request("monitor", interval: 10_000, [.init("CRM_meta_start_delay", "5000")])))
         let timer = OperationExecutor.Timer(OperationKey(resource: "d", operation: "monitor", interval: .seconds(10)))
         #expect(bench.effects.contains(.arm(timer, after: .seconds(5))))
@@ -171,7 +171,7 @@ func request(
     }
 
     @Test func leavingTheClusterSilencesWhatRecursAndWaits() throws {
-        var bench = Bench()
+        var bench = ExecutorHarness()
         let start = try bench.begin(request("start"))
         let monitor = request("monitor", interval: 10_000)
         bench.send(.executionRequested(monitor))
@@ -195,7 +195,7 @@ func request(
         (.notStarted(.refused("no memory")), .error, .genericError),
     ])
     func everyEndingHasAResult(ending: AgentOutcome.Ending, status: ExecutionStatus, code: ResultCode) throws {
-        var bench = Bench()
+        var bench = ExecutorHarness()
         let run = try bench.begin(request("start"))
         bench.send(.agentFinished(run, AgentOutcome(ending)))
         let result = try #require(bench.results.first)
@@ -204,7 +204,7 @@ func request(
     }
 
     @Test func theReasonIsTheLastOneOnStandardError() throws {
-        var bench = Bench()
+        var bench = ExecutorHarness()
         let run = try bench.begin(request("start"))
         let words = "noise\nocf-exit-reason:first\nocf-exit-reason:no such device\nmore noise\n"
         bench.send(.agentFinished(run, AgentOutcome(.exited(1), errorOutput: words)))
@@ -212,7 +212,7 @@ func request(
     }
 
     @Test func aNameThatWouldLeaveTheAgentDirectoryIsNeverRun() {
-        var bench = Bench()
+        var bench = ExecutorHarness()
         for agent in [
             AgentReference(.ocf, provider: "..", "Dummy"), AgentReference(.ocf, provider: "x", "../../bin/sh"),
             AgentReference(.lsb, "a/b"), AgentReference(.ocf, "Dummy"), AgentReference(.systemd, "--now"),
@@ -224,7 +224,7 @@ func request(
     }
 
     @Test func lsbStatusHasCodesOfItsOwn() throws {
-        var bench = Bench()
+        var bench = ExecutorHarness()
         let script = AgentReference(.lsb, "apache2")
         for (code, expected) in [(Int32(0), ResultCode.ok), (1, .notRunning), (3, .notRunning), (4, .genericError)] {
             bench.send(.executionRequested(request("monitor", agent: script)))
@@ -236,7 +236,7 @@ func request(
     }
 
     @Test func unitsOnTheirWayCountAsRunning() throws {
-        var bench = Bench()
+        var bench = ExecutorHarness()
         let unit = AgentReference(.systemd, "nginx")
         for (output, expected) in [
             ("active\n", ResultCode.ok), ("activating\n", .ok), ("failed\n", .notRunning), ("", .notRunning),
@@ -253,7 +253,7 @@ func request(
 
     /// systemd must leave the unit alone while the machine shuts down, until the cluster has stopped it.
     @Test func unitsAreOrderedBeforeTheDaemonWhileTheyRun() throws {
-        var bench = Bench()
+        var bench = ExecutorHarness()
         let unit = AgentReference(.systemd, "nginx")
         for (operation, words) in [("start", "Before=lockstepd.service"), ("stop", "rm -f")] {
             bench.send(.executionRequested(request(operation, agent: unit)))
@@ -269,7 +269,7 @@ func request(
     }
 
     @Test func aFenceDevicesStopDoesNotWaitForItsMonitor() throws {
-        var bench = Bench()
+        var bench = ExecutorHarness()
         let agent = AgentReference(.stonith, "fence_dummy")
         bench.send(.executionRequested(request("monitor", interval: 10_000, agent: agent)))
         guard case .operateDevice(let monitor, _)? = bench.effects.last else { return #expect(Bool(false)) }
@@ -283,7 +283,7 @@ func request(
     }
 
     @Test func fenceDevicesGoToTheFencer() throws {
-        var bench = Bench()
+        var bench = ExecutorHarness()
         let start = request("start", agent: AgentReference(.stonith, "fence_dummy"))
         bench.send(.executionRequested(start))
         guard case .operateDevice(let run, start)? = bench.effects.last else { return #expect(Bool(false)) }
@@ -292,7 +292,7 @@ func request(
     }
 
     @Test func aFenceDeviceThatFailsSaysWhy() {
-        var bench = Bench()
+        var bench = ExecutorHarness()
         bench.send(.executionRequested(request("start", agent: AgentReference(.stonith, "fence_dummy"))))
         guard case .operateDevice(let run, _)? = bench.effects.last else { return #expect(Bool(false)) }
         let words = "Connecting\nipmitool is missing\n"

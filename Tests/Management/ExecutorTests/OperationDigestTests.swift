@@ -18,7 +18,7 @@ import XMLTree
         <actions><action name="start" timeout="20s"/><action name="reload-agent" timeout="20"/></actions></resource-agent>
         """
 
-    @Test func theDigestOfAllParametersIsTheIncumbents() {
+    @Test func theDigestOfAllParametersMatchesPacemaker() {
         #expect(
             OperationDigests(request("start", parameters), metadata: nil).all == "fa945af33317edf8fabed4b50b153dae")
         #expect(
@@ -45,7 +45,7 @@ import XMLTree
     }
 
     /// The entry that Pacemaker 2.1.5 wrote for its own Dummy's recurring monitor, without parameters.
-    @Test func aRecurringMonitorsDigestsAreTheIncumbents() throws {
+    @Test func aRecurringMonitorsDigestsMatchPacemaker() throws {
         let digests = OperationDigests(
             request("monitor", interval: 10_000), metadata: try AgentMetadata(parsing: metadata))
         #expect(digests.all == "4811cef7f7f94e3a35a70be7916cb2fd")
@@ -55,7 +55,7 @@ import XMLTree
     }
 
     @Test func theFirstResultWaitsForTheMetadata() throws {
-        var bench = Bench()
+        var bench = ExecutorHarness()
         bench.send(.executionRequested(request("start", parameters)))
         let runs = bench.runs
         #expect(runs.map(\.argument) == ["start", "meta-data"])
@@ -68,7 +68,7 @@ import XMLTree
     }
 
     @Test func metadataThatCannotBeReadHoldsNothingBack() throws {
-        var bench = Bench()
+        var bench = ExecutorHarness()
         bench.send(.executionRequested(request("start", parameters)))
         let runs = bench.runs
         bench.end(runs[0].id, 0)
@@ -77,7 +77,7 @@ import XMLTree
     }
 
     @Test func aStopUsesTheParametersOfTheStart() throws {
-        var bench = Bench()
+        var bench = ExecutorHarness()
         bench.end(try bench.begin(request("start", [.init("state", "/old")])), 0)
         bench.send(.executionRequested(request("stop", [.init("state", "/new")])))
         guard case .run(_, let call)? = bench.effects.first(where: { if case .run = $0 { true } else { false } }) else {

@@ -17,7 +17,7 @@ import XMLTree
         ).elements
     }
 
-    @Test func aSuccessIsWrittenAsTheIncumbentWritesIt() {
+    @Test func aSuccessIsWrittenInPacemakersFormat() {
         let key = request("start").transitionKey
         #expect(
             record(request("start")).map { $0.compact() } == [

@@ -4,7 +4,7 @@ import Executor
 import Testing
 import XMLTree
 
-/// What the operations of a running resource must know of each other.
+/// Interactions between the operations of a running resource.
 @Suite struct RunningResourceTests {
     private func metadata(version: String, actions: [String]) -> String {
         """
@@ -15,8 +15,8 @@ import XMLTree
     }
 
     /// A bench with the resource started, with the parameter `colour` red.
-    private func started(version: String, actions: [String]) throws -> Bench {
-        var bench = Bench()
+    private func started(version: String, actions: [String]) throws -> ExecutorHarness {
+        var bench = ExecutorHarness()
         bench.send(.executionRequested(request("start", [.init("colour", "red")])))
         let runs = bench.runs
         bench.send(
@@ -87,7 +87,7 @@ import XMLTree
 
     @Test(arguments: ["promote", "demote", "reload-agent", "migrate_to", "stop"])
     func nothingLooksAtAResourceThatChanges(operation: String) throws {
-        var bench = Bench()
+        var bench = ExecutorHarness()
         let monitor = request("monitor", interval: 10_000)
         bench.end(try bench.begin(monitor), 0)
         bench.send(.executionRequested(request(operation)))
@@ -97,14 +97,14 @@ import XMLTree
 
     @Test(arguments: ["monitor", "notify"])
     func whoOnlyLooksOrListensDisturbsNobody(operation: String) throws {
-        var bench = Bench()
+        var bench = ExecutorHarness()
         bench.end(try bench.begin(request("monitor", interval: 10_000)), 0)
         bench.end(try bench.begin(request(operation)), 0)
         #expect(bench.executor.recurringOperations(of: "d").count == 1)
     }
 
     @Test func whoOrderedAnOperationHearsThatItWillHaveNoResult() throws {
-        var bench = Bench()
+        var bench = ExecutorHarness()
         let monitor = request("monitor", interval: 10_000)
         let run = try bench.begin(monitor)
         let again = request("monitor", interval: 10_000, transition: 2)
@@ -115,14 +115,14 @@ import XMLTree
         bench.send(.agentFinished(run, AgentOutcome(.terminated)))
         #expect(bench.results.isEmpty)
         // One that has had a result owes nothing.
-        var other = Bench()
+        var other = ExecutorHarness()
         other.end(try other.begin(monitor), 0)
         other.send(.executionRequested(request("stop")))
         #expect(!other.effects.contains(.abandoned(monitor)))
     }
 
     @Test func howThoroughlyAMonitorLooksIsNothingToAStop() throws {
-        var bench = Bench()
+        var bench = ExecutorHarness()
         bench.end(try bench.begin(request("monitor", [.init("OCF_CHECK_LEVEL", "10"), .init("colour", "red")])), 0)
         bench.end(
             try bench.begin(
@@ -135,7 +135,7 @@ import XMLTree
     }
 
     @Test func aDegradedMonitorIsRecordedAsASuccessWithItsReason() throws {
-        var bench = Bench()
+        var bench = ExecutorHarness()
         let run = try bench.begin(request("monitor", interval: 10_000))
         bench.send(.agentFinished(run, AgentOutcome(.exited(190), errorOutput: "ocf-exit-reason:one disk is gone\n")))
         let entries = bench.results.flatMap { OperationRecord($0, node: "a").elements }

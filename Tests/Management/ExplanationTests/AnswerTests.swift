@@ -5,7 +5,7 @@ import Scheduler
 import Testing
 import XMLTree
 
-/// Questions a person would ask, and what the answer has to name.
+/// Typical administrator questions, and the causes that each explanation must mention.
 @Suite struct AnswerTests {
     @Test("a preference is named, with how far it may be lowered and what would outweigh it")
     func preference() throws {

@@ -2,7 +2,8 @@ import ClusterTypes
 import Scheduler
 import XMLTree
 
-/// A small cluster drawn from a seed: nodes, primitives, groups, clones, constraints, failures, what runs where.
+/// A small random cluster generated from a seed, with nodes, primitives, groups, clones, constraints, failures and
+/// active resources.
 struct GeneratedCluster {
     let input: SchedulerInput
     private(set) var resources: [String] = []

@@ -2,7 +2,7 @@ import ClusterTypes
 import Scheduler
 import Testing
 
-/// What the ledger says must be what was decided: its parts add up to the scores that the choice was made by.
+/// The ledger must match the scheduler's decisions: its entries add up to the scores that determined the placement.
 @Suite struct LedgerTests {
     @Test("the recorded parts add up to each score", arguments: 1...150 as ClosedRange<UInt64>)
     func addsUp(seed: UInt64) { check(GeneratedCluster(seed: seed).input, "seed \(seed)") }

@@ -4,7 +4,7 @@ import Scheduler
 import Testing
 import XMLTree
 
-/// What happens to nodes, and what is left behind on them.
+/// Explanations of what happens to nodes and to the resources left on them.
 @Suite struct NodeAnswerTests {
     @Test("a node that is lost is fenced, and the overview says so first")
     func fencing() throws {

@@ -5,7 +5,7 @@ import Testing
 import TransitionGraph
 import XMLTree
 
-/// Reasons beside scores: quorum, promotion, chores; and what is found through other resources.
+/// Causes other than scores (quorum, promotion and required actions), and causes that come from other resources.
 @Suite struct ReasonTests {
     @Test("without quorum a start is said to be impossible, and why")
     func quorum() throws {

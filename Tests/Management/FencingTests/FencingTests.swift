@@ -4,7 +4,7 @@ import Fencing
 import Testing
 import XMLTree
 
-/// Fencers of several nodes, on a bus that tells all of them the same in the same order; their agents wait for the test to end them.
+/// The fencers of several nodes on a totally ordered message bus. Fence agents run until the test completes them.
 struct Site {
     var fencers: [String: Fencer] = [:]
     private(set) var members: [String] = []

@@ -4,7 +4,7 @@ import Fencing
 import Testing
 import XMLTree
 
-/// Nodes are let in to what fence devices guard: disks, ports of a switch.
+/// Unfencing gives nodes access to the disks or switch ports that fence devices control.
 @Suite struct UnfencingTests {
     private func gate(_ id: String) -> FencingDevice {
         var gate = device(id, ["pcmk_host_check": "none", "pcmk_on_retries": "1"])

@@ -8,7 +8,7 @@ import Testing
 
 @testable import LocalAPI
 
-/// What any client of HTTP may do, and what it gets.
+/// The local API's behavior with generic HTTP clients.
 @Suite(.serialized) struct HTTPTests {
     /// Every request is done, and every question of the CIB answered by a large document.
     private func makeServer(_ change: (inout LocalServer.Settings) -> Void = { _ in }) throws -> TestServer {

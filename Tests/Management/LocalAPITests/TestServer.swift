@@ -7,7 +7,7 @@ import Testing
 
 @testable import LocalAPI
 
-/// A server whose requests are answered by a closure, and a client of it.
+/// A server that answers requests with a closure, and a client connected to it.
 final class TestServer: Sendable {
     let path: String
     let server: LocalServer

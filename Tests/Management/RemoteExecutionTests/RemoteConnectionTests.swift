@@ -5,7 +5,7 @@ import RemoteExecution
 import Testing
 import XMLTree
 
-/// The life of a connection, event by event.
+/// The life cycle of a remote connection, event by event.
 @Suite struct RemoteConnectionTests {
     private let agent = AgentReference(.ocf, provider: "pacemaker", "remote")
 

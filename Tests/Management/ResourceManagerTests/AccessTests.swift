@@ -6,7 +6,7 @@ import ResourceManager
 import Testing
 import XMLTree
 
-/// What a client gets whom access rules restrict, whatever it asks for.
+/// The responses to every kind of request from a client that is restricted by ACLs.
 @Suite struct AccessTests {
     /// Two nodes with `web` on one, and rules: `reader` sees all but passwords, `operator` may also write what happens.
     private func cluster(isRestricted: Bool = true) throws -> TestCluster {

@@ -6,7 +6,7 @@ import Fencing
 import ResourceManager
 import Testing
 
-/// Programs that the configuration wants told of events. What Pacemaker 2.1.5 tells its own was recorded.
+/// Alert agents. The expected input was recorded from Pacemaker 2.1.5.
 @Suite struct AlertTests {
     private func pair(_ alerts: String...) throws -> TestCluster {
         let cluster = TestCluster(2)

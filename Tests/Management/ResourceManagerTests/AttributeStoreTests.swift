@@ -5,7 +5,7 @@ import ResourceManager
 import Testing
 import XMLTree
 
-/// Node attributes that the document does not, or not yet, tell of.
+/// Node attributes that are not written to the CIB, or not yet.
 @Suite struct AttributeStoreTests {
     private func pair() -> TestCluster {
         let cluster = TestCluster(2)

@@ -6,7 +6,7 @@ import ResourceManager
 import Testing
 import XMLTree
 
-/// Harmless changes, and answers that are no failures.
+/// Harmless parameter changes, and agent results that do not count as failures.
 @Suite struct ChangedParameterTests {
     private let metadata = """
         <resource-agent name="a"><version>1.0</version><parameters><parameter name="colour" unique="0"/></parameters>\

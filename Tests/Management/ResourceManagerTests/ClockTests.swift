@@ -3,7 +3,7 @@ import ClusterTypes
 import ResourceManager
 import Testing
 
-/// Nodes notice that their clocks differ, and an idle one says nothing more.
+/// Nodes detect clock skew, and an idle node sends no further messages.
 @Suite struct ClockTests {
     private func idle(_ cluster: TestCluster) {
         for node in 1...2 { cluster.give(node, .loadMeasured(0)) }

@@ -31,7 +31,7 @@ extension TestCluster {
     }
 }
 
-/// A pair with the resource `web` started on the first node.
+/// Returns a two-node cluster with the resource `web` running on the first node.
 func pairWithWeb() throws -> TestCluster {
     let cluster = TestCluster(2)
     cluster.start(1)

@@ -5,7 +5,7 @@ import ResourceManager
 import Testing
 import XMLTree
 
-/// Options that only the controller obeys: what a cluster does otherwise with them.
+/// Cluster options that only the controller uses, and how they change the cluster's behavior.
 @Suite struct ControllerOptionTests {
     private func document(_ option: String, _ value: String) throws -> CIBDocument {
         let text = """

@@ -4,7 +4,7 @@ import ResourceManager
 import Testing
 import XMLTree
 
-/// Machines and containers that the cluster starts itself, and then runs services in.
+/// Virtual machines and containers that the cluster starts and then runs resources in.
 @Suite struct GuestNodeTests {
     private func cluster(_ resources: [String], constraint: String = "", daemons: [String]) throws -> TestCluster {
         let cluster = TestCluster(2)

@@ -3,7 +3,7 @@ import Testing
 
 @testable import ResourceManager
 
-/// A node that has started waits until it has compared its configuration with its partner's, whatever the ring says of quorum.
+/// A newly started node waits until it has compared its CIB with its peer's, even if the ring reports quorum.
 @Suite struct InitialSyncGateTests {
     private static let own = GroupMember(node: NodeID(1), processID: 100)
     private static let partner = GroupMember(node: NodeID(2), processID: 100)

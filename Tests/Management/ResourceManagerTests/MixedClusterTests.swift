@@ -7,7 +7,7 @@ import ResourceManager
 import Testing
 import XMLTree
 
-/// Members that are large, silent, of another version, or not Lockstep at all.
+/// Members that send large messages, are unresponsive, run another version, or do not run Lockstep at all.
 @Suite struct MixedClusterTests {
     @Test func aNodeRejoinsWhenNoMessageFitsInOneMulticast() throws {
         let cluster = try fencedCluster(2) { $0.replication = { $1.payloadLimit = 100 } }

@@ -5,7 +5,7 @@ import ResourceManager
 import Testing
 import XMLTree
 
-/// Nodes that corosync.conf knows by their addresses only.
+/// Nodes that have an address but no name in corosync.conf.
 @Suite struct NamelessNodeTests {
     private func names(_ cluster: TestCluster) -> [String] {
         cluster[1].document.section(.nodes)?.children.compactMap { $0["uname"] } ?? []

@@ -5,7 +5,7 @@ import ResourceManager
 import Testing
 import XMLTree
 
-/// Nodes come and leave while the cluster runs: all members change their node lists, or none.
+/// Adding and removing nodes in a running cluster. Either all members update their node lists or none does.
 @Suite struct NodeListTests {
     private static let third = NamedNode(id: NodeID(3), name: "n3")
     private static let addition = ClientRequest.changeFiles(

@@ -5,7 +5,7 @@ import ResourceManager
 import Testing
 import XMLTree
 
-/// Resources run on machines that are no members, through a member's connection to the daemon there.
+/// Resources on Pacemaker Remote nodes, which a cluster node controls through a remote connection.
 @Suite struct RemoteNodeTests {
     private let address = "10.0.0.9"
 

@@ -6,7 +6,7 @@ import ResourceManager
 import Testing
 import XMLTree
 
-/// What a client can make all nodes remember is limited, and a refused request stays on the node that was asked.
+/// Limits on the state that a client can make all nodes store. A rejected request is not sent to other nodes.
 @Suite struct RequestLimitTests {
     private let cluster = TestCluster(2)
     private let large = String(repeating: "x", count: 60_000)

@@ -6,7 +6,7 @@ import XMLTree
 
 @testable import ResourceManager
 
-/// What a person puts in place of the CIB while services run.
+/// Replacing the CIB, for example with a backup, while resources are running.
 @Suite struct RestoredBackupTests {
     /// `web` once ran on the first node, as the backup says, and runs on the second now.
     private func movedPair() throws -> (TestCluster, backup: XMLElement) {

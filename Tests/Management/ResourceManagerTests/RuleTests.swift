@@ -6,7 +6,8 @@ import ResourceManager
 import Testing
 import XMLTree
 
-/// Rules where no schedule judges them: options that the daemon itself obeys, and who uses a fence device.
+/// Rules evaluated outside the scheduler: in options that the daemon itself uses, and to decide which nodes use a fence
+/// device.
 @Suite struct RuleTests {
     private func options(_ start: String) -> String {
         """

@@ -5,7 +5,7 @@ import ClusterTypes
 import ResourceManager
 import Testing
 
-/// Secrets reach every member, whenever it comes, and the later of two wins.
+/// Secrets reach every member, including those that join later. The newer of two values wins.
 @Suite struct SecretTests {
     private func values(_ cluster: TestCluster) -> [[String?]] { cluster.nodes.map { $0.secrets.map(\.value) } }
 

@@ -5,7 +5,7 @@ import Fencing
 import ResourceManager
 import Testing
 
-/// A node that fences itself, and one that lives on after it was fenced.
+/// A node that fences itself, and a node that is still running after it was fenced.
 @Suite struct SelfFencingTests {
     private func cluster(_ count: Int, option: String, _ value: String) throws -> TestCluster {
         let cluster = TestCluster(count)

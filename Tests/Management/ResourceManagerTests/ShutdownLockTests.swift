@@ -5,7 +5,7 @@ import ResourceManager
 import Testing
 import XMLTree
 
-/// With `shutdown-lock` a resource waits for the node that was shut down with it.
+/// With `shutdown-lock`, a resource stays stopped until the node that was shut down returns.
 @Suite struct ShutdownLockTests {
     /// `web` runs on n1, which is then shut down.
     private func clusterWithoutFirstNode(limit: String = "0") throws -> TestCluster {

@@ -6,7 +6,7 @@ import XMLTree
 
 @testable import ResourceManager
 
-/// Which operations of earlier graphs count for the present one.
+/// Tests which operations from earlier transitions count toward the current one.
 @Suite struct TakenOverActionsTests {
     private func action(
         _ id: Int, _ operation: String, _ attributes: [XMLElement.Attribute] = []

@@ -6,7 +6,7 @@ import ResourceManager
 import Testing
 import XMLTree
 
-/// Configurations that are valid, and must protect as their authors intend.
+/// Valid configurations must give the protection that their authors intend.
 @Suite struct ValidConfigurationTests {
     private func pair(device parameters: [String: String]) throws -> TestCluster {
         let cluster = TestCluster(2)

@@ -6,7 +6,7 @@ import ResourceManager
 import Testing
 import XMLTree
 
-/// Without a fence device: nodes that have lost the others are reset by their own watchdogs, and the others count on it.
+/// Watchdog fencing: an isolated node is reset by its own watchdog, and the other nodes rely on that.
 @Suite struct WatchdogFencingTests {
     /// Watchdogs take 5 s, and the cluster waits for 12. `web` runs on the first node.
     private func cluster(_ count: Int) throws -> TestCluster {

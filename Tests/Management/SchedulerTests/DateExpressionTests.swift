@@ -4,7 +4,7 @@ import XMLTree
 
 @testable import Scheduler
 
-/// Wednesday 2026-03-04 12:00:00Z, seen from one hour east.
+/// Wednesday 2026-03-04 12:00:00Z in the time zone UTC+1.
 private let clock = CivilClock(now: WallTime(seconds: 1_772_625_600), offset: 3600)
 
 private func judge(_ text: String) throws -> (DateEvaluation, Int64?) {
@@ -52,8 +52,8 @@ private func judge(_ text: String) throws -> (DateEvaluation, Int64?) {
     }
 }
 
-/// Whatever stands in a rule, or as a time, number or score, it is judged and read.
-@Suite struct RuleFuzz {
+/// Fuzzes rule evaluation and the parsing of times, numbers and scores with arbitrary input.
+@Suite struct RuleFuzzTests {
     @Test func anyRuleIsJudged() {
         var random = SeededGenerator(seed: 11)
         func pick(_ words: [String]) -> String { words[Int(random.next() % UInt64(words.count))] }

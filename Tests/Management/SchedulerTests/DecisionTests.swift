@@ -4,7 +4,7 @@ import Testing
 import TransitionGraph
 import XMLTree
 
-/// Single decisions that only unusual documents show; what is expected is what Pacemaker 3.0.2 decides.
+/// Scheduler decisions that occur only with unusual CIBs. The expected results are those of Pacemaker 3.0.2.
 @Suite struct DecisionTests {
     /// The recorded result of an operation.
     private func result(

@@ -3,9 +3,9 @@ import Scheduler
 import Testing
 import XMLTree
 
-/// What colocations spread is added up where the order of additions cannot matter, and walked when an explanation is asked for:
-/// both must come to the same scores.
-@Suite struct SpreadSumTests {
+/// Colocation scores are summed directly when the order of addition cannot matter, and by a full traversal when an
+/// explanation is requested. Both methods must give the same scores.
+@Suite struct DependentScoreSumTests {
     /// The primary of a resource, for each shape; the first resource has none.
     private static let shapes: [(name: String, primary: @Sendable (Int) -> Int)] = [
         ("chain", { $0 - 1 }), ("tree", { ($0 - 1) / 2 }), ("star", { _ in 0 }),

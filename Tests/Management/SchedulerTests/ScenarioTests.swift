@@ -5,7 +5,7 @@ import Testing
 import TransitionGraph
 import XMLTree
 
-/// A folder of `Scenarios`: a situation, and what has to be done about it.
+/// A directory in `Scenarios`, with a cluster state and the expected scheduler output.
 struct Scenario: CustomTestStringConvertible {
     let directory: URL
     var testDescription: String { directory.lastPathComponent }

@@ -3,7 +3,7 @@ import Testing
 
 @testable import ClusterConfiguration
 
-/// The pair of the tutorials, as a person types it.
+/// The hand-written two-node configuration from the tutorials.
 let pairOfTheTutorials = """
     # Please read the corosync.conf.5 manual page
     totem {

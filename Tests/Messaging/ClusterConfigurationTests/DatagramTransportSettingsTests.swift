@@ -3,7 +3,7 @@ import Testing
 
 @testable import ClusterConfiguration
 
-/// Files of clusters that were made before kronosnet, as corosync 3 runs them.
+/// Configuration files that predate Kronosnet, interpreted as Corosync 3 does.
 @Suite struct DatagramTransportSettingsTests {
     private func file(_ totem: String, nodes: [String] = ["nodeid: 1", "nodeid: 2"]) -> String {
         let list = nodes.enumerated().map { "node {\nring0_addr: 10.0.0.\($0 + 1)\n\($1)\n}\n" }.joined()

@@ -4,7 +4,7 @@ import Testing
 
 @testable import ClusterConfiguration
 
-/// Every key of corosync.conf(5) and votequorum(5) changes the settings, or is named in a warning: nothing is accepted in silence.
+/// Every key in corosync.conf(5) and votequorum(5) must either change the settings or cause a warning.
 @Suite struct EveryKeyTests {
     /// A key where it may stand, with values of which at least one is not what holds anyway.
     struct Key: CustomTestStringConvertible, Sendable {

@@ -2,7 +2,7 @@ import ClusterConfiguration
 import ClusterTypes
 import Testing
 
-/// A node more or less changes what follows from it, and nothing else that people wrote.
+/// Adding or removing a node updates the dependent settings and preserves the rest of the file.
 @Suite struct NodeListEditingTests {
     private static let one = """
         # ours

@@ -3,7 +3,7 @@ import Testing
 
 @testable import ClusterConfiguration
 
-/// Which settings of votequorum(5) go together.
+/// Valid and invalid combinations of the options in votequorum(5).
 @Suite struct QuorumCombinationTests {
     private func text(_ quorum: String, votes: [Int]) -> String {
         let nodes = votes.enumerated().map { index, votes in

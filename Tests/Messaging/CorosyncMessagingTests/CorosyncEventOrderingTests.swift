@@ -3,7 +3,7 @@ import Testing
 
 @testable import CorosyncMessaging
 
-/// The two libraries' stories become one, whichever is ahead.
+/// The event streams of the two libraries are merged in a consistent order, whichever is ahead.
 @Suite struct CorosyncEventOrderingTests {
     private let table = VoteTable(
         votes: [NodeID(1): 1, NodeID(2): 1, NodeID(3): 1], expected: 3, isTwoNode: false)

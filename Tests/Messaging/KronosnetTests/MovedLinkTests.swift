@@ -3,7 +3,7 @@ import Testing
 
 @testable import Kronosnet
 
-/// Two nodes whose links have places at both ends: a packet arrives where somebody listens.
+/// Two nodes whose links have an address at each end. A packet arrives only if a node is listening at its destination.
 private struct Places {
     var nodes: [KronosnetProtocol]
     var now = Instant.origin

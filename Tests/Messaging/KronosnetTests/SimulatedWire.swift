@@ -2,7 +2,7 @@ import ClusterTypes
 
 @testable import Kronosnet
 
-/// Nodes that share one wire: every packet arrives at once, unless the wire is cut, narrow or lossy.
+/// Nodes on a simulated network. Packets arrive immediately unless the network is cut, has a small MTU or drops them.
 struct SimulatedWire {
     var nodes: [KronosnetProtocol]
     var now = Instant.origin

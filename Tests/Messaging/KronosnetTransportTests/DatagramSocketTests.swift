@@ -5,7 +5,7 @@ import Testing
 
 @testable import KronosnetTransport
 
-/// Sockets on loopback, which delivers at once: what was sent is there to be read.
+/// Sockets on the loopback interface, where a sent packet can be read immediately.
 @Suite struct DatagramSocketTests {
     private func address(port: UInt16 = 0) throws -> SocketAddress {
         try SocketAddress.resolve("127.0.0.1", port: port, family: .ipv4)

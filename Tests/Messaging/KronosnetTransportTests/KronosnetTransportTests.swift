@@ -6,7 +6,8 @@ import KronosnetTransport
 import LibknetTransport
 import Testing
 
-/// Two transports of one process, on 127.0.0.1 and 127.0.0.2, served by one event loop: ours and libknet in every pairing.
+/// Two transports in one process and event loop, on 127.0.0.1 and 127.0.0.2. Our transport and libknet are tested in
+/// every combination.
 @Suite(.serialized) struct KronosnetTransportTests {
     private let loop: EventLoop
     private static let key = (0..<256).map { UInt8(truncatingIfNeeded: $0 &* 7) }

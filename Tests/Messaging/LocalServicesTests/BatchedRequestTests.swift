@@ -14,7 +14,7 @@ extension EventBatch {
     }
 }
 
-/// Requests come from a program's memory many at a time.
+/// Requests that are read from a client's shared memory in batches.
 @Suite struct BatchedRequestTests {
     private static func together(_ requests: [[UInt8]]) -> ByteStrings {
         var (block, ranges) = ([UInt8](), [Range<Int>]())
@@ -27,37 +27,37 @@ extension EventBatch {
 
     private static func message(_ payload: [UInt8]) -> [UInt8] {
         let size = UInt32(payload.count)
-        return ProgramWorld.request(2, ProgramWorld.words([0, 0, 0, 0, size, 0]) + payload)
+        return IPCClientHarness.request(2, IPCClientHarness.words([0, 0, 0, 0, size, 0]) + payload)
     }
 
-    private func joined(_ world: inout ProgramWorld) -> LocalClient {
+    private func joined(_ world: inout IPCClientHarness) -> LocalClient {
         let client = world.connect(.processGroups)
-        _ = world.ask(client, 0, ProgramWorld.name("g") + ProgramWorld.words([5, 0, 0, 0]))
+        _ = world.ask(client, 0, IPCClientHarness.name("g") + IPCClientHarness.words([5, 0, 0, 0]))
         world.events = []
         world.responses = []
         return client
     }
 
     /// The payloads of the messages that the program got.
-    private func payloads(_ world: ProgramWorld) -> [[UInt8]] {
-        world.events.filter { ProgramWorld.number($0, at: 0) == 5 }.map { event in
-            #expect(ProgramWorld.number(event, at: 8) == UInt32(event.count))
-            #expect(ProgramWorld.number(event, at: 160) == UInt32(event.count - 184))
+    private func payloads(_ world: IPCClientHarness) -> [[UInt8]] {
+        world.events.filter { IPCClientHarness.number($0, at: 0) == 5 }.map { event in
+            #expect(IPCClientHarness.number(event, at: 8) == UInt32(event.count))
+            #expect(IPCClientHarness.number(event, at: 160) == UInt32(event.count - 184))
             return Array(event[184...])
         }
     }
 
     @Test func messagesComeBackInOrderWhateverIsAskedBetweenThem() {
-        var world = ProgramWorld()
+        var world = IPCClientHarness()
         let client = joined(&world)
-        let requests = [Self.message([1]), Self.message([]), ProgramWorld.request(4, []), Self.message([2, 2])]
+        let requests = [Self.message([1]), Self.message([]), IPCClientHarness.request(4, []), Self.message([2, 2])]
         world.feed(.clientRequested(Self.together(requests), by: client))
         #expect(payloads(world) == [[1], [], [2, 2]])
         #expect(world.responses.count == 1)
     }
 
     @Test func aMessageThatEndsTooEarlyTakesNoOtherWithIt() {
-        var world = ProgramWorld()
+        var world = IPCClientHarness()
         let client = joined(&world)
         let cut = Array(Self.message([7, 7]).dropLast())
         world.feed(.clientRequested(Self.together([Self.message([1]), cut, Self.message([2])]), by: client))
@@ -65,7 +65,7 @@ extension EventBatch {
     }
 
     @Test func afterARequestThatEndsTheConnectionNoneIsObeyed() {
-        var world = ProgramWorld()
+        var world = IPCClientHarness()
         let client = joined(&world)
         world.feed(.clientRequested(Self.together([Self.message([1]), [1, 2, 3], Self.message([2])]), by: client))
         #expect(payloads(world) == [[1]])

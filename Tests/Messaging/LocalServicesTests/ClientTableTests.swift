@@ -2,7 +2,7 @@ import Testing
 
 @testable import LocalServices
 
-/// The table of connections beside the library's dictionary.
+/// Compares the connection table with the standard library's `Dictionary`.
 struct ClientTableTests {
     @Test func holdsWhatADictionaryHolds() {
         var table = ClientTable<Int>()

@@ -8,7 +8,7 @@ import Testing
     @Test(arguments: LocalServiceKind.allCases) func rubbishIsAnsweredOrDroppedAndNothingTraps(
         _ service: LocalServiceKind
     ) {
-        var world = ProgramWorld()
+        var world = IPCClientHarness()
         var generator = SeededGenerator(seed: 4711 + UInt64(service.rawValue))
         for round in 0..<400 {
             let client = world.connect(service, number: UInt64(round) + 2)
@@ -24,22 +24,22 @@ import Testing
         }
         let client = world.connect(service, number: 1)
         world.responses = []
-        world.feed(.clientRequested(ByteStrings(ProgramWorld.request(200, [])), by: client))
+        world.feed(.clientRequested(ByteStrings(IPCClientHarness.request(200, [])), by: client))
         #expect(world.responses.count == 1)
     }
 
     /// A request that is cut anywhere is refused, never half obeyed.
     @Test func aCutRequestIsRefused() {
-        var world = ProgramWorld()
+        var world = IPCClientHarness()
         let client = world.connect(.processGroups)
-        let join = ProgramWorld.name("g") + ProgramWorld.words([5, 0, 0])
+        let join = IPCClientHarness.name("g") + IPCClientHarness.words([5, 0, 0])
         for count in 0..<join.count {
             #expect(world.ask(client, 0, Array(join.prefix(count))) == ServiceError.invalidParameter.rawValue)
         }
     }
 
     @Test func lessThanAHeaderEndsTheConnection() {
-        var world = ProgramWorld()
+        var world = IPCClientHarness()
         let client = world.connect(.quorum)
         world.feed(.clientRequested(ByteStrings([1, 2, 3]), by: client))
         #expect(world.disconnections == 1)

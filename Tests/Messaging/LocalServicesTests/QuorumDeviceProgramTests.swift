@@ -4,14 +4,14 @@ import Testing
 
 @testable import LocalServices
 
-/// What corosync-qdevice asks of libvotequorum, byte by byte.
+/// The exact requests that corosync-qdevice makes through libvotequorum.
 @Suite struct QuorumDeviceProgramTests {
     private func name(_ text: String, _ writer: inout WireWriter) {
         writer.text(text, room: 255)
         writer.zeros(1)
     }
 
-    private func poll(_ world: inout ServiceWorld, _ program: LocalClient, ring: [UInt32]) -> ServiceError? {
+    private func poll(_ world: inout ServiceHarness, _ program: LocalClient, ring: [UInt32]) -> ServiceError? {
         world.ask(program, 8) {
             name("Qdevice", &$0)
             $0.padded(1)
@@ -20,7 +20,7 @@ import Testing
     }
 
     @Test func `a new ring waits for what the device says about it`() throws {
-        var world = ServiceWorld()
+        var world = ServiceHarness()
         let program = world.connect(.voteQuorum)
         #expect(world.ask(program, 5) { name("Qdevice", &$0) }?.error == .ok)
         world.ask(program, 3) {
@@ -28,7 +28,7 @@ import Testing
             $0.padded(2)
         }
         /// The ring of a node list: representative and number.
-        func ring(_ event: ServiceWorld.Answer) -> [UInt32] { [event.number(32), event.number(40)] }
+        func ring(_ event: ServiceHarness.Answer) -> [UInt32] { [event.number(32), event.number(40)] }
         let first = try #require(world.takeEvents(program).first { $0.function == 5 })
         #expect(poll(&world, program, ring: ring(first)) == .ok)
         let information = try #require(world.ask(program, 0) { $0.padded(0) })
@@ -45,7 +45,7 @@ import Testing
     }
 
     @Test func `a name that nobody can type is refused`() {
-        var world = ServiceWorld()
+        var world = ServiceHarness()
         let program = world.connect(.voteQuorum)
         for bytes: [UInt8] in [[], [0xFF, 0xFE], [7]] {
             let answer = world.ask(program, 5) {
@@ -57,7 +57,7 @@ import Testing
     }
 
     @Test func `a program that says nothing holds a ring up no longer than its time`() {
-        var world = ServiceWorld()
+        var world = ServiceHarness()
         let program = world.connect(.voteQuorum)
         world.ask(program, 5) { name("Qdevice", &$0) }
         world.ask(program, 3) {

@@ -4,7 +4,7 @@ import Totem
 
 @testable import Messaging
 
-/// Messages of a process that come together are written and read with less work than by themselves; the bytes and the meaning are the same.
+/// Batching a process's messages makes encoding and decoding cheaper, but must not change their bytes or meaning.
 @Suite struct MulticastBatchTests {
     private static let source = NodeID(3)
 

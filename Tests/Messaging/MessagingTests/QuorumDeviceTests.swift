@@ -4,7 +4,7 @@ import Testing
 
 @testable import Messaging
 
-/// Pairs and larger clusters whose ties a quorum device decides.
+/// Clusters of two or more nodes in which a quorum device breaks ties.
 @Suite struct QuorumDeviceTests {
     /// A cluster in one ring, with the device's program on every node; it votes for all.
     private func cluster(_ count: UInt32, deviceVotes: UInt32 = 1) -> QuorumScenario {

@@ -4,7 +4,7 @@ import Testing
 
 @testable import Messaging
 
-/// The rules of votequorum(5), as stories of partitions.
+/// The rules of votequorum(5), tested with partition scenarios.
 @Suite struct VoteQuorumTests {
     @Test func aMajorityIsQuorate() {
         var cluster = QuorumScenario(5)

@@ -3,7 +3,7 @@ import Testing
 
 @testable import Totem
 
-/// What an event delivers may be worked on after what it sends is on its way.
+/// The deliveries that an event causes may be processed after its packets have been sent.
 @Suite("Deliveries after packets")
 struct LateDeliveryTests {
     private var ring = PackedRing(settings: RingSettings(node: NodeID(1), peers: [], reportsReachability: false))

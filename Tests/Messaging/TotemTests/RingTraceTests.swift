@@ -3,7 +3,7 @@ import Testing
 
 @testable import Totem
 
-/// One node alone with the packets of the others written by hand.
+/// A single node that receives hand-written packets from its peers.
 @Suite("Traces of one node")
 struct RingTraceTests {
     static let me = NodeID(1)

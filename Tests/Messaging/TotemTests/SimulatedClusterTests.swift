@@ -2,10 +2,11 @@ import ClusterTypes
 import Testing
 import Totem
 
-/// Random stories from a seed; the histories must satisfy extended virtual synchrony, and the nodes must end in one ring.
+/// Random scenarios generated from a seed. The histories must satisfy extended virtual synchrony, and the nodes must
+/// end up in one ring.
 @Suite("Simulated clusters")
 struct SimulatedClusterTests {
-    struct Story: CustomTestStringConvertible {
+    struct RandomScenario: CustomTestStringConvertible {
         var seed: UInt64
         var firstSequence: UInt32 = 0
         var loss = 0.0
@@ -15,14 +16,14 @@ struct SimulatedClusterTests {
     }
 
     /// Seeds 109 and 202 once found messages that were cut by a ring change and complete at some members only.
-    static let stories: [Story] =
-        (1...4).map { Story(seed: UInt64($0)) }
-        + [101, 102, 109].map { Story(seed: $0, loss: 0.02) }
-        + [201, 202].map { Story(seed: $0, firstSequence: 0xffff_ff00, loss: 0.01) }
-        + [Story(seed: 301, loss: 0.1, isCrashing: false)]
+    static let stories: [RandomScenario] =
+        (1...4).map { RandomScenario(seed: UInt64($0)) }
+        + [101, 102, 109].map { RandomScenario(seed: $0, loss: 0.02) }
+        + [201, 202].map { RandomScenario(seed: $0, firstSequence: 0xffff_ff00, loss: 0.01) }
+        + [RandomScenario(seed: 301, loss: 0.1, isCrashing: false)]
 
     @Test("Order, virtual synchrony, self delivery and convergence hold", arguments: stories)
-    func story(_ story: Story) {
+    func story(_ story: RandomScenario) {
         var generator = SeededGenerator(seed: story.seed &* 7919)
         var faults = RingNetwork.Faults()
         faults.loss = story.loss

@@ -5,7 +5,7 @@ import Testing
 
 @testable import VoteSimulation
 
-/// The state lines after each command of a script; what is said besides is left out.
+/// Returns the state line after each command of a script, without any other output.
 private func states(_ quorum: String, nodes: Int, _ commands: String...) throws -> [[String]] {
     var session = VoteSession(try settings(quorum, nodes: nodes))
     return ([session.begin()] + commands.map { session.receive($0) }).map { output in
@@ -32,7 +32,7 @@ private func settings(_ quorum: String, nodes: Int) throws -> ClusterSettings {
     return try ClusterSettings.parse(text, file: "test").settings
 }
 
-/// Who is quorate at the end of a script.
+/// Returns the nodes that are quorate at the end of a script.
 private func quorate(_ quorum: String, nodes: Int, _ commands: String...) throws -> [UInt32] {
     var simulation = VoteSession(try settings(quorum, nodes: nodes))
     _ = simulation.begin()

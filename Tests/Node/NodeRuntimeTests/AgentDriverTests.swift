@@ -10,7 +10,7 @@ import Testing
 
 @testable import NodeRuntime
 
-/// A driver on the test's own thread, with real programs and a real folder of secrets.
+/// An agent driver on the test's thread, with real processes and a real secrets directory.
 private final class Bench {
     private final class Outcomes: Sendable { let all = Mutex<[AgentOutcome]>([]) }
 

@@ -5,7 +5,7 @@ import Testing
 
 @testable import NodeRuntime
 
-@Suite struct MachineResetTests {
+@Suite struct EmergencyResetTests {
     /// The file below a node's directory stands for the kernel's.
     @Test(arguments: [(LockstepSettings.PanicAction.reboot, "b"), (.crash, "c"), (.off, "o")])
     func theKernelGetsOneLetter(action: LockstepSettings.PanicAction, order: String) throws {

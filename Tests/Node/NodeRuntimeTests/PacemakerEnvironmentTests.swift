@@ -4,8 +4,8 @@ import Testing
 
 @testable import NodeRuntime
 
-/// What /etc/default/pacemaker says is obeyed, or named in a warning at the start.
-@Suite struct IncumbentVariablesTests {
+/// Each variable in /etc/default/pacemaker either takes effect or causes a warning at startup.
+@Suite struct PacemakerEnvironmentTests {
     /// All that Debian's file of 2.1.5 describes, with a value that is not the usual one.
     private static let known = [
         "PCMK_debug": "yes", "PCMK_logfile": "/log", "PCMK_logfile_mode": "0660", "PCMK_logfacility": "local3",

@@ -7,8 +7,8 @@ import Totem
 
 @testable import NodeRuntime
 
-/// The ring's number on a disk that refuses it for a while.
-struct RingDiskTests {
+/// Storing the ring sequence number on a disk that temporarily fails.
+struct RingStateStoreTests {
     private final class Stored: Sendable {
         let numbers = Mutex<[UInt64]>([])
     }

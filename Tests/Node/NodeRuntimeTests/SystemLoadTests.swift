@@ -2,7 +2,7 @@ import Testing
 
 @testable import NodeRuntime
 
-@Suite struct SystemReadingTests {
+@Suite struct SystemLoadTests {
     @Test func `load is the third number`() {
         #expect(SystemLoad.load15Minutes("3.30 3.15 2.57 4/126 13210\n") == 2.57)
         for text in ["", "3.30 3.15", "a b c", "1 2 nan", "1 2 -3"] {

@@ -4,8 +4,8 @@ import XMLTree
 
 @testable import NodeRuntime
 
-/// The scheduler's worker is told changes, and has the daemon's document after each.
-struct WorkerCopyTests {
+/// The scheduler worker receives CIB changes, and its copy must match the daemon's CIB after each one.
+struct WorkerCIBCopyTests {
     private let now = WallTime(seconds: -5, nanoseconds: 999_999_999)
     private var daemon = WorkerCIBCopy()
     private var worker = WorkerCIBCopy()

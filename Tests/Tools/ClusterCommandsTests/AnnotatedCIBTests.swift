@@ -5,7 +5,7 @@ import XMLTree
 @testable import ClusterCommands
 
 /// `cibadmin --show-access`; the texts are those of Pacemaker 2.1.5.
-@Suite struct AccessPictureTests {
+@Suite struct AnnotatedCIBTests {
     private func picture(_ permissions: String, _ form: AnnotatedCIB.Form) throws -> String {
         let document = try CIBDocument(
             try XMLElement(

@@ -8,14 +8,15 @@ import XMLTree
 
 @testable import CommandLineSupport
 
-/// What people hear before services stop, move or restart. In this cluster everything runs on `n1`, and `n2` is free.
-@Suite struct ConsequencesTests {
+/// The warnings shown before a change stops, moves or restarts resources. In this cluster, everything runs on `n1` and
+/// `n2` is idle.
+@Suite struct ChangeImpactTests {
     private func cluster(_ change: String...) throws -> TestCluster {
         let cluster = try TestCluster()
         // With the digest of no parameters: without one a resource counts as configured anew.
-        let history = StatusWorld.running.replacing(
+        let history = StatusFixture.running.replacing(
             "exec-time", with: "op-digest=\"f2317cad3d54cec5d7d7aa7d0bf35cf8\" exec-time")
-        cluster.stored = try StatusWorld.document(
+        cluster.stored = try StatusFixture.document(
             second: #"in_ccm="true" crmd="online" join="member" expected="member""#, history: history,
             options: #"<nvpair id="o3" name="stonith-enabled" value="false"/>"#)
         for line in change { #expect(try run(line, on: cluster).status == 0, "\(line)") }
@@ -66,8 +67,8 @@ import XMLTree
     @Test func aNodeThatWouldBeFencedIsNamed() throws {
         let cluster = try TestCluster()
         // n2 is gone, and nothing can fence it.
-        cluster.stored = try StatusWorld.document(
-            history: StatusWorld.running, options: #"<nvpair id="o3" name="stonith-enabled" value="false"/>"#)
+        cluster.stored = try StatusFixture.document(
+            history: StatusFixture.running, options: #"<nvpair id="o3" name="stonith-enabled" value="false"/>"#)
         #expect(try run("configure primitive f stonith:fence_test", on: cluster).status == 0)
         let outcome = try run("configure property stonith-enabled=true", on: cluster)
         #expect(outcome.errors.contains("INFO: this fences n2 ("), "\(outcome.errors)")
@@ -127,12 +128,12 @@ import XMLTree
 
     /// The scheduler still counts on the device, so nothing waits for a new one.
     @Test func whatGoesWithItsFenceDeviceStopsAtOnce() throws {
-        let device = StatusWorld.history("f", "fence_test", "start 0 0 0 11 0")
+        let device = StatusFixture.history("f", "fence_test", "start 0 0 0 11 0")
             .replacing(#"class="ocf" provider="heartbeat""#, with: #"class="stonith""#)
         let cluster = try TestCluster()
-        cluster.stored = try StatusWorld.document(
+        cluster.stored = try StatusFixture.document(
             second: #"in_ccm="true" crmd="online" join="member" expected="member""#,
-            history: StatusWorld.running + device)
+            history: StatusFixture.running + device)
         #expect(try run("configure primitive f stonith:fence_test", on: cluster).status == 0)
         let told = try run("configure erase --force", on: cluster).errors
         #expect(told.contains("WARNING: this stops") && !told.contains("as soon as"), "\(told)")
@@ -228,9 +229,9 @@ import XMLTree
     @Test func aPromotableCloneIsWhereItIsPromoted() throws {
         let pair = {
             let cluster = try TestCluster()
-            cluster.stored = try StatusWorld.document(
-                second: #"in_ccm="true" crmd="online" join="member" expected="member""#, history: StatusWorld.running,
-                secondHistory: StatusWorld.history("s", "Stateful", "start 0 0 0 9 0"),
+            cluster.stored = try StatusFixture.document(
+                second: #"in_ccm="true" crmd="online" join="member" expected="member""#, history: StatusFixture.running,
+                secondHistory: StatusFixture.history("s", "Stateful", "start 0 0 0 9 0"),
                 options: #"<nvpair id="o3" name="stonith-enabled" value="false"/>"#)
             return cluster
         }

@@ -9,7 +9,7 @@ import XMLTree
 @testable import ClusterSession
 @testable import ClusterShell
 
-/// Command lines as people type them, against a cluster in memory.
+/// Runs complete command lines against an in-memory cluster.
 @Suite struct CommandTests {
     let pair = ["primitive a ocf:heartbeat:Dummy", "primitive b ocf:heartbeat:Dummy", "group g a b"]
 

@@ -4,7 +4,7 @@ import Testing
 import ToolReports
 import XMLTree
 
-/// Commands as people of the crm shell know them; what they write and print was compared with crmsh 4.4.1.
+/// Commands compatible with crmsh. Their changes and output were compared with crmsh 4.4.1.
 @Suite struct CrmshCommandTests {
     let pair = [
         "primitive a ocf:heartbeat:Dummy params state=x op monitor interval=10s timeout=20s op start timeout=20s interval=0",
@@ -51,7 +51,7 @@ import XMLTree
 
     @Test func operationsThatRanLast() throws {
         let cluster = try TestCluster()
-        cluster.stored = try StatusWorld.document(history: StatusWorld.running)
+        cluster.stored = try StatusFixture.document(history: StatusFixture.running)
         let output = try run("resource operations vip", on: cluster).output
         #expect(
             output.contains(

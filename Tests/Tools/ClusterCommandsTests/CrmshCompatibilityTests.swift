@@ -10,7 +10,7 @@ extension Trait where Self == ConditionTrait {
     }
 }
 
-/// The programs that ours must agree with, where they are installed.
+/// Compares our results with those of the reference programs, if they are installed.
 @Suite(.serialized) struct CrmshCompatibilityTests {
     /// The same lines give the same XML as the crm shell makes of them, ids included.
     @Test(.requires("/usr/sbin/crm")) func theCrmShellWritesTheSameXML() throws {

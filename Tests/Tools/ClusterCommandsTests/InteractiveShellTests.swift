@@ -6,7 +6,7 @@ import Testing
 @testable import ClusterShell
 @testable import CommandLineSupport
 
-/// What the shell gives its line editor; keys are pressed in `Tests/integration/line-editing.sh`.
+/// The shell's interface to its line editor. Key handling is tested in `Tests/integration/line-editing.sh`.
 @Suite struct InteractiveShellTests {
     @Test func theNextSessionKnowsTheLinesOfThisOne() throws {
         try withDirectory { directory in

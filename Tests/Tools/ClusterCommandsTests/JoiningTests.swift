@@ -8,7 +8,7 @@ import ToolReports
 @testable import ClusterSetup
 @testable import CommandLineSupport
 
-/// What a machine needs to become a node, and how a cluster decides about it.
+/// The requirements for a new node to join, and how the cluster decides whether to accept it.
 @Suite struct JoiningTests {
     private static let token = InvitationToken(
         secret: InvitationToken.secret(from: Array(1...24)), host: "10.0.0.1")

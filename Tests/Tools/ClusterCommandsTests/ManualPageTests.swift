@@ -3,7 +3,7 @@ import Testing
 @testable import ClusterSession
 @testable import ClusterShell
 
-/// The pages that an installation gets.
+/// The manual pages that are installed.
 @Suite struct ManualPageTests {
     @Test func everyCommandThatHelpKnowsIsOnThePage() throws {
         let page = try run("__man", on: TestCluster()).output

@@ -4,7 +4,7 @@ import Testing
 @testable import ClusterCommands
 @testable import ConfigurationLanguage
 
-/// Which objects `configure show`, `edit` and `filter` take, and what `show xml` makes of them.
+/// Object selection in `configure show`, `edit` and `filter`, and the output of `show xml`.
 @Suite struct ObjectSelectionTests {
     private func cluster() throws -> TestCluster {
         try TestCluster([

@@ -10,7 +10,8 @@ import XMLTree
 @testable import ConfigurationLanguage
 @testable import PacemakerTools
 
-/// Pacemaker's programs as agents and scripts call them; what they print and return is what Pacemaker 2.1.5 does.
+/// Pacemaker-compatible tools, called as agents and scripts call them. The expected output and exit codes are those of
+/// Pacemaker 2.1.5.
 @Suite struct PacemakerToolTests {
     @Test func agentsFindEveryProgram() {
         let known = pacemakerTools.map(\.name)

@@ -5,7 +5,7 @@ import XMLTree
 @testable import CommandLineSupport
 @testable import ConfigurationLanguage
 
-/// What single configuration lines become, before ids are made.
+/// Parsing of single configuration lines, before IDs are generated.
 @Suite struct ParsingTests {
     func xml(_ line: String) throws -> String {
         try parseStatement(try splitLines(line).first?.words ?? []).element.compact()

@@ -3,7 +3,8 @@ import Testing
 
 @testable import ClusterCommands
 
-/// Two people changed copies of the same configuration: what each did is kept, what both did is done once, and what contradicts is named.
+/// Merging two edits of the same configuration: independent changes are kept, identical ones are applied once, and
+/// conflicts are reported.
 @Suite struct RebasedPatchTests {
     private let a = #"<primitive id="a" class="lsb" type="x"/>"#
     private let b = #"<primitive id="b" class="lsb" type="y"/>"#

@@ -3,7 +3,7 @@ import Testing
 import ToolReports
 import XMLTree
 
-/// Remote nodes and guests are nodes to whoever types their names, though no entry of `nodes` tells of them.
+/// Commands accept remote and guest nodes as node names, although they have no entry in the `nodes` section.
 @Suite struct RemoteNodeCommandTests {
     private let lines = [
         "primitive r1 ocf:pacemaker:remote params server=10.0.0.9",

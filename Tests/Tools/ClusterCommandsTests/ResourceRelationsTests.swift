@@ -1,7 +1,7 @@
 import CIB
 import Testing
 
-/// `crm_resource --constraints` says what Pacemaker 2.1.5 says of the same configuration.
+/// `crm_resource --constraints` must print the same as in Pacemaker 2.1.5.
 @Suite struct ResourceRelationsTests {
     private static let configuration = """
         <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0"><configuration>

@@ -4,7 +4,7 @@ import ToolReports
 
 @testable import ClusterSetup
 
-/// What crmsh 4.4.1 writes for the same lines: `crm script verify`.
+/// The expected results come from `crm script verify` in crmsh 4.4.1.
 @Suite struct ScriptTests {
     @Test func aWebServerComesWithItsAddress() throws {
         let cluster = try TestCluster()

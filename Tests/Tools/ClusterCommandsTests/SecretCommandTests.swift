@@ -4,7 +4,7 @@ import Testing
 import ToolReports
 import XMLTree
 
-/// Parameters whose values nodes keep beside the CIB, as people set and remove them.
+/// Commands that set and remove secret parameters, whose values are stored outside the CIB.
 @Suite struct SecretCommandTests {
     private func cluster(_ parameters: String) throws -> TestCluster {
         try TestCluster(["primitive web ocf:heartbeat:Dummy params \(parameters)"])

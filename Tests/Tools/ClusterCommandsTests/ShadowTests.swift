@@ -4,7 +4,7 @@ import Testing
 import ToolReports
 import XMLTree
 
-/// Changes on a copy of the configuration, and on a CIB in a file.
+/// Changes to a shadow CIB and to a CIB in a file.
 @Suite struct ShadowTests {
     private let option = #"name="no-quorum-policy""#
 
@@ -94,7 +94,7 @@ import XMLTree
         }
     }
 
-    @Test func crmShadowAnswersAsTheIncumbent() throws {
+    @Test func crmShadowMatchesPacemaker() throws {
         try withDirectory { directory in
             let cluster = try TestCluster()
             let environment = ["CIB_shadow_dir": directory]

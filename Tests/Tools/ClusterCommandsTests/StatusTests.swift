@@ -14,7 +14,8 @@ import XMLTree
 @Suite struct StatusTests {
     static let up = #"in_ccm="true" crmd="online" join="member" expected="member""#
     static let others =
-        StatusWorld.history("d", "Dummy", "start 0 0 0 8 0") + StatusWorld.history("s", "Stateful", "start 0 0 0 9 0")
+        StatusFixture.history("d", "Dummy", "start 0 0 0 8 0")
+        + StatusFixture.history("s", "Stateful", "start 0 0 0 9 0")
 
     private func status(_ document: CIBDocument) -> ClusterStatus {
         let options = SchedulerOptions(reportsDetails: true, isSanitized: true)
@@ -33,8 +34,8 @@ import XMLTree
     }
 
     @Test func aHealthyPair() throws {
-        let document = try StatusWorld.document(
-            second: Self.up, history: StatusWorld.running, secondHistory: Self.others)
+        let document = try StatusFixture.document(
+            second: Self.up, history: StatusFixture.running, secondHistory: Self.others)
         try expectGolden(text(document), "healthy.txt")
         let json = status(document).json(now: 0).compactMap { name, value in value.map { JSON.Member(name, $0) } }
         try expectGolden(JSON.object(json).text + "\n", "healthy.json")
@@ -42,19 +43,19 @@ import XMLTree
     }
 
     @Test func aNodeThatMustBeFenced() throws {
-        let lost = StatusWorld.history("off", "Dummy", "start 0 0 0 3 0")
+        let lost = StatusFixture.history("off", "Dummy", "start 0 0 0 3 0")
         try expectGolden(
-            text(try StatusWorld.document(history: StatusWorld.running, secondHistory: lost)), "unclean.txt")
+            text(try StatusFixture.document(history: StatusFixture.running, secondHistory: lost)), "unclean.txt")
     }
 
     @Test func failures() throws {
         let history =
-            StatusWorld.history("vip", "IPaddr2", "start 0 0 0 5 0", "monitor 10000 1 0 6 0")
-            + StatusWorld.history("web", "apache", "start 0 0 0 3 0", "stop 0 1 0 9 0")
-            + StatusWorld.history("d", "Dummy", "start 0 193 -1 -1 0")
-            + StatusWorld.history("gone", "Dummy", "start 0 0 0 2 0")
+            StatusFixture.history("vip", "IPaddr2", "start 0 0 0 5 0", "monitor 10000 1 0 6 0")
+            + StatusFixture.history("web", "apache", "start 0 0 0 3 0", "stop 0 1 0 9 0")
+            + StatusFixture.history("d", "Dummy", "start 0 193 -1 -1 0")
+            + StatusFixture.history("gone", "Dummy", "start 0 0 0 2 0")
         let option = #"<nvpair id="o3" name="stonith-enabled" value="false"/>"#
-        let document = try StatusWorld.document(history: history, options: option)
+        let document = try StatusFixture.document(history: history, options: option)
         let lines = text(document).split(separator: "\n").map(String.init)
         #expect(lines.contains("    * vip\t(ocf:heartbeat:IPaddr2):\t FAILED n1"))
         #expect(lines.contains("    * web\t(ocf:heartbeat:apache):\t FAILED n1 (blocked)"))
@@ -69,8 +70,8 @@ import XMLTree
     }
 
     @Test func aProbeThatFindsSomethingIsNoFailure() throws {
-        let history = StatusWorld.history("vip", "IPaddr2", "start 0 0 0 5 0", "monitor 0 0 0 8 7")
-        let status = status(try StatusWorld.document(history: history))
+        let history = StatusFixture.history("vip", "IPaddr2", "start 0 0 0 5 0", "monitor 0 0 0 8 7")
+        let status = status(try StatusFixture.document(history: history))
         #expect(status.failures.isEmpty)
         let address = try #require(status.resources(named: "vip").first)
         #expect(address.role == .started && !address.hasFailed)
@@ -85,16 +86,16 @@ import XMLTree
         (#"in_ccm="false" crmd="offline" join="down" expected="down""#, "OFFLINE"),
     ])
     func nodeStates(_ attributes: String, _ words: String) throws {
-        #expect(status(try StatusWorld.document(second: attributes)).nodes[1].statusWords == words)
+        #expect(status(try StatusFixture.document(second: attributes)).nodes[1].statusWords == words)
     }
 
     @Test func standbyAndMaintenance() throws {
         let standby =
             #"<instance_attributes id="na"><nvpair id="nas" name="standby" value="on"/></instance_attributes>"#
-        let document = try StatusWorld.document(second: Self.up, attributes: standby)
+        let document = try StatusFixture.document(second: Self.up, attributes: standby)
         #expect(text(document).contains("  * Node n2: standby\n"))
         let option = #"<nvpair id="o3" name="maintenance-mode" value="true"/>"#
-        let maintained = try StatusWorld.document(history: StatusWorld.running, options: option)
+        let maintained = try StatusFixture.document(history: StatusFixture.running, options: option)
         #expect(text(maintained).contains("*** Resource management is DISABLED ***"))
         #expect(text(maintained).contains("Started n1 (maintenance)"))
         #expect(text(maintained) { $0.wording = .packaged }.contains("Started n1 (unmanaged)"))
@@ -102,8 +103,8 @@ import XMLTree
 
     @Test("only what was asked for is shown, and what has it in it")
     func oneNodeOrResource() throws {
-        let document = try StatusWorld.document(
-            second: Self.up, history: StatusWorld.running, secondHistory: Self.others)
+        let document = try StatusFixture.document(
+            second: Self.up, history: StatusFixture.running, secondHistory: Self.others)
         let one = text(document) {
             $0.sections = [.nodes, .resources]
             $0.resources = ["web"]
@@ -132,7 +133,7 @@ import XMLTree
             event(.failed(reason: "no answer"), 10), event(.failed(reason: "no answer"), 20), event(.succeeded, 30),
             event(.pending, nil),
         ]
-        let status = status(try StatusWorld.document())
+        let status = status(try StatusFixture.document())
         func lines(_ sections: StatusSections) -> [String] {
             var view = StatusView()
             view.sections = sections
@@ -155,7 +156,7 @@ import XMLTree
         var view = StatusView()
         view.sections = .resources
         var output = ToolOutput(.html(title: "Status", refresh: 5, stylesheet: "x.css"))
-        output.report(status(try StatusWorld.document(history: StatusWorld.running)), view, clock: .universal)
+        output.report(status(try StatusFixture.document(history: StatusFixture.running)), view, clock: .universal)
         output.finish(.ok)
         let page = output.chunks.map(\.text).joined()
         #expect(page.hasPrefix("<!DOCTYPE html>\n<html lang=\"en\">"))
@@ -177,7 +178,7 @@ import XMLTree
                     call-id="\(part[2])" transition-key="1:1:0:u" transition-magic="0:\(part[1]);1:1:0:u"/>
                     """
             }
-            return try StatusWorld.document(
+            return try StatusFixture.document(
                 history: "<lrm_resource id=\"web\" class=\"ocf\" type=\"apache\">\(records.joined())</lrm_resource>")
         }
         var agent = ExternalAgentRunner(path: "/bin/true", recipient: nil, watchesFencing: false)

@@ -3,7 +3,7 @@ import Testing
 
 @testable import CommandLineSupport
 
-/// Writing to a terminal or pipe that nobody reads any more.
+/// Writing to a terminal or pipe whose reader has gone.
 @Suite struct StreamTests {
     /// Otherwise a service that a restart has stopped would stay so: this test would end the process.
     @Test func whatMustBePutRightOutlivesTheReader() throws {

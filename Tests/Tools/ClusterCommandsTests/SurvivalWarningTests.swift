@@ -5,7 +5,7 @@ import Foundation
 import Testing
 import XMLTree
 
-/// What `crm status` says while all runs, of what would go wrong.
+/// The warnings that `crm status` shows for a healthy cluster that would not survive a failure.
 @Suite final class SurvivalWarningTests {
     private let root = FileManager.default.temporaryDirectory.path + "/lockstep-foreboding-\(UUID())"
     private let cluster: TestCluster
@@ -13,10 +13,10 @@ import XMLTree
     /// A pair without fencing, with the group `g` on n1.
     init() throws {
         cluster = try TestCluster()
-        cluster.stored = try StatusWorld.document(
+        cluster.stored = try StatusFixture.document(
             second: #"in_ccm="true" crmd="online" join="member" expected="member""#,
-            history: StatusWorld.history("vip", "IPaddr2", "start 0 0 0 5 0")
-                + StatusWorld.history("web", "apache", "start 0 0 0 7 0"),
+            history: StatusFixture.history("vip", "IPaddr2", "start 0 0 0 5 0")
+                + StatusFixture.history("web", "apache", "start 0 0 0 7 0"),
             options: #"<nvpair id="o3" name="stonith-enabled" value="false"/>"#)
         for directory in [NodeDirectory(root: root).cib, root + "/etc"] {
             try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
@@ -50,10 +50,10 @@ import XMLTree
     }
 
     @Test func eachInstanceOfAUniqueCloneIsAService() throws {
-        cluster.stored = try StatusWorld.document(
+        cluster.stored = try StatusFixture.document(
             second: #"in_ccm="true" crmd="online" join="member" expected="member""#,
-            history: StatusWorld.history("d:0", "Dummy", "start 0 0 0 5 0"),
-            secondHistory: StatusWorld.history("d:1", "Dummy", "start 0 0 0 5 0"),
+            history: StatusFixture.history("d:0", "Dummy", "start 0 0 0 5 0"),
+            secondHistory: StatusFixture.history("d:1", "Dummy", "start 0 0 0 5 0"),
             options: #"<nvpair id="o3" name="stonith-enabled" value="false"/>"#)
         try type("resource meta c set globally-unique true")
         #expect(try attention().first == "If n1 fails, d:0 cannot run anywhere. For details, run: crm check survive")

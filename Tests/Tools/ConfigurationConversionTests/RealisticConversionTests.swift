@@ -3,7 +3,7 @@ import Testing
 
 @testable import ConfigurationConversion
 
-/// Whole files as they were in use, two of each kind: what is not in the result is named, line by line.
+/// Converts complete, realistic files, two of each kind. Every line that is not carried over must be reported.
 @Suite struct RealisticConversionTests {
     /// - Parameter used: the lines that are in the result, or have nothing in them.
     private func check(_ text: String, used: Set<Int>) throws -> ConvertedConfiguration {

@@ -32,7 +32,7 @@ import Testing
         #expect(MapFileLine("\n") == nil)
     }
 
-    @Test func bytesThatCannotBeSeenAreEscapedAsInTheIncumbentsTools() {
+    @Test func unprintableBytesAreEscapedAsInCorosyncsTools() {
         #expect(escaped([0x41, 0x5C, 0x0A, 0x80]) == "A\\\\\\x0A\\xFFFFFF80")
         #expect(NumberText.text(1.5) == "1.500000")
         #expect(NumberText.hexadecimal(10) == "0x0000000a")

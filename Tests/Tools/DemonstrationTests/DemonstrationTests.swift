@@ -20,7 +20,7 @@ import Testing
         TimelineEvent(seconds: seconds, name: name, fields: .object(fields))
     }
 
-    @Test func tellsTheStoryInTheOrderOfTime() {
+    @Test func listsEventsInChronologicalOrder() {
         var timeline = FailoverTimeline(death: 100)
         timeline.note(.milliseconds(900), "first response from n2")
         timeline.note(event(100.5, "fencing-succeeded", ["target": .string("n1")]))

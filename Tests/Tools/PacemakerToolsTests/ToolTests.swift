@@ -3,14 +3,14 @@ import Testing
 
 @testable import PacemakerTools
 
-/// What a tool said and how it ended.
+/// The output and exit status of a tool.
 struct ToolRun: Equatable {
     var code: Int32
     var output: String
     var error: String
 }
 
-/// Runs a tool in a world of its own: noon of 2026-03-04, one hour east of UTC.
+/// Runs a tool in an isolated environment, with the clock at noon on 2026-03-04 and the time zone UTC+1.
 func run(
     _ tool: ([String], ToolConsole) -> Int32, _ words: [String], files: [String: String] = [:],
     cluster: Result<[UInt8], ToolCIBFailure> = .failure(.notConnected)

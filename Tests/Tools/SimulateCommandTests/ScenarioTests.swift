@@ -4,7 +4,8 @@ import Testing
 import ToolReports
 import XMLTree
 
-/// A folder of `Scenarios`: what `crm_simulate` is asked, and what it says. All begin from the same CIB but those with their own.
+/// A directory in `Scenarios`, with arguments for `crm_simulate` and the expected output. Scenarios use a shared CIB
+/// unless they have their own.
 struct SimulateScenario: CustomTestStringConvertible {
     let directory: URL
     var testDescription: String { directory.lastPathComponent }

@@ -3,7 +3,7 @@ import TransitionGraph
 
 @testable import SimulateCommand
 
-/// The queue runs what going through all waiting synapses again and again would run, in the same order.
+/// The queue must run the same synapses in the same order as repeatedly scanning all waiting synapses would.
 @Suite struct SynapseQueueTests {
     /// A graph drawn from a seed: each synapse holds one action and waits for some others, seldom for none that exists.
     private func synapses(_ seed: UInt64) -> [TransitionGraph.Synapse] {

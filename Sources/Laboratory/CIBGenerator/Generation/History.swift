@@ -3,7 +3,7 @@ internal import Scheduler
 package import XMLTree
 
 extension CIBGenerator {
-    /// The document with the last of the results that have one id, as a cluster keeps them.
+    /// Returns the CIB without duplicate operation results. Like a real cluster, it keeps the last result for each ID.
     package static func withoutRepeatedResults(_ element: XMLElement) -> XMLElement {
         var result = element
         if element.name == "lrm_resource" {
@@ -16,7 +16,7 @@ extension CIBGenerator {
         return result
     }
 
-    /// The recorded operations of one primitive on one node; none when its state there is not known.
+    /// Returns the operation history of a primitive on a node. An empty result means that its state there is unknown.
     mutating func history(of primitive: Primitive, on node: String, isRemote: Bool) -> [XMLElement] {
         if isRemote, primitive.isFenceDevice || primitive.type == "remote" { return [] }
         var names = [primitive.id]

@@ -34,7 +34,7 @@ extension CIBGenerator {
             element["in_ccm"] = "true"
         } else {
             let kind = random.below(100)
-            // Online, cleanly off, lost, joining.
+            // The four cases are online, cleanly shut down, unclean and joining.
             let values =
                 kind < 82
                 ? ("true", "online", "member", "member")

@@ -59,7 +59,7 @@ extension CIBMutator {
                 ]), to: &cib)
     }
 
-    /// A colocation, an ordering or a ticket of resource sets.
+    /// Adds a colocation, ordering, ticket or location constraint that uses resource sets.
     mutating func addSets(_ cib: inout XMLElement) {
         var ids = resourceIDs(cib)[...]
         guard ids.count > 1, let kind = pick(["rsc_colocation", "rsc_order", "rsc_ticket", "rsc_location"]) else {
@@ -96,7 +96,7 @@ extension CIBMutator {
         add(constraint, to: &cib)
     }
 
-    /// Changes what kind of constraint one is.
+    /// Changes one option of a constraint or resource set, such as its role or kind.
     mutating func changeConstraint(_ cib: inout XMLElement) {
         let names = ["rsc_colocation", "rsc_order", "rsc_location", "rsc_ticket", "resource_set"]
         guard let path = pick(places(in: cib) { names.contains($0.name) }) else { return }

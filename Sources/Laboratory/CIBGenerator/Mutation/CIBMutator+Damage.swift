@@ -2,7 +2,7 @@ internal import ClusterTypes
 package import XMLTree
 
 extension CIBMutator {
-    /// Values that no field expects: huge, negative, empty, of another kind.
+    /// Unexpected attribute values: huge, negative, empty, or of the wrong type.
     private static let nonsense = [
         "", "99999999999999999999", "-99999999999999999999", "NaN", "true", "P1Y", "-1", "0", "1e9", "ü", "INFINITY",
         "2147483648", "4294967296s", "#uname", "Promoted", "node1", "rsca", "9223372036854775807ms",
@@ -11,7 +11,8 @@ extension CIBMutator {
         "a:b:c:d", "%", "\u{1}", "2005-W99-9", ":::::::", "255.255.255.255", "#", "INFINITY:", "1-",
     ]
 
-    /// Between one and eight senseless changes: values, missing, repeated and misplaced elements.
+    /// Corrupts the CIB with one to eight random changes: invalid values, and missing, duplicated or misplaced
+    /// elements.
     package mutating func damage(_ cib: XMLElement) -> XMLElement {
         var result = cib
         for _ in 0...random.below(8) {
@@ -36,7 +37,7 @@ extension CIBMutator {
         return result
     }
 
-    /// The place of some element below the root.
+    /// Returns the path of a random element below the root.
     private mutating func descend(_ cib: XMLElement) -> [Int] {
         var path: [Int] = []
         var element = cib

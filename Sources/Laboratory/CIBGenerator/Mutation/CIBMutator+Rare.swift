@@ -1,7 +1,7 @@
 internal import ClusterTypes
 internal import XMLTree
 
-/// What few configurations have and the generator does not draw.
+/// Mutations that add rarely used features, which `CIBGenerator` does not generate.
 extension CIBMutator {
     mutating func addRareFeature(_ cib: inout XMLElement, _ kind: Int) {
         switch kind {
@@ -16,7 +16,8 @@ extension CIBMutator {
         }
     }
 
-    /// A location for all but what a pattern selects, or with a score from an attribute that the pattern's match names.
+    /// Adds a location constraint with `rsc-pattern`. The pattern is either inverted, or its submatch names a node
+    /// attribute in a rule.
     private mutating func addPatternLocation(_ cib: inout XMLElement) {
         let id = freshID("pattern")
         var location = XMLElement("rsc_location", ["id": id])
@@ -62,7 +63,7 @@ extension CIBMutator {
         if random.chance(0.3) { cib["have-quorum"] = "0" }
     }
 
-    /// A set beside the one that counts first, with a score of its own.
+    /// Adds a second `cluster_property_set`, usually with its own score.
     private mutating func addSecondOptionSet(_ cib: inout XMLElement) {
         let id = freshID("second-options")
         let options = [
@@ -79,7 +80,7 @@ extension CIBMutator {
         }
     }
 
-    /// Another engine, network, ports and storage of a bundle.
+    /// Changes the container engine, network, port mappings or storage of a bundle.
     private mutating func changeBundle(_ cib: inout XMLElement) {
         guard let path = pick(places(in: cib) { $0.name == "bundle" }) else { return }
         let id = freshID("bundle")
@@ -122,7 +123,7 @@ extension CIBMutator {
         }
     }
 
-    /// Meta-attributes of guests and bundles, and of people's own.
+    /// Sets an uncommon meta-attribute, such as one for guest nodes or bundles, or a user-defined one.
     private mutating func addRareMeta(_ cib: inout XMLElement) {
         let values: [(String, [String])] = [
             ("container-attribute-target", ["host"]), ("remote-addr", ["192.0.2.9"]), ("remote-port", ["3122"]),
@@ -146,7 +147,7 @@ extension CIBMutator {
         }
     }
 
-    /// Parameters that differ by node or time.
+    /// Adds instance attributes with a rule that depends on the node or the date.
     private mutating func addRuledParameters(_ cib: inout XMLElement) {
         guard let path = pick(places(in: cib) { $0.name == "primitive" && $0["class"] != "stonith" }) else { return }
         let id = freshID("ruled-parameters")
@@ -168,14 +169,14 @@ extension CIBMutator {
         edit(&cib, at: path) { $0.children.insert(set, at: 0) }
     }
 
-    /// A recurring operation that begins at certain times.
+    /// Sets `interval-origin` on a monitor operation.
     private mutating func addIntervalOrigin(_ cib: inout XMLElement) {
         let origin = pick(["2026-01-01 00:00:07Z", "00:00:03", "soon", "2027-01-01"])
         guard let path = pick(places(in: cib) { $0.name == "op" && $0["name"] == "monitor" }) else { return }
         edit(&cib, at: path) { $0["interval-origin"] = origin }
     }
 
-    /// A fencing level for nodes selected by pattern or attribute.
+    /// Adds a fencing level that selects its target nodes by pattern or by attribute.
     private mutating func addFencingLevel(_ cib: inout XMLElement) {
         var devices: [String] = []
         cib.forEachDescendant {

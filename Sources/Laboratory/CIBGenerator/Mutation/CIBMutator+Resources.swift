@@ -2,7 +2,7 @@ internal import ClusterTypes
 internal import XMLTree
 
 extension CIBMutator {
-    /// Moves what a primitive is into a template.
+    /// Moves the agent and operations of a primitive into a new resource template.
     mutating func makeTemplate(_ cib: inout XMLElement) {
         let plain = places(in: cib) { $0.name == "primitive" && $0["class"] == "ocf" && $0["type"] != "remote" }
         guard let path = pick(plain) else { return }
@@ -33,7 +33,7 @@ extension CIBMutator {
         }
     }
 
-    /// A tag for some resources, and a constraint that names it.
+    /// Adds a tag for some resources, and a constraint that refers to the tag.
     mutating func addTag(_ cib: inout XMLElement) {
         let ids = resourceIDs(cib)
         guard ids.count > 2 else { return }
@@ -61,7 +61,7 @@ extension CIBMutator {
         }
     }
 
-    /// A resource is no longer configured, but still in the history.
+    /// Removes a resource from the configuration but keeps its history, which makes it an orphan.
     mutating func removeResource(_ cib: inout XMLElement) {
         let names: Set<String> = ["rsc", "with-rsc", "first", "then"]
         var referred: Set<String> = []
@@ -92,7 +92,7 @@ extension CIBMutator {
         edit(&cib, at: Array(path.dropLast())) { $0.children.remove(at: last) }
     }
 
-    /// What happened on one node is said to have happened on another too.
+    /// Copies the operation history of a resource from one node to another.
     mutating func copyHistory(_ cib: inout XMLElement) {
         guard let source = pick(places(in: cib) { $0.name == "lrm_resource" }),
             let target = pick(places(in: cib) { $0.name == "lrm_resources" }), Array(source.dropLast()) != target
@@ -105,7 +105,7 @@ extension CIBMutator {
         }
     }
 
-    /// A migration that stopped half way: what each side says about it is drawn.
+    /// Records a partial live migration, with random results on the source and target nodes.
     mutating func interruptMigration(_ cib: inout XMLElement) {
         guard let source = pick(places(in: cib) { $0.name == "lrm_resource" && !$0.children.isEmpty }) else { return }
         let states = places(in: cib) { $0.name == "node_state" && $0.child("lrm") != nil }
@@ -148,7 +148,7 @@ extension CIBMutator {
         edit(&cib, at: other) { $0.withChild("lrm") { $0.withChild("lrm_resources") { replace(&$0, with: right) } } }
     }
 
-    /// What a node has or a resource needs.
+    /// Changes the CPU capacity of a node or the CPU utilization of a resource.
     mutating func changeUtilization(_ cib: inout XMLElement) {
         guard let path = pick(places(in: cib) { ["node", "primitive"].contains($0.name) && $0.id != nil }),
             let value = pick(["0", "1", "2", "8", "-1"])

@@ -2,7 +2,7 @@ internal import ClusterTypes
 internal import XMLTree
 
 extension CIBMutator {
-    /// A location whose score depends on a rule.
+    /// Adds a rule-based location constraint.
     mutating func addRule(_ cib: inout XMLElement) {
         guard let resource = resourceIDs(cib).first, let node = pick(places(in: cib) { $0.name == "node" }) else {
             return
@@ -21,7 +21,7 @@ extension CIBMutator {
                 ], children: [rule]), to: &cib)
     }
 
-    /// Settings that hold only while a rule does, before or after the others.
+    /// Adds a set of meta-attributes or cluster options that is guarded by a rule and has a random precedence.
     mutating func addSetWithRule(_ cib: inout XMLElement) {
         let kinds = ["primitive", "group", "clone", "cluster_property_set"]
         guard let path = pick(places(in: cib) { kinds.contains($0.name) }) else { return }
@@ -46,7 +46,7 @@ extension CIBMutator {
         edit(&cib, at: target) { $0.children.insert(set, at: isOption ? $0.children.count : 0) }
     }
 
-    /// Defaults of resources or operations, for some kinds only.
+    /// Adds resource or operation defaults, usually restricted by a rule to certain agents or operations.
     mutating func addDefaults(_ cib: inout XMLElement) {
         let isOperation = random.chance(0.5)
         let id = freshID("defaults")
@@ -84,7 +84,7 @@ extension CIBMutator {
         }
     }
 
-    /// One to three conditions of any kind.
+    /// Returns a rule with random conditions: attribute expressions, date expressions or nested rules.
     private mutating func conditions(nodes: [String], mayCompareNodes: Bool, depth: Int = 0) -> XMLElement {
         var rule = XMLElement("rule", ["id": freshID("rule"), "boolean-op": maybe(0.5, ["and", "or"])])
         for _ in 0...random.below(2) {

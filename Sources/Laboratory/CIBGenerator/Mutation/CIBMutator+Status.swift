@@ -2,7 +2,7 @@ internal import ClusterTypes
 internal import XMLTree
 
 extension CIBMutator {
-    /// What is done about failures of an operation, or how it runs.
+    /// Changes one option of a configured operation, such as `on-fail`, `interval` or `timeout`.
     mutating func changeOperation(_ cib: inout XMLElement) {
         let choices: [(String, [String])] = [
             (
@@ -17,7 +17,7 @@ extension CIBMutator {
         edit(&cib, at: path) { $0[name] = value }
     }
 
-    /// An operation that has not ended, or ended otherwise than by its own result.
+    /// Marks a recorded operation as pending, or gives it an execution status such as timed out or cancelled.
     mutating func makePending(_ cib: inout XMLElement) {
         guard let path = pick(places(in: cib) { $0.name == "lrm_rsc_op" && $0["rc-code"] != nil }) else { return }
         let isPending = random.chance(0.6)
@@ -42,7 +42,7 @@ extension CIBMutator {
         }
     }
 
-    /// An attribute that the scheduler knows, permanent or until the node leaves.
+    /// Sets a permanent or transient node attribute that affects the scheduler.
     mutating func addNodeAttribute(_ cib: inout XMLElement) {
         let choices: [(String, [String])] = [
             ("standby", ["on", "off", "true"]), ("maintenance", ["true", "false"]), ("terminate", ["true"]),
@@ -70,7 +70,7 @@ extension CIBMutator {
         }
     }
 
-    /// A fail count, as the attribute manager keeps it.
+    /// Adds the `fail-count` and `last-failure` attributes of a resource, as the attribute manager would.
     mutating func addFailure(_ cib: inout XMLElement) {
         guard let resource = pick(places(in: cib) { $0.name == "primitive" && $0.id != nil }),
             let node = pick(places(in: cib) { $0.name == "node_state" }), let count = pick(["1", "2", "INFINITY"]),

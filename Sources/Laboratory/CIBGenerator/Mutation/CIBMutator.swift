@@ -1,11 +1,12 @@
 internal import ClusterTypes
 package import XMLTree
 
-/// Changes a CIB in a few places, as an operator or an accident might: the neighbours of a known document.
+/// Produces variants of a CIB by making a few random changes, like those an administrator or a failure would cause.
 package struct CIBMutator {
     var random: SeededGenerator
 
-    /// Whether everything may change; else what the fuzzer's known cases were found with.
+    /// Whether to use all mutations. If `false`, only the subset with which the fuzzer's known cases were found is
+    /// used.
     private let isWide: Bool
 
     package init(seed: UInt64, isWide: Bool = false) {
@@ -13,7 +14,7 @@ package struct CIBMutator {
         random = SeededGenerator(seed: seed &* 0xD1B5_4A32 &+ 7)
     }
 
-    /// Between one and three changes that leave the document sensible.
+    /// Returns the CIB with one to three plausible changes.
     package mutating func mutate(_ cib: XMLElement) -> XMLElement {
         var result = cib
         for _ in 0...random.below(3) { change(&result) }
@@ -63,7 +64,7 @@ package struct CIBMutator {
         }
     }
 
-    // MARK: - Places
+    // MARK: - Element paths
 
     func places(in element: XMLElement, at path: [Int] = [], where matches: (XMLElement) -> Bool) -> [[Int]] {
         var result = matches(element) ? [path] : []

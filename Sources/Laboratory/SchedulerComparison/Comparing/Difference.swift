@@ -4,26 +4,26 @@ internal import ToolReports
 internal import TransitionGraph
 package import XMLTree
 
-/// Where two schedulers differ on a document, the most important level first.
+/// The difference between two schedulers' results for a CIB, at the most significant level at which they differ.
 package struct Difference: Sendable, Equatable {
     package enum Level: String, Sendable, CaseIterable { case summary, scores, graph, attributes, text }
 
     package let level: Level
-    /// Lines with `-` for the incumbent's and `+` for ours.
+    /// The differing lines, prefixed with `-` for the reference scheduler and `+` for ours.
     package let lines: [String]
 
-    /// `nil` when both decided the same.
+    /// Returns `nil` if both schedulers made the same decisions.
     ///
-    /// - Parameter ours: `nil` when we refuse what the incumbent accepts.
-    package init?(incumbent: Decisions, ours: Decisions?, upTo deepest: Level = .graph) {
+    /// - Parameter ours: `nil` if our scheduler rejects a CIB that the reference scheduler accepts.
+    package init?(reference: Decisions, ours: Decisions?, upTo deepest: Level = .graph) {
         guard let ours else {
             (level, lines) = (.summary, ["- accepted", "+ refused"])
             return
         }
         let levels: [(Level, [String], [String])] = [
-            (.summary, incumbent.summary, ours.summary), (.scores, incumbent.scores, ours.scores),
-            (.graph, incumbent.graph, ours.graph), (.attributes, incumbent.attributes, ours.attributes),
-            (.text, incumbent.text, ours.text),
+            (.summary, reference.summary, ours.summary), (.scores, reference.scores, ours.scores),
+            (.graph, reference.graph, ours.graph), (.attributes, reference.attributes, ours.attributes),
+            (.text, reference.text, ours.text),
         ]
         for (level, theirs, mine) in levels {
             if theirs != mine {
@@ -48,7 +48,7 @@ package struct Difference: Sendable, Equatable {
         for line in right {
             if let count = counts[line], count > 0 { counts[line] = count - 1 } else { result.append("+ " + line) }
         }
-        // The same lines in another order.
+        // The lines are the same but their order differs.
         if result.isEmpty {
             for (index, (theirs, mine)) in zip(left, right).enumerated() where theirs != mine {
                 result += ["- \(index): \(theirs)", "+ \(index): \(mine)"]
@@ -58,9 +58,9 @@ package struct Difference: Sendable, Equatable {
     }
 }
 
-/// What our `crm_simulate` decides, in the same form; `nil` when it refuses the document.
+/// Runs our `crm_simulate` and returns its decisions, or `nil` if it rejects the CIB.
 ///
-/// - Parameter directory: for its files.
+/// - Parameter directory: the directory for temporary files.
 package func ourDecisions(_ cib: XMLElement, in directory: String) -> Decisions? {
     let (input, graph) = (directory + "/input.xml", directory + "/our-graph.xml")
     guard store(cib.formatted().utf8, in: input) else { return nil }

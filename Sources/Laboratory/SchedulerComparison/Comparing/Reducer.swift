@@ -1,13 +1,13 @@
 package import XMLTree
 
-/// Makes a document smaller while something about it stays true: removes one element after the other, the largest first.
+/// Minimizes a CIB while a predicate remains true, by removing one element at a time, starting with the largest.
 package struct Reducer {
     private static let frame: Set<String> = [
         "configuration", "status", "crm_config", "nodes", "resources", "constraints",
     ]
 
     private let isInteresting: (XMLElement) -> Bool
-    /// How many candidates may still be tried.
+    /// The number of candidates that may still be tried.
     private var budget: Int
 
     package init(budget: Int = 600, while isInteresting: @escaping (XMLElement) -> Bool) {
@@ -20,7 +20,7 @@ package struct Reducer {
         var hasShrunk = true
         while hasShrunk {
             hasShrunk = false
-            // From the end, so that a removal leaves the places still to be tried where they are.
+            // Work backwards, so that a removal does not invalidate the remaining paths.
             for path in Self.places(in: best).reversed() {
                 guard budget > 0 else { return best }
                 budget -= 1
@@ -43,7 +43,7 @@ package struct Reducer {
         }
     }
 
-    /// The places of all elements that may go, those that contain others after these.
+    /// Returns the paths of all removable elements, with children before their parents.
     private static func places(in element: XMLElement, at path: [Int] = []) -> [[Int]] {
         element.children.enumerated().flatMap { position, child in
             let place = path + [position]

@@ -1,16 +1,16 @@
 internal import SystemAccess
 
-/// Reads a whole file; `nil` when it cannot be read.
+/// Returns the contents of a file, or `nil` if it cannot be read.
 func contents(of path: String) -> [UInt8]? { try? File.read(path) }
 
-/// Writes a whole file; false when it cannot.
+/// Writes a file and returns whether that succeeded.
 @discardableResult func store(_ bytes: some Collection<UInt8>, in path: String) -> Bool {
     (try? File.write(Array(bytes), to: path, mode: 0o666)) != nil
 }
 
-/// Runs a program to its end and appends its output to a file, for at most `limit` seconds.
+/// Runs a program for at most `limit` seconds and appends its output to a file.
 ///
-/// - Returns: its exit code, 124 when it was stopped, `nil` when it could not be started or a signal ended it.
+/// - Returns: its exit code, 124 if it timed out, or `nil` if it could not be started or was killed by a signal.
 func runProgram(_ arguments: [String], output: String, limit: Int) -> Int32? {
     var child = Subprocess("timeout", [String(limit)] + arguments)
     child.searchesPath = true

@@ -2,11 +2,11 @@ internal import Scheduler
 internal import TransitionGraph
 internal import XMLTree
 
-/// `follow`: what each of some transitions in a row does, when all goes well.
+/// The `follow` subcommand. It prints consecutive transitions, assuming that every action succeeds.
 struct FollowCommand {
     var file: String
     var runs = 6
-    /// Where the document before each run is to be kept.
+    /// The directory in which to save the input CIB of each scheduler run.
     var keep: String?
 
     func run() -> Int32 {
@@ -24,7 +24,7 @@ struct FollowCommand {
                 print("    \(action.internalOperationKey ?? action.operationKey) on \(action.node ?? "")")
             }
             for notice in output.notices where output.stalledCount > 0 { print("  \(notice.message)") }
-            return !output.graph.isAtRest
+            return !output.graph.isIdle
         }
         return 0
     }

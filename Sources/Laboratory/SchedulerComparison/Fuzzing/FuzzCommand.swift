@@ -1,14 +1,15 @@
 internal import Glibc
 internal import XMLTree
 
-/// `fuzz`: damaged and sensible documents drawn from seeds. The scheduler has to return, in bounded time and memory, with a
-/// sound graph, and what it plans has to come to an end. Each job is a process of its own: a trap ends only its share.
+/// The `fuzz` subcommand. It runs the scheduler on random CIBs, both plausible and corrupted. The scheduler must return
+/// a valid graph within time and memory limits, and the cluster must converge. Each job is a separate process, so a
+/// crash affects only that job.
 struct FuzzCommand {
     var seeds: ClosedRange<UInt64> = 1...1000
     var keep: String?
     var files: [String] = []
     var jobs: UInt64 = 1
-    /// Seconds of processor time that a document may take.
+    /// The CPU time limit per CIB, in seconds.
     var limit: UInt32 = 20
 
     func run() -> Int32 {
@@ -33,14 +34,14 @@ struct FuzzCommand {
                 guard let signal = worker.finish() else { continue }
                 let seed = worker.seed
                 tally.deaths += 1
-                report(seed, signal == SIGPROF ? "took longer than \(limit) s" : "ended by signal \(signal)", bases)
+                report(seed, signal == SIGPROF ? "took longer than \(limit) s" : "killed by signal \(signal)", bases)
                 start(seed + jobs, &workers, &tally)
             }
         }
         let elapsed = max(Clock.seconds - begin, 0.001)
         print(
-            "\(tally.documents) documents in \(Int(elapsed.rounded())) s (\(Int(Double(tally.documents) / elapsed)) a second): "
-                + "\(tally.violations) broke an invariant, \(tally.deaths) ended the process\(tally.summary)")
+            "\(tally.documents) CIBs in \(Int(elapsed.rounded())) s (\(Int(Double(tally.documents) / elapsed)) per second): "
+                + "\(tally.violations) violated an invariant, \(tally.deaths) crashed or timed out\(tally.summary)")
         return tally.violations + tally.deaths == 0 ? 0 : 1
     }
 
@@ -53,7 +54,7 @@ struct FuzzCommand {
             ]
             + files
         guard let worker = FuzzProcess(arguments: arguments, firstSeed: first) else {
-            print("cannot start a process")
+            print("cannot start a worker process")
             tally.deaths += 1
             return
         }
@@ -76,7 +77,7 @@ struct FuzzCommand {
         print("seed \(seed): \(text)")
         fflush(nil)
         guard let keep else { return }
-        store(FuzzedDocument(seed: seed, bases: bases).cib.formatted().utf8, in: "\(keep)/\(seed).xml")
+        store(FuzzedCIB(seed: seed, bases: bases).cib.formatted().utf8, in: "\(keep)/\(seed).xml")
     }
 }
 
@@ -84,12 +85,13 @@ private struct FuzzTally {
     var documents = 0
     var violations = 0
     var deaths = 0
-    /// Documents that need not come to rest, by reason.
+    /// The number of CIBs that are not expected to converge, by reason.
     var exceptions: [String: Int] = [:]
 
     var summary: String {
         if exceptions.isEmpty { return "" }
-        return "; without rest: " + exceptions.sorted { $0.key < $1.key }.map { "\($1) \($0)" }.joined(separator: ", ")
+        return "; not converging: "
+            + exceptions.sorted { $0.key < $1.key }.map { "\($1) \($0)" }.joined(separator: ", ")
     }
 }
 

@@ -1,16 +1,16 @@
 internal import Glibc
 internal import SystemAccess
 
-/// A process of this program that takes a share of the seeds and reports in lines.
+/// A child process that runs a `FuzzWorker` on a subset of the seeds and reports its results line by line.
 struct FuzzProcess {
-    /// Where its lines come from.
+    /// The read end of the pipe that carries the child's output.
     let output: Int32
-    /// The seed it is at.
+    /// The seed that the child is working on.
     private(set) var seed: UInt64
     private let child: pid_t
     private var unfinished: [UInt8] = []
 
-    /// `nil` when it cannot be started.
+    /// Returns `nil` if the process cannot be started.
     init?(arguments: [String], firstSeed: UInt64) {
         var ends: [Int32] = [0, 0]
         guard pipe(&ends) == 0 else { return nil }
@@ -25,7 +25,7 @@ struct FuzzProcess {
         (child, output, seed) = (process, ends[0], firstSeed)
     }
 
-    /// Hands on the complete lines that have come; false at the end of the output.
+    /// Passes each complete line of new output to the closure. Returns `false` at end of file.
     mutating func read(_ line: (String) -> Void) -> Bool {
         var buffer = [UInt8](repeating: 0, count: 1 << 16)
         let count = Glibc.read(output, &buffer, buffer.count)
@@ -43,7 +43,7 @@ struct FuzzProcess {
         return true
     }
 
-    /// Waits for the end; the signal that caused it, `nil` when there was none.
+    /// Waits for the process to exit. Returns the signal that killed it, if any.
     func finish() -> Int32? {
         close(output)
         return if case .signalled(let signal)? = try? Subprocess.wait(for: child) { signal } else { nil }

@@ -1,18 +1,17 @@
 internal import Glibc
 internal import XMLTree
 
-/// The share of the seeds that one process takes: it says at which it is, so that its death is laid at the right door.
+/// Fuzzes a subset of the seeds. It prints each seed before using it, so that a crash can be attributed to that seed.
 ///
-/// Lines: `# SEED` before a document, `! SEED TEXT` after one that broke an invariant, `= SEED REASON` after one that
-/// need not come to rest.
+/// The output is `# SEED` before each CIB, `! SEED TEXT` after an invariant violation, and `= SEED REASON` after a CIB
+/// that is not expected to converge.
 struct FuzzWorker {
-    /// The first seed, the last, and the distance between two.
     var seeds: StrideThrough<UInt64>
     var files: [String] = []
-    /// Seconds of processor time that a document may take.
+    /// The CPU time limit per CIB, in seconds.
     var limit: UInt32 = 20
 
-    /// More than any sensible document needs.
+    /// Well above the memory needed for any realistic CIB.
     private static let memoryLimit: UInt = 4 << 30
 
     func run() -> Int32 {
@@ -24,9 +23,9 @@ struct FuzzWorker {
         let bases = FuzzFiles.read(files)
         for seed in seeds {
             say("# \(seed)")
-            let document = FuzzedDocument(seed: seed, bases: bases)
+            let document = FuzzedCIB(seed: seed, bases: bases)
             allow(seconds: limit)
-            let (violations, exception) = FuzzedSchedule.judge(document.cib, seed: seed)
+            let (violations, exception) = FuzzedSchedule.evaluate(document.cib, seed: seed)
             allow(seconds: 0)
             if let exception { say("= \(seed) \(exception)") }
             if !violations.isEmpty { say("! \(seed) \(violations.prefix(3).joined(separator: "; "))") }
@@ -34,7 +33,8 @@ struct FuzzWorker {
         return 0
     }
 
-    /// Processor time, so that a busy machine makes no difference; nobody handles SIGPROF: it ends the process. 0: no limit.
+    /// Limits CPU time, which does not depend on system load. SIGPROF is not handled, so it kills the process. Zero
+    /// removes the limit.
     private func allow(seconds: UInt32) {
         var timer = itimerval()
         timer.it_value.tv_sec = Int(seconds)
@@ -47,7 +47,7 @@ struct FuzzWorker {
     }
 }
 
-/// The documents that are to be changed.
+/// Loads the CIB files that the fuzzer mutates.
 enum FuzzFiles {
     static func read(_ names: [String]) -> [XMLElement] {
         names.compactMap { name in

@@ -4,28 +4,28 @@ internal import Scheduler
 internal import TransitionGraph
 package import XMLTree
 
-/// One document scheduled, its graph held against the invariants, and followed until nothing more is planned.
+/// Runs the scheduler on a CIB, checks the graph's invariants, and simulates transitions until the cluster is idle.
 package enum FuzzedSchedule {
-    /// Within so many runs a document has to settle.
+    /// The cluster must converge within this number of scheduler runs.
     private static let runLimit = 6
 
-    /// What is wrong, a sentence each.
+    /// Returns one message per violation.
     package static func violations(of cib: XMLElement, seed: UInt64 = 0) -> [String] {
-        judge(cib, seed: seed).violations
+        evaluate(cib, seed: seed).violations
     }
 
-    /// What is wrong, and the name of the reason for which the cluster need not come to rest.
-    static func judge(_ cib: XMLElement, seed: UInt64 = 0) -> (violations: [String], exception: String?) {
+    /// Returns the violations and, if the cluster is not expected to converge, the name of the reason.
+    static func evaluate(_ cib: XMLElement, seed: UInt64 = 0) -> (violations: [String], exception: String?) {
         let output = schedule(cib, options(seed))
         let offline = InvariantChecks.offlineNodes(cib)
         var result = InvariantChecks.violations(output.graph, offline: offline)
         result += InvariantChecks.violations(output.graph, of: cib)
-        guard let restless = restless(cib) else { return (result, nil) }
-        if restless.reason == nil { result.append(restless.text) }
-        return (result, restless.reason?.rawValue)
+        guard let pendingWork = pendingWork(in: cib) else { return (result, nil) }
+        if pendingWork.reason == nil { result.append(pendingWork.text) }
+        return (result, pendingWork.reason?.rawValue)
     }
 
-    /// Everything that can be asked for on top of a graph, in turns: it must not trap either.
+    /// Varies the optional scheduler outputs with the seed, because they must not crash either.
     private static func options(_ seed: UInt64) -> SchedulerOptions {
         func has(_ bit: UInt64) -> Bool { seed >> bit & 1 == 1 }
         return SchedulerOptions(
@@ -38,11 +38,12 @@ package enum FuzzedSchedule {
             SchedulerInput(cib: cib, now: WallTime(seconds: CIBGenerator.now), options: options))
     }
 
-    /// Schedules, carries the plan out, schedules again …: hands each document and schedule on until told to stop.
+    /// Alternates between running the scheduler and executing its transition. Passes each input and output to the
+    /// closure, and stops when the closure returns `false`.
     static func follow(_ cib: XMLElement, runs: Int, _ goOn: (XMLElement, SchedulerOutput) -> Bool) {
-        // Later than anything that documents tell of, and not in the future of the schedules.
+        // This is later than any event recorded in the CIBs, but not later than the scheduler's current time.
         let begin = WallTime(seconds: CIBGenerator.now - 9)
-        var cluster = IdealCluster(PossibleStatus.start(from: cib), at: begin)
+        var cluster = IdealCluster(StatusRepair.start(from: cib), at: begin)
         for _ in 1...runs {
             let output = schedule(cluster.cib, SchedulerOptions())
             guard goOn(cluster.cib, output) else { return }
@@ -50,8 +51,9 @@ package enum FuzzedSchedule {
         }
     }
 
-    /// What is still planned after some runs that all went well; `nil` when the cluster comes to rest.
-    private static func restless(_ cib: XMLElement) -> Restless? {
+    /// Returns the actions that are still scheduled after several successful transitions, or `nil` if the cluster
+    /// converges.
+    private static func pendingWork(in cib: XMLElement) -> PendingWork? {
         var runs: [NonConvergence.Run] = []
         var latest = cib
         follow(cib, runs: runLimit + 1) { document, output in
@@ -59,12 +61,12 @@ package enum FuzzedSchedule {
             runs.append(
                 NonConvergence.Run(
                     graph: output.graph, summary: output.summary.lines, hasStalled: output.stalledCount > 0))
-            return !output.graph.isAtRest
+            return !output.graph.isIdle
         }
-        guard let last = runs.last, !last.graph.isAtRest else { return nil }
+        guard let last = runs.last, !last.graph.isIdle else { return nil }
         let actions = last.graph.actions.filter { $0.kind != .pseudo }.prefix(4)
             .map { "\($0.operationKey) on \($0.node ?? "")" }
-        return Restless(
+        return PendingWork(
             reason: NonConvergence(latest, runs: runs.suffix(4)) { managedResources(latest) },
             text: "does not settle: run \(runLimit + 1) plans \(actions.joined(separator: ", "))")
     }
@@ -77,13 +79,13 @@ extension FuzzedSchedule {
     }
 }
 
-private struct Restless {
+private struct PendingWork {
     var reason: NonConvergence?
     var text: String
 }
 
 extension TransitionGraph {
-    /// Points for ordering alone execute nothing: `load_stopped_…` is in every graph with utilization, and
-    /// `maintenance_nodes` for as long as the simulated executors have not been told.
-    var isAtRest: Bool { actions.allSatisfy { $0.kind == .pseudo } }
+    /// Whether the graph has only pseudo-actions, which execute nothing. For example, `load_stopped_…` is in every
+    /// graph with utilization, and `maintenance_nodes` remains until the simulated executors have been notified.
+    var isIdle: Bool { actions.allSatisfy { $0.kind == .pseudo } }
 }

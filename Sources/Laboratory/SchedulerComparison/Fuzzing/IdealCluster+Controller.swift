@@ -2,10 +2,10 @@ internal import ClusterTypes
 internal import TransitionGraph
 internal import XMLTree
 
-// What the controller does itself in a transition.
+// Actions that the controller performs itself, without a resource agent.
 
 extension IdealCluster {
-    /// The node is down afterwards, and nothing is known of what ran there; unfencing is noted in its attributes.
+    /// Marks the node as down and erases its resource history. Unfencing is recorded in node attributes instead.
     mutating func fence(_ action: TransitionGraph.Action) {
         if action["CRM_meta_stonith_action"]?.lowercased() == "on" {
             if action.kind != .pseudo { recordUnfencing(action) }
@@ -51,7 +51,7 @@ extension IdealCluster {
         }
     }
 
-    // MARK: - Histories
+    // MARK: - Resource history
 
     mutating func forget(_ action: TransitionGraph.Action) {
         let names = names(action)
@@ -64,7 +64,7 @@ extension IdealCluster {
         }
     }
 
-    /// A recurring operation that is cancelled is no longer in the history.
+    /// Removes a cancelled recurring operation from the history.
     mutating func cancel(_ action: TransitionGraph.Action) {
         let (operation, interval) = (action["CRM_meta_operation"], action["CRM_meta_interval"] ?? "0")
         editHistories(of: action, where: names(action).contains) { history in

@@ -5,7 +5,7 @@ internal import TransitionGraph
 internal import XMLTree
 
 extension IdealCluster {
-    /// An operation ends as the graph expects; the node records it.
+    /// Records the result that the graph expects for an operation in the node's history.
     mutating func record(_ action: TransitionGraph.Action) {
         guard let reference = action.resource, let node = action.node else { return }
         let agent = AgentReference(
@@ -29,7 +29,7 @@ extension IdealCluster {
                         history["class"] = reference.standard
                         history["provider"] = reference.provider
                         history["type"] = reference.type
-                        if action.operation == "stop" {  // The executor ends what recurs.
+                        if action.operation == "stop" {  // The executor cancels recurring operations.
                             history.children.removeAll { ($0["interval"] ?? "0") != "0" }
                         }
                         for entry in OperationRecord(result, node: node).elements {
@@ -52,8 +52,8 @@ extension IdealCluster {
 
     // MARK: - Remote and guest nodes
 
-    /// A remote node whose connection is made begins without history and attributes, and is known to be up; one
-    /// whose connection ends keeps its history.
+    /// Updates a remote node's state. When its connection starts, the node is online with no history or attributes.
+    /// When the connection stops, the node keeps its history.
     ///
     /// - Source: Pacemaker Remote; what pacemaker-controld records when a connection starts, moves and stops.
     private mutating func noteConnection(_ action: TransitionGraph.Action, _ name: String) {
@@ -80,7 +80,7 @@ extension IdealCluster {
     }
 }
 
-/// What the histories of a document say of its agents' meta-data: which parameters need a restart.
+/// Agent metadata inferred from a CIB's operation history, namely which parameters require a restart when changed.
 struct RecordedAgents {
     private var metadata: [String: AgentMetadata] = [:]
 
@@ -106,6 +106,6 @@ struct RecordedAgents {
         }
     }
 
-    /// By the type of the agent; `nil` for one that cannot reload.
+    /// The metadata for an agent type, or `nil` if the agent does not support reload.
     subscript(_ type: String) -> AgentMetadata? { metadata[type] }
 }

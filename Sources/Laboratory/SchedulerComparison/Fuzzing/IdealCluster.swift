@@ -2,14 +2,15 @@ internal import ClusterTypes
 internal import TransitionGraph
 internal import XMLTree
 
-/// A cluster on paper in which every agent and every fence device does what is asked of it: what a transition leaves behind
-/// in the CIB of real daemons.
+/// A model cluster in which every agent and fence device succeeds. It updates the CIB as real daemons would during a
+/// transition.
 ///
-/// `crm_simulate -S` does not say: it names what the controller does itself without doing it, keeps the incumbent's names for
-/// histories, and its results carry digests without knowledge of agents. So the results here are the executor's own records.
+/// `crm_simulate -S` is not accurate enough for this. It lists the controller's own actions without applying them,
+/// keeps Pacemaker's names for history entries, and computes digests without agent metadata. This model therefore uses
+/// the executor's own records.
 struct IdealCluster {
     var cib: XMLElement
-    /// Later with each transition: what happened on two nodes in one second has no order.
+    /// Advances with each transition, because events on two nodes within the same second cannot be ordered.
     private(set) var time: WallTime
     let agents: RecordedAgents
 
@@ -19,7 +20,7 @@ struct IdealCluster {
         agents = RecordedAgents(of: cib)
     }
 
-    /// Executes the actions in the order of their inputs.
+    /// Executes the graph's actions in dependency order.
     mutating func carryOut(_ graph: TransitionGraph) {
         time = WallTime(seconds: time.seconds + 1)
         var actions: [TransitionGraph.ActionID: TransitionGraph.Action] = [:]
@@ -54,9 +55,10 @@ struct IdealCluster {
         }
     }
 
-    // MARK: - Places
+    // MARK: - Editing the status section
 
-    /// The node's entry in the status section, by id where it has one; made when there is none.
+    /// Edits the `node_state` of the action's node, creating it if necessary. The node is looked up by ID first, then
+    /// by name.
     mutating func editState(of action: TransitionGraph.Action, _ body: (inout XMLElement) -> Void) {
         guard let name = action.node else { return }
         editState(id: action.nodeUUID ?? name, name: name, body)
@@ -74,7 +76,7 @@ struct IdealCluster {
         }
     }
 
-    /// What the action's node knows of the resources of those names.
+    /// Edits the histories of the matching resources on the action's node.
     mutating func editHistories(
         of action: TransitionGraph.Action, where isMeant: (String) -> Bool, _ body: (inout XMLElement) -> Void
     ) {
@@ -89,7 +91,7 @@ struct IdealCluster {
         }
     }
 
-    /// The names under which a node may know the resource.
+    /// Returns the names under which the action's resource can appear in a node's history.
     func names(_ action: TransitionGraph.Action) -> Set<String> {
         Set([action.resource?.id, action.resource?.longID].compactMap { $0 })
     }

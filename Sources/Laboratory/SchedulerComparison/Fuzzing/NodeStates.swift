@@ -1,12 +1,12 @@
 internal import XMLTree
 
-// The status section, as a document has it.
+// Accessors for the status section of a CIB.
 extension XMLElement {
-    /// The entry of a node of that name in the status section of a document.
+    /// Returns the `node_state` element of the named node. The receiver is the CIB's root.
     func nodeState(named name: String?) -> XMLElement? {
         child("status")?.children("node_state").first { $0["uname"] == name }
     }
 
-    /// What the entry of a node holds of resources.
+    /// The `lrm_resource` elements of this `node_state`.
     var histories: [XMLElement] { child("lrm")?.child("lrm_resources")?.children ?? [] }
 }

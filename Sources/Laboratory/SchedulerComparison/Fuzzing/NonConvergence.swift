@@ -1,44 +1,47 @@
 internal import TransitionGraph
 internal import XMLTree
 
-/// Why a cluster does not come to rest although all of its actions succeed, as far as document and runs show a reason.
+/// A known reason why a cluster never becomes idle even though all its actions succeed.
 enum NonConvergence: String {
-    /// Orderings contradict each other: what they keep from running stays wanted.
+    /// Ordering constraints contradict each other, so the actions they block are scheduled on every run.
     case contradiction
-    /// No node is up that could ask for a schedule.
+    /// No node is online to request a scheduler run.
     case nobody = "no-controller"
-    /// A guest or remote node has the name of another node, or an id that is another's: a result cannot say whose it is.
+    /// A guest or remote node has the same name or ID as another node, so results cannot be attributed to one node.
     case namesake
-    /// A placement depends on where things are: what was moved or started takes effect, and is then wanted elsewhere.
+    /// Placement depends on the current placement: after a resource has moved or started, it prefers another node.
     case changingMind = "changing-mind"
-    /// Clones are told again and again of an action that is not allowed to run.
+    /// Clones are repeatedly notified of an action that is blocked.
     case blockedNotification = "blocked-notification"
-    /// A failure is kept (what is not managed keeps all, and what has expired need not be forgotten), and the recurring
-    /// operation that failed is begun anew with each schedule.
+    /// A failure stays in the history, so every run restarts the recurring operation that failed. Unmanaged resources
+    /// keep all failures, and expired failures are not always cleared.
     case keptFailure = "kept-failure"
-    /// A connection is recorded on a node that is lost and cannot be fenced: its remote node is fenced again and again.
+    /// A remote connection is recorded on an unclean node that cannot be fenced, so the remote node is fenced
+    /// repeatedly.
     case lostHost = "lost-host"
-    /// A resource in a container failed to stop, and nobody forgets that: its container is stopped by each schedule.
+    /// A resource in a container failed to stop and the failure is never cleared, so every run stops the container.
     case failedInside = "failed-inside"
 
-    /// A run and what it planned.
+    /// The result of one scheduler run.
     struct Run {
         var graph: TransitionGraph
-        /// Lines of the summary.
+        /// The lines of the transition summary.
         var summary: [String]
         var hasStalled: Bool
     }
 
+    /// Returns `nil` if no known reason applies.
+    ///
     /// - Parameters:
-    ///   - cib: the document that was followed.
-    ///   - runs: the last runs, each of which planned something.
-    ///   - managed: the resources that are managed, by name.
+    ///   - cib: the CIB that does not converge.
+    ///   - runs: the last scheduler runs, each of which scheduled actions.
+    ///   - managed: returns the names of the managed resources.
     init?(_ cib: XMLElement, runs: [Run], managed: () -> Set<String>) {
         if runs.contains(where: \.hasStalled) {
             self = .contradiction
         } else if !Self.hasController(cib) {
             self = .nobody
-        } else if Self.hasNamesakes(cib) {
+        } else if Self.hasDuplicateNodeNames(cib) {
             self = .namesake
         } else if runs.allSatisfy({ $0.graph.onlyNotifies }) {
             self = .blockedNotification
@@ -50,7 +53,7 @@ enum NonConvergence: String {
             self = .lostHost
         } else if Self.stopContainers(runs, cib) {
             self = .failedInside
-        } else if Self.goesBackAndForth(runs) {
+        } else if Self.oscillates(runs) {
             self = .changingMind
         } else {
             return nil
@@ -71,7 +74,7 @@ enum NonConvergence: String {
         } ?? false
     }
 
-    private static func hasNamesakes(_ cib: XMLElement) -> Bool {
+    private static func hasDuplicateNodeNames(_ cib: XMLElement) -> Bool {
         let configuration = cib.child("configuration")
         var names: [String] = []
         for node in configuration?.child("nodes")?.children("node") ?? []
@@ -88,7 +91,7 @@ enum NonConvergence: String {
         return Set(names).count < names.count
     }
 
-    /// Whether each of the recurring operations that a graph begins has failed where it is begun.
+    /// Returns whether every recurring operation in the graph has a recorded failure on its node.
     private static func hasFailures(_ cib: XMLElement, of graph: TransitionGraph) -> Bool {
         graph.actions.filter { $0.kind == .resource }.allSatisfy { action in
             let histories = cib.nodeState(named: action.node)?.histories ?? []
@@ -102,7 +105,8 @@ enum NonConvergence: String {
         }
     }
 
-    /// Whether each run stops a resource that contains, by a `container` meta-attribute, one whose stop failed there.
+    /// Returns whether every run stops a container (see the `container` meta-attribute) in which a resource failed to
+    /// stop.
     private static func stopContainers(_ runs: [Run], _ cib: XMLElement) -> Bool {
         var contents: [String: [String]] = [:]
         for resource in cib.child("configuration")?.child("resources")?.children ?? [] {
@@ -124,15 +128,15 @@ enum NonConvergence: String {
         }
     }
 
-    // MARK: - Back and forth
+    // MARK: - Oscillation
 
-    private static func goesBackAndForth(_ runs: [Run]) -> Bool {
+    private static func oscillates(_ runs: [Run]) -> Bool {
         guard runs.count > 1, !runs.contains(where: { $0.summary.contains { $0.contains("definition change") } }) else {
             return false
         }
         let steps = runs.map { PlacementSteps($0.graph) }
         return zip(steps, steps.dropFirst()).allSatisfy { before, after in
-            // What was begun is known to have begun: it is not begun again without being ended before, and the other way round.
+            // Each action must have taken effect: a start is not repeated without a stop in between, and vice versa.
             guard before.begun.intersection(after.begun).isSubset(of: after.ended),
                 before.ended.intersection(after.ended).isSubset(of: before.begun)
             else { return false }
@@ -142,7 +146,7 @@ enum NonConvergence: String {
     }
 }
 
-/// What a run begins and ends where.
+/// The starts, stops, promotions and demotions of one scheduler run, with their nodes.
 private struct PlacementSteps {
     struct Step: Hashable {
         var resource: String
@@ -152,7 +156,7 @@ private struct PlacementSteps {
 
     var begun: Set<Step> = []
     var ended: Set<Step> = []
-    /// Whether an instance ends on one node and begins on another.
+    /// Whether an instance stops on one node and starts on another.
     var moves: Bool
 
     init(_ graph: TransitionGraph) {
@@ -182,18 +186,18 @@ extension XMLElement {
 }
 
 extension TransitionGraph {
-    /// Whether nothing is done but to tell instances of what is done.
+    /// Whether the only real actions are clone notifications.
     fileprivate var onlyNotifies: Bool { actions.allSatisfy { $0.kind == .pseudo || $0.operation == "notify" } }
 
-    /// Whether nothing is done but to fence.
+    /// Whether the only real actions are fencing actions.
     fileprivate var onlyFences: Bool { actions.allSatisfy { $0.kind == .pseudo || $0.operation == "stonith" } }
 
-    /// Whether nothing is done but to begin recurring operations.
+    /// Whether the only real actions start recurring operations.
     fileprivate var onlyRepeats: Bool {
         actions.allSatisfy { $0.kind == .pseudo || ($0["CRM_meta_interval"] ?? "0") != "0" && $0.operation != "cancel" }
     }
 
-    /// The names of what is operated on.
+    /// The IDs of the resources that have actions in the graph.
     fileprivate var resources: Set<String> {
         Set(actions.filter { $0.kind == .resource }.compactMap { $0.resource?.id })
     }

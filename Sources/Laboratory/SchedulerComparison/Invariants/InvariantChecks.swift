@@ -2,17 +2,18 @@ internal import Scheduler
 package import TransitionGraph
 package import XMLTree
 
-/// What must hold for the graph of every document, however strange; judged from the output alone.
+/// Invariants that every transition graph must satisfy, however unusual the CIB. They do not depend on scheduler
+/// internals.
 package enum InvariantChecks {
-    /// One sentence for each thing that is wrong.
+    /// Returns one message per violation.
     package static func violations(_ graph: TransitionGraph, offline: Set<String>) -> [String] {
         missingInputs(graph) + cycles(graph) + actionsOffline(graph, offline) + startedTwice(graph)
     }
 
-    /// The names of nodes that the status section shows to be down beyond doubt: by an entry with the id and the name that the
-    /// configuration gives them, and no other entry that has one of the two.
+    /// Returns the nodes that are definitely offline. Such a node's `node_state` has its configured ID and name, and no
+    /// other entry has either of them.
     package static func offlineNodes(_ cib: XMLElement) -> Set<String> {
-        let names = PlainFacts.nodeNames(cib.child("configuration") ?? XMLElement("configuration"))
+        let names = UnambiguousFacts.nodeNames(cib.child("configuration") ?? XMLElement("configuration"))
         var result: Set<String> = []
         var doubtful: Set<String> = []
         for state in cib.child("status")?.children("node_state") ?? [] {
@@ -27,16 +28,16 @@ package enum InvariantChecks {
         return result.subtracting(doubtful)
     }
 
-    /// What the plan would do to services, see ``SafetyChecks``.
+    /// Returns the violations of resource safety rules; see ``SafetyChecks``.
     package static func violations(_ graph: TransitionGraph, of cib: XMLElement) -> [String] {
-        SafetyChecks(graph, PlainFacts(cib)).violations
+        SafetyChecks(graph, UnambiguousFacts(cib)).violations
     }
 
     private static func missingInputs(_ graph: TransitionGraph) -> [String] {
         let known = Set(graph.actions.map(\.id))
         return graph.synapses.flatMap { synapse in
             synapse.inputs.filter { !known.contains($0) }.map {
-                "synapse \(synapse.id) waits for action \($0), which is nowhere"
+                "synapse \(synapse.id) waits for action \($0), which does not exist"
             }
         }
     }

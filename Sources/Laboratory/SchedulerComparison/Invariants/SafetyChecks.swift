@@ -1,12 +1,12 @@
 internal import TransitionGraph
 
-/// What no plan may do to the services of a cluster, as far as the document says beyond doubt what that is.
+/// Checks that a transition does not endanger resources, based on the unambiguous facts in ``UnambiguousFacts``.
 struct SafetyChecks {
     let graph: TransitionGraph
-    let facts: PlainFacts
+    let facts: UnambiguousFacts
     private let synapses: [TransitionGraph.ActionID: Int]
     private let operations: [Operation: TransitionGraph.ActionID]
-    /// The fencing of each node that is fenced.
+    /// The fencing action for each node that the transition fences.
     private let fencings: [String: TransitionGraph.ActionID]
 
     private struct Operation: Hashable {
@@ -15,7 +15,7 @@ struct SafetyChecks {
         var node: String
     }
 
-    init(_ graph: TransitionGraph, _ facts: PlainFacts) {
+    init(_ graph: TransitionGraph, _ facts: UnambiguousFacts) {
         self.graph = graph
         self.facts = facts
         var synapses: [TransitionGraph.ActionID: Int] = [:]
@@ -35,7 +35,7 @@ struct SafetyChecks {
         self.fencings = Dictionary(fencings.map { ($0.node ?? "", $0.id) }) { first, _ in first }
     }
 
-    /// One sentence for each thing that is wrong.
+    /// One message per violation.
     var violations: [String] {
         startsOfBanned + startsWithoutQuorum + startsBeforeEnds + startsOutOfOrder
             + promotionsTooMany + maintenanceDisturbed
@@ -50,7 +50,7 @@ struct SafetyChecks {
         }
     }
 
-    // MARK: - Where
+    // MARK: - Placement
 
     private var startsOfBanned: [String] {
         starts.filter { facts.banned[$0.resource]?.contains($0.node) ?? false }
@@ -73,7 +73,7 @@ struct SafetyChecks {
         }
         return promoted.compactMap { name, nodes in
             guard let limit = facts.promotionLimits[name], nodes.count > limit else { return nil }
-            return "promotions: \(name) is promoted on \(nodes.count) nodes, of which \(limit) are allowed"
+            return "promotions: \(name) is promoted on \(nodes.count) nodes, but the limit is \(limit)"
         }
     }
 
@@ -87,7 +87,7 @@ struct SafetyChecks {
         }
     }
 
-    // MARK: - When
+    // MARK: - Ordering
 
     private var startsBeforeEnds: [String] {
         starts.flatMap { start in
@@ -95,26 +95,26 @@ struct SafetyChecks {
             if others.isEmpty { return [String]() }
             let before = everythingBefore(start.action)
             return others.sorted().filter { mayRun(start.resource, on: $0, after: before) }
-                .map { "twice: \(start.resource) may start on \(start.node) before it has ended on \($0)" }
+                .map { "twice: \(start.resource) may start on \(start.node) before it has stopped on \($0)" }
         }
     }
 
-    /// Whether a resource that ran on a node may still run there when some actions are done.
+    /// Returns whether a resource that was active on a node may still be active there after the given actions.
     private func mayRun(_ resource: String, on node: String, after done: Set<TransitionGraph.ActionID>) -> Bool {
         if let stop = operations[Operation(resource: resource, name: "stop", node: node)], done.contains(stop) {
             return false
         }
         if let fencing = fencings[node] {
-            // `requires` other than fencing permits to start before it.
+            // If `requires` is not `fencing`, the resource may start before fencing completes.
             return !done.contains(fencing) && !facts.mentionsRequires
         }
-        // A node that is lost and is not fenced is taken to be down.
+        // An offline node that the transition does not fence is assumed to be down.
         return facts.online.contains(node)
     }
 
     private var startsOutOfOrder: [String] {
         var startOf: [String: TransitionGraph.ActionID] = [:]
-        // On a guest node whose container is to start later, the container comes first.
+        // Guest nodes are skipped, because starting their container takes precedence over the ordering.
         for start in starts where facts.isOrdinary(start.node) { startOf[start.resource] = start.action }
         return facts.startOrders.compactMap { order in
             guard let first = startOf[order.first], let then = startOf[order.then],
@@ -124,7 +124,7 @@ struct SafetyChecks {
         }
     }
 
-    /// What has been done when an action begins.
+    /// Returns all actions that must complete before the given action starts.
     private func everythingBefore(_ action: TransitionGraph.ActionID) -> Set<TransitionGraph.ActionID> {
         var result: Set<TransitionGraph.ActionID> = []
         var pending = [action]

@@ -2,15 +2,15 @@ internal import CIBGenerator
 internal import Glibc
 internal import XMLTree
 
-/// `compare`: documents drawn from seeds, or mutations of files, judged by us and by another `crm_simulate`.
+/// The `compare` subcommand. It compares our scheduler with another `crm_simulate` on generated CIBs or mutated files.
 struct CompareCommand {
     var seeds: ClosedRange<UInt64> = 1...100
     var program = "crm_simulate"
-    /// Files to mutate instead of generating documents.
+    /// Files to mutate instead of generating CIBs.
     var files: [String] = []
-    /// How many transitions to follow, each from the state after the one before.
+    /// The number of consecutive transitions to compare for each seed.
     var steps = 3
-    /// Where differing documents are kept.
+    /// The directory in which to save CIBs that show a difference.
     var keep: String?
     var deepest = Difference.Level.graph
     var known = KnownCases()
@@ -21,17 +21,17 @@ struct CompareCommand {
         var (compared, refused) = (0, 0)
         let scratch = "/tmp/lockstep-compare-\(getpid())"
         mkdir(scratch, 0o700)
-        let incumbent = Incumbent(program: program, directory: scratch)
+        let reference = ReferenceScheduler(program: program, directory: scratch)
         for seed in seeds {
-            guard var cib = DrawnDocuments(files: files).document(seed) else { continue }
+            guard var cib = SeededCIBs(files: files).document(seed) else { continue }
             for step in 0..<steps {
-                guard let (theirs, after) = incumbent.decide(cib) else {
+                guard let (theirs, after) = reference.decide(cib) else {
                     refused += 1
                     break
                 }
                 compared += 1
                 let ours = ourDecisions(cib, in: scratch)
-                if let difference = Difference(incumbent: theirs, ours: ours, upTo: deepest) {
+                if let difference = Difference(reference: theirs, ours: ours, upTo: deepest) {
                     if known.covers("\(seed)-\(step)") { break }
                     counts[difference.level, default: 0] += 1
                     report(seed, step, cib, difference)
@@ -48,7 +48,7 @@ struct CompareCommand {
         rmdir(scratch)
         let levels = Difference.Level.allCases.map { "\($0.rawValue) \(counts[$0] ?? 0)" }.joined(separator: ", ")
         print(
-            "\(compared) documents compared, \(refused) refused by \(program); differences: \(levels)\(known.summary)")
+            "\(compared) CIBs compared, \(refused) rejected by \(program); differences: \(levels)\(known.summary)")
         return counts.isEmpty ? 0 : 1
     }
 

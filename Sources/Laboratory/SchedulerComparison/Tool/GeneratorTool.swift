@@ -1,7 +1,7 @@
 internal import CIBGenerator
 internal import XMLTree
 
-/// `lockstep-cib-generator`: generated CIBs, compared with the incumbent, or held against what must always be true.
+/// `lockstep-cib-generator`: generates CIBs, compares the scheduler's results with Pacemaker's, and checks invariants.
 package enum GeneratorTool {
     private static let usage = """
         usage: lockstep-cib-generator generate SEED
@@ -13,7 +13,7 @@ package enum GeneratorTool {
                lockstep-cib-generator reduce FILE [--incumbent PROGRAM | --invariants] [--attributes | --text] [--output FILE]
         """
 
-    /// - Returns: the exit code: 0 when nothing differs or fails.
+    /// - Returns: the exit code, which is 0 if there were no differences or failures.
     package static func run(arguments: [String]) -> Int32 {
         var rest = arguments[...]
         guard let command = rest.popFirst() else { return complain() }
@@ -40,7 +40,7 @@ package enum GeneratorTool {
                 seeds: options.seeds, keep: options.keep, files: options.files, jobs: UInt64(options.jobs),
                 limit: options.limit
             ).run()
-        case "fuzz-share":  // What `fuzz` starts, once a job.
+        case "fuzz-share":  // Internal: `fuzz` runs this once per job.
             let seeds = stride(from: options.seeds.lowerBound, through: options.seeds.upperBound, by: options.jobs)
             return FuzzWorker(seeds: seeds, files: options.files, limit: options.limit).run()
         case "upgraded":
@@ -54,7 +54,7 @@ package enum GeneratorTool {
             reduce.program = options.program
             reduce.deepest = options.deepest
             reduce.output = options.output
-            reduce.isAboutInvariants = options.isAboutInvariants
+            reduce.reducesInvariantViolation = options.reducesInvariantViolation
             return reduce.run()
         default: return complain()
         }
@@ -72,22 +72,22 @@ struct ToolOptions {
     var program = "crm_simulate"
     var steps = 3
     var jobs = 1
-    /// Seconds of processor time that a document may take.
+    /// The CPU time limit per CIB, in seconds.
     var limit: UInt32 = 20
     var known = KnownCases()
     var keep: String?
     var output = "-"
-    var isAboutInvariants = false
+    var reducesInvariantViolation = false
     var deepest = Difference.Level.graph
     var files: [String] = []
 
-    /// False when an argument is not understood.
+    /// Parses the arguments. Returns `false` if one is invalid.
     mutating func read(_ arguments: inout ArraySlice<String>) -> Bool {
         while let argument = arguments.popFirst() {
             switch argument {
             case "--attributes": deepest = .attributes
             case "--text": deepest = .text
-            case "--invariants": isAboutInvariants = true
+            case "--invariants": reducesInvariantViolation = true
             case "--summary": deepest = .summary
             case "--seeds", "--incumbent", "--steps", "--keep", "--output", "--jobs", "--limit", "--known":
                 guard let value = arguments.popFirst(), set(argument, value) else { return false }

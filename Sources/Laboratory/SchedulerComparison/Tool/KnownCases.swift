@@ -1,13 +1,13 @@
-/// Cases that are known to differ or to break a rule, each with the name of its reason: a line `CASE REASON …`, `#` begins a
-/// comment.
+/// A list of cases that are known to differ or to violate an invariant. Each line of the file is `CASE REASON …`, and
+/// `#` starts a comment.
 struct KnownCases {
     private var reasons: [String: String] = [:]
-    /// How often each reason was met.
+    /// The number of matches for each reason.
     private(set) var met: [String: Int] = [:]
 
     init() {}
 
-    /// `nil` when the file cannot be read.
+    /// Returns `nil` if the file cannot be read.
     init?(file: String) {
         guard let bytes = contents(of: file) else { return nil }
         for line in String(decoding: bytes, as: UTF8.self).split(separator: "\n") where !line.hasPrefix("#") {
@@ -16,14 +16,14 @@ struct KnownCases {
         }
     }
 
-    /// Whether the case is known; it then counts as met.
+    /// Returns whether the case is known, and counts the match if so.
     mutating func covers(_ name: String) -> Bool {
         guard let reason = reasons[name] else { return false }
         met[reason, default: 0] += 1
         return true
     }
 
-    /// `, known: 3 group-stops, 1 reasons`; empty when none was met.
+    /// A suffix such as `, known: 3 group-stops, 1 reasons`, or an empty string if no case matched.
     var summary: String {
         met.isEmpty ? "" : ", known: " + met.sorted { $0.key < $1.key }.map { "\($1) \($0)" }.joined(separator: ", ")
     }

@@ -1,22 +1,22 @@
 internal import Glibc
 internal import XMLTree
 
-/// `reduce`: makes a document smaller while the two schedulers differ about it on the same level, or while it breaks an
-/// invariant.
+/// The `reduce` subcommand. It minimizes a CIB while preserving either an invariant violation or a difference between
+/// the two schedulers at the same level.
 struct ReduceCommand {
     var file: String
     var program = "crm_simulate"
     var deepest = Difference.Level.graph
     var output = "-"
-    /// Whether an invariant is what counts, not the other scheduler.
-    var isAboutInvariants = false
+    /// Whether to preserve an invariant violation instead of a difference.
+    var reducesInvariantViolation = false
 
     func run() -> Int32 {
         guard let bytes = contents(of: file), let cib = try? XMLElement(parsing: bytes) else {
             print("cannot read \(file)")
             return 66
         }
-        return isAboutInvariants ? reduceBroken(cib) : reduceDifferent(cib)
+        return reducesInvariantViolation ? reduceBroken(cib) : reduceDifferent(cib)
     }
 
     private func reduceBroken(_ cib: XMLElement) -> Int32 {
@@ -24,7 +24,7 @@ struct ReduceCommand {
             Set(FuzzedSchedule.violations(of: cib).map { $0.prefix { $0 != ":" } })
         }
         guard let original = FuzzedSchedule.violations(of: cib).first?.prefix(while: { $0 != ":" }) else {
-            print("no invariant is broken")
+            print("no invariant is violated")
             return 0
         }
         var reducer = Reducer(budget: 6000) { kinds($0).contains(original) }
@@ -37,10 +37,10 @@ struct ReduceCommand {
     private func reduceDifferent(_ cib: XMLElement) -> Int32 {
         let scratch = "/tmp/lockstep-reduce-\(getpid())"
         mkdir(scratch, 0o700)
-        let incumbent = Incumbent(program: program, directory: scratch)
+        let reference = ReferenceScheduler(program: program, directory: scratch)
         func difference(_ cib: XMLElement) -> Difference? {
-            incumbent.decide(cib).flatMap {
-                Difference(incumbent: $0.decisions, ours: ourDecisions(cib, in: scratch), upTo: deepest)
+            reference.decide(cib).flatMap {
+                Difference(reference: $0.decisions, ours: ourDecisions(cib, in: scratch), upTo: deepest)
             }
         }
         guard let original = difference(cib) else {

@@ -5,24 +5,25 @@ internal import Glibc
 internal import Scheduler
 package import XMLTree
 
-/// `upgraded`: a document in old words is decided as what an upgrade makes of it, and as one that says the same in new words.
+/// The `upgraded` subcommand. It checks that a CIB in legacy syntax is scheduled in the same way as its upgraded form
+/// and as an equivalent CIB in current syntax.
 ///
-/// What an upgrade drops and names has no effect afterwards: such documents are counted apart.
+/// Settings that the upgrade drops with a warning no longer have any effect, so those CIBs are counted separately.
 struct UpgradedCommand {
     var seeds: ClosedRange<UInt64> = 1...1000
-    /// Files, each taken as it is once and then changed, instead of drawn documents in old words.
+    /// Files to use instead of generated CIBs. Each is used once unchanged, and then with mutations.
     var files: [String] = []
-    /// Where differing documents are kept.
+    /// The directory in which to save CIBs that show a difference.
     var keep: String?
 
     func run() -> Int32 {
-        let documents = DrawnDocuments(files: files)
+        let documents = SeededCIBs(files: files)
         var (equal, different, named, unfit) = (0, 0, 0, 0)
         for seed in seeds {
             guard let cib = documents.document(seed) else { continue }
             var (former, present) = (cib, cib)
             if seed >= UInt64(files.count) {
-                var language = FormerLanguage(seed: seed)
+                var language = LegacySyntaxRewriter(seed: seed)
                 (former, present) = language.rewrite(cib)
             }
             switch UpgradeComparison(former, meaning: present) {
@@ -41,20 +42,20 @@ struct UpgradedCommand {
             }
         }
         print(
-            "\(equal) documents decided as their upgraded form, \(different) not; \(named) lose something that the upgrade "
-                + "names, \(unfit) conform to no schema")
+            "\(equal) CIBs match their upgraded form, \(different) differ; \(named) differ after an upgrade warning, "
+                + "\(unfit) conform to no schema")
         return different == 0 ? 0 : 1
     }
 }
 
-/// How a document is decided, beside its upgraded form and one that means the same.
+/// The result of comparing the scheduler's decisions for a legacy CIB, its upgraded form and an equivalent current CIB.
 package enum UpgradeComparison {
     case equal
-    /// From which of the two, in words.
+    /// The decisions differ. The string describes which of the two forms differs from the legacy CIB.
     case different(String, Difference)
-    /// The upgrade says what it dropped, and the decisions differ.
+    /// The decisions differ, and the upgrade warned about the settings that it dropped.
     case named([String])
-    /// The document conforms to no version of the language.
+    /// The CIB does not conform to any schema version.
     case unfit
 
     package init(_ former: XMLElement, meaning present: XMLElement) {
@@ -66,10 +67,11 @@ package enum UpgradeComparison {
         }
         let decisions = Self.decisions(read.root)
         var forms = [("as upgraded", upgrade.root)]
-        // Who names an old version and uses words of a newer one is read by the newer: old words then mean nothing.
-        if (try? CIBDocument.validate(former)) != nil { forms.append(("in the words of today", other.root)) }
+        // A CIB that declares an old schema but uses newer syntax is read with the newer schema, which ignores legacy
+        // syntax.
+        if (try? CIBDocument.validate(former)) != nil { forms.append(("in current syntax", other.root)) }
         for (form, root) in forms {
-            guard let difference = Difference(incumbent: decisions, ours: Self.decisions(root), upTo: .attributes)
+            guard let difference = Difference(reference: decisions, ours: Self.decisions(root), upTo: .attributes)
             else { continue }
             let warnings = read.warnings + upgrade.warnings
             self = warnings.isEmpty ? .different(form, difference) : .named(warnings)

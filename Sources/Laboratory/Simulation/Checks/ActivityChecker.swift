@@ -1,13 +1,13 @@
 internal import ClusterTypes
 
-/// Watches where resources run in the simulated reality, which the cluster knows only through its agents.
+/// Checks where resources actually run in the simulation. The cluster itself knows this only through its agents.
 struct ActivityChecker {
-    /// The node that started the resource last and has neither stopped it nor been fenced since.
+    /// For each resource, the node that last started it and has not stopped it or been fenced since.
     private var holders: [String: NodeID] = [:]
     private(set) var violations: [Violation] = []
     private(set) var startCount = 0
 
-    /// - Parameter otherHosts: where else the resource runs at this moment.
+    /// - Parameter otherHosts: the other nodes on which the resource is currently running.
     mutating func startBegan(_ resource: String, on node: NodeID, alsoOn otherHosts: [NodeID], at time: Instant) {
         startCount += 1
         for other in otherHosts {
@@ -18,7 +18,7 @@ struct ActivityChecker {
             violations.append(
                 .init(
                     .fencingFirst, at: time,
-                    "\(resource) is started on \(node), but \(holder) had it and is neither known to have stopped it nor fenced"
+                    "\(resource) is started on \(node) without a confirmed stop or fencing on \(holder), where it last ran"
                 ))
         }
         holders[resource] = node
@@ -26,10 +26,11 @@ struct ActivityChecker {
 
     mutating func stopped(_ resource: String, on node: NodeID) { release(resource, from: node) }
 
-    /// An agent was asked and found the resource not running.
+    /// Records that an agent found the resource not running.
     mutating func foundInactive(_ resource: String, on node: NodeID) { release(resource, from: node) }
 
-    /// Others have met the node: what ran only in an earlier life of its machine is over, and they know it.
+    /// Records that the node has rejoined, so the cluster knows that resources from before its reboot are no longer
+    /// running.
     mutating func met(_ node: NodeID, running resources: [String]) {
         for (resource, holder) in holders where holder == node && !resources.contains(resource) {
             holders[resource] = nil

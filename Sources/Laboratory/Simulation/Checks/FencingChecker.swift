@@ -1,67 +1,76 @@
 internal import ClusterTypes
 
-/// Judges every shot by what really happened to its target: whether it gave a reason, and whether it was shot for that before.
+/// Checks each fencing action against the ground truth: the target must have given cause, and must not already have
+/// been fenced for that cause.
 struct FencingChecker {
-    /// How long ago a trouble must be over: a device may still be at work because of it.
+    /// Fencing is still legitimate this long after a fault has ended, because the fence device may still be acting on
+    /// it.
     private static let grace = Duration.seconds(-5)
 
-    private struct Shot {
+    private struct FencingRecord {
         var time: Instant
-        var shooter: NodeID
-        /// When the shooter was first in a ring that formed afterwards.
+        var executor: NodeID
+        /// When the node that ran the fence agent first joined a new ring afterwards.
         var ringFormed: Instant?
     }
 
-    /// The last shot at each node of which the others learn.
-    private var lastShots: [NodeID: Shot] = [:]
-    /// Nodes that must be shot although they live: an agent could not stop a resource there, or an operator wants it.
+    /// For each target, the last fencing action whose result reaches the other nodes.
+    private var lastFencings: [NodeID: FencingRecord] = [:]
+    /// Nodes that must be fenced even though they are up, because a resource failed to stop or an operator requested
+    /// it.
     private var wanted: Set<NodeID> = []
     private(set) var violations: [Violation] = []
 
-    mutating func isWanted(_ node: NodeID) { wanted.insert(node) }
+    mutating func expectFencing(_ node: NodeID) { wanted.insert(node) }
 
-    /// A device is about to take a node's power away.
+    /// Checks a fencing action just before the device powers off the node.
     ///
     /// - Parameters:
-    ///   - isForPresentLife: whether the device was called since the node started last; a slow one may strike when it is back.
-    ///   - isTold: whether the others learn that it is done: the daemon that called the device is still there, and the device not so
-    ///     slow that the node was back.
-    mutating func shot(
-        _ node: NodeID, by shooter: NodeID, isForPresentLife: Bool, isTold: Bool, _ groundTruth: GroundTruth,
+    ///   - isForCurrentIncarnation: whether the device was called after the node last started. A slow one may act after the
+    ///     node is back.
+    ///   - isReported: whether the other nodes learn the result. They do if the daemon that called the device is still
+    ///     running and the target has not already rejoined.
+    mutating func fenced(
+        _ node: NodeID, by executor: NodeID, isForCurrentIncarnation: Bool, isReported: Bool,
+        _ groundTruth: GroundTruth,
         at time: Instant
     ) {
-        // Nor does a node tell anybody that it has shot itself.
-        defer { lastShots[node] = isTold && shooter != node ? Shot(time: time, shooter: shooter) : nil }
+        // A node that fences itself cannot report the result either.
+        defer {
+            lastFencings[node] = isReported && executor != node ? FencingRecord(time: time, executor: executor) : nil
+        }
         if wanted.remove(node) != nil { return }
-        if isForPresentLife, let last = lastShots[node]?.time, groundTruth.lastTrouble(node) <= last,
-            groundTruth.areOthersWell(than: node, since: last, at: time)
+        if isForCurrentIncarnation, let last = lastFencings[node]?.time, groundTruth.lastTrouble(node) <= last,
+            groundTruth.areOthersHealthy(than: node, since: last, at: time)
         {
             violations.append(
                 .init(
                     .oneFencing, at: time,
-                    "\(shooter) shoots \(node) for what it was shot for at \(last) ms, and nothing has happened since"))
+                    "\(executor) fences \(node) again, although nothing has happened since it was fenced at \(last) ms")
+            )
             return
         }
-        if groundTruth.isUp(node), groundTruth.areOthersWell(since: time + Self.grace, at: time) {
+        if groundTruth.isUp(node), groundTruth.areOthersHealthy(since: time + Self.grace, at: time) {
             violations.append(
                 .init(
                     .noNeedlessFencing, at: time,
-                    "\(shooter) shoots \(node), which has been well since \(groundTruth.wellSince(node, at: time) ?? time) ms"
+                    "\(executor) fences \(node), which has been healthy since \(groundTruth.healthySince(node, at: time) ?? time) ms"
                 ))
         }
     }
 
     mutating func ringFormed(on node: NodeID, at time: Instant) {
-        for (target, shot) in lastShots where shot.shooter == node && shot.ringFormed == nil {
-            lastShots[target]?.ringFormed = time
+        for (target, record) in lastFencings where record.executor == node && record.ringFormed == nil {
+            lastFencings[target]?.ringFormed = time
         }
     }
 
-    /// Who ends before there was a ring that it could tell takes the news along, and the others must shoot again.
+    /// Records that a daemon exited. If it ran a fence agent and exits before a new ring forms, the result is lost, so
+    /// fencing the target again is legitimate.
     mutating func ended(_ node: NodeID, _ groundTruth: GroundTruth, at time: Instant) {
-        lastShots = lastShots.filter { _, shot in
-            let told = shot.ringFormed.map { $0 + .milliseconds(50) } ?? shot.time + groundTruth.ringFormation
-            return shot.shooter != node || told < time
+        lastFencings = lastFencings.filter { _, record in
+            let told = record.ringFormed.map { $0 + .milliseconds(50) } ?? record.time + groundTruth.ringFormation
+            return record.executor != node || told < time
         }
     }
 }

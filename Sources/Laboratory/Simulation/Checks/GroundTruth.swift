@@ -1,23 +1,23 @@
 internal import ClusterTypes
 
-/// What really happens to each node that others may take for its end, and since when it has been well.
+/// Records the faults that could make each node appear dead, and how long each node has been healthy.
 ///
-/// Checkers judge by it what the cluster believed: nothing here comes from the code that they check.
+/// Checkers compare the cluster's decisions with this record. None of it comes from the code under test.
 struct GroundTruth {
     private struct State {
         var isUp = false
-        /// The last thing that others may take for the node's end began before, and lasts until then.
+        /// The end of the most recent fault that could make the node appear dead.
         var troubledUntil = Instant.origin
-        /// Disturbances that follow each other closely, as one.
+        /// The latest disturbance. Disturbances in quick succession are merged into one.
         var disturbance: (from: Instant, until: Instant)?
-        /// When the node was first with all others that are up, since its last trouble began.
+        /// When the node first formed a ring with all running nodes after its last fault began.
         var metAllAt: Instant?
         var isWithAll = false
     }
 
-    /// What is shorter is no reason to take a node for dead: well below the token timeout.
+    /// A disturbance shorter than this does not justify declaring a node dead. It is well below the token timeout.
     private let patience: Duration
-    /// Within which there is a ring again, or was one all the time.
+    /// The time within which a new ring forms, if one is needed.
     var ringFormation: Duration { patience * 5 }
     private var states: [NodeID: State]
 
@@ -28,14 +28,14 @@ struct GroundTruth {
 
     mutating func started(_ node: NodeID) { states[node]?.isUp = true }
 
-    /// The daemon is gone: killed, without power, fenced or asked to stop.
+    /// Records that the daemon is gone: it was killed, lost power, was fenced or was shut down.
     mutating func ended(_ node: NodeID, at time: Instant) {
         states[node]?.isUp = false
         states[node]?.isWithAll = false
         trouble(node, until: time)
     }
 
-    /// For some time the node does not hear somebody, is not heard, or does nothing.
+    /// Records that the node is temporarily suspended, or cannot send to or receive from some peer.
     mutating func disturbed(_ node: NodeID, for duration: Duration, at time: Instant) {
         guard let state = states[node] else { return }
         var disturbance = (from: time, until: time + duration)
@@ -46,8 +46,8 @@ struct GroundTruth {
         if disturbance.until - disturbance.from >= patience { trouble(node, until: disturbance.until) }
     }
 
-    /// Whatever disturbed anybody is over.
-    mutating func allMended(at time: Instant) {
+    /// Ends the disturbances of all nodes.
+    mutating func allRepaired(at time: Instant) {
         states = states.mapValues { state in
             var state = state
             state.troubledUntil = min(state.troubledUntil, time)
@@ -63,29 +63,30 @@ struct GroundTruth {
 
     mutating func ringFormed(of members: [NodeID], on node: NodeID, at time: Instant) {
         guard var state = states[node] else { return }
-        state.metAllAt = wellSince(node, at: time)
+        state.metAllAt = healthySince(node, at: time)
         state.isWithAll = states.allSatisfy { !$0.value.isUp || members.contains($0.key) }
         if state.metAllAt == nil, state.isWithAll { state.metAllAt = max(time, state.troubledUntil) }
         states[node] = state
     }
 
-    /// Since when the node has known all others without giving any reason to be taken for dead; `nil` when that is not so.
+    /// Returns the time since which the node has been in contact with all running nodes and free of faults, or `nil` if
+    /// it is not healthy now.
     ///
-    /// What the others believe of it does not matter: who is left out of a ring for nothing remains well.
-    func wellSince(_ node: NodeID, at time: Instant) -> Instant? {
+    /// The other nodes' view is irrelevant: a node that is wrongly excluded from a ring is still healthy.
+    func healthySince(_ node: NodeID, at time: Instant) -> Instant? {
         guard let state = states[node], state.isUp, state.troubledUntil <= time else { return nil }
         return state.metAllAt.map { max($0, state.troubledUntil) } ?? (state.isWithAll ? state.troubledUntil : nil)
     }
 
-    /// The end of the last trouble, which may be still to come.
+    /// Returns when the node's last fault ends, which may be in the future.
     func lastTrouble(_ node: NodeID) -> Instant { states[node]?.troubledUntil ?? .origin }
 
     func isUp(_ node: NodeID) -> Bool { states[node]?.isUp ?? false }
 
-    /// Whether all that are up, but for one, have been well since some moment.
-    func areOthersWell(than node: NodeID? = nil, since start: Instant, at time: Instant) -> Bool {
+    /// Returns whether all running nodes other than `node` have been healthy since `start`.
+    func areOthersHealthy(than node: NodeID? = nil, since start: Instant, at time: Instant) -> Bool {
         states.allSatisfy { other, state in
-            other == node || !state.isUp || wellSince(other, at: time).map { $0 <= start } ?? false
+            other == node || !state.isUp || healthySince(other, at: time).map { $0 <= start } ?? false
         }
     }
 }

@@ -1,10 +1,10 @@
 internal import ClusterTypes
 
-/// Watches what clients send and get, and judges afterwards whether it was in agreed order and virtually synchronous.
+/// Records the messages that clients send and receive, and checks them for agreed order and virtual synchrony.
 ///
-/// Independent of the code it checks: it knows nothing of rings and tokens, only of the clients' view.
+/// It is independent of the code under test: it sees only what clients see, and nothing of the ring protocol.
 struct OrderChecker {
-    /// A configuration as far as it identifies a step of a group's history.
+    /// The parts of a group configuration that identify a step in the group's history.
     private struct ViewKey: Hashable {
         var group: GroupName
         var ring: RingID
@@ -21,17 +21,19 @@ struct OrderChecker {
         }
     }
 
-    /// A step of a group's history, told apart by where its clients went afterwards: only those that move to the next ring
-    /// together owe each other the same messages. Who is lost before has perhaps delivered what nobody else received.
+    /// A step in a group's history, further distinguished by where its clients went next. Only clients that move to the
+    /// next ring together must deliver the same messages. A client that is lost earlier may have delivered messages
+    /// that no other client received.
     private struct Step: Hashable {
         var view: ViewKey
-        /// The ring that the messages were delivered in; a view outlives the rings that change nobody in its group.
+        /// The ring in which the messages were delivered. A view spans several rings if the group's membership does not
+        /// change.
         var ring: RingID?
-        /// `nil` when the ring changed and not the group.
+        /// `nil` if the ring changed but the group did not.
         var nextView: ViewKey?
-        /// `nil` for those that stayed to the end.
+        /// `nil` for clients that stayed in the ring until the end of the run.
         var nextRing: RingID?
-        /// The members that did not come along to the next ring.
+        /// The members that did not move to the next ring.
         var gone: [GroupMember] = []
     }
 
@@ -39,9 +41,11 @@ struct OrderChecker {
         var view: ViewKey?
         var ring: RingID?
         var sinceStep: [UInt64] = []
-        /// What was delivered in the ring before `ring` while the client is on its way, in `ring` otherwise.
+        /// Deliveries that have not been compared yet. They belong to the previous ring while `isMoving` is set, and
+        /// otherwise to `ring`.
         var undecided: [(step: Step, messages: [UInt64])] = []
-        /// From the change of the ring to the next message the group's changes tell who did not come along.
+        /// Set from a ring change until the next message. Group changes in this period report the members that did not
+        /// move to the new ring.
         var isMoving = false
         var gone: [GroupMember] = []
         var lastFromSender: [GroupMember: UInt64] = [:]
@@ -61,7 +65,7 @@ struct OrderChecker {
 
     private var clients: [GroupMember: Client] = [:]
     private var sent: [UInt64: Sent] = [:]
-    /// What each life of a node delivered, in order.
+    /// The messages that each incarnation of a node delivered, in order.
     private var lives: [[UInt64]] = []
     private var lifeOfNode: [NodeID: Int] = [:]
     private var steps: [Step: (by: GroupMember, messages: [UInt64])] = [:]
@@ -78,25 +82,27 @@ struct OrderChecker {
         clients[sender, default: Client()].awaited.append(id)
     }
 
-    /// The client is gone or asked to leave: nothing more is owed to it.
+    /// Records that the client disconnected or asked to leave, so it need not receive its outstanding messages.
     mutating func clientLeft(_ member: GroupMember) { clients[member]?.awaited = [] }
 
     mutating func delivered(_ id: UInt64?, _ message: GroupMessage, to member: GroupMember, at time: Instant) {
         deliveredCount += 1
         guard let id, let original = sent[id], original.sender == message.sender, original.group == message.group else {
             violations.append(
-                .init(.integrity, at: time, "\(member) got a message of \(message.sender) that nobody sent so"))
+                .init(.integrity, at: time, "\(member) received a corrupted or forged message from \(message.sender)"))
             return
         }
         var client = clients[member] ?? Client()
-        judgeMove(of: &client, member, at: time)
+        checkMove(of: &client, member, at: time)
         if client.view?.members.contains(message.sender) != true {
             violations.append(
-                .init(.integrity, at: time, "\(member) got message \(id) of \(message.sender), who is no member"))
+                .init(.integrity, at: time, "\(member) received message \(id) from non-member \(message.sender)"))
         }
         if let last = client.lastFromSender[message.sender], last >= id {
             violations.append(
-                .init(.integrity, at: time, "\(member) got message \(id) of \(message.sender) after message \(last)"))
+                .init(
+                    .integrity, at: time,
+                    "\(member) received message \(id) from \(message.sender) after message \(last)"))
         }
         client.lastFromSender[message.sender] = id
         client.sinceStep.append(id)
@@ -105,7 +111,7 @@ struct OrderChecker {
                 violations.append(
                     .init(
                         .selfDelivery, at: time,
-                        "\(member) got its own message \(id), but not \(summary(Array(client.awaited[..<place]))) before"
+                        "\(member) received its own message \(id), but not the earlier \(summary(Array(client.awaited[..<place])))"
                     ))
             }
             client.awaited.removeFirst(place + 1)
@@ -114,11 +120,11 @@ struct OrderChecker {
         if let life = lifeOfNode[member.node], lives[life].last != id { lives[life].append(id) }
     }
 
-    /// The client learns that its node is in another ring, before what changes in its group thereby.
+    /// Records that the client was notified of a new ring. This precedes the resulting changes to its group.
     mutating func ringChanged(_ ring: RingID, for member: GroupMember, at time: Instant) {
         var client = clients[member] ?? Client()
         guard client.ring != ring else { return }
-        judgeMove(of: &client, member, at: time)
+        checkMove(of: &client, member, at: time)
         client.endStep(nextView: nil)
         client.ring = ring
         client.isMoving = true
@@ -137,18 +143,19 @@ struct OrderChecker {
         clients[member] = client
     }
 
-    /// The members of a client's last configuration, for comparison when everything is calm.
+    /// Returns the members of a client's last configuration, for comparison once the cluster is stable.
     func members(seenBy member: GroupMember) -> [GroupMember]? { clients[member]?.view?.members }
 
-    /// The client has arrived in its ring: what it delivered in the one before is compared with what others did.
-    private mutating func judgeMove(of client: inout Client, _ member: GroupMember, at time: Instant) {
+    /// Once the client has arrived in its new ring, compares its deliveries in the previous ring with those of other
+    /// clients.
+    private mutating func checkMove(of client: inout Client, _ member: GroupMember, at time: Instant) {
         guard client.isMoving else { return }
-        judge(&client, nextRing: client.ring, by: member, at: time)
+        check(&client, nextRing: client.ring, by: member, at: time)
         client.isMoving = false
         client.gone = []
     }
 
-    private mutating func judge(_ client: inout Client, nextRing: RingID?, by member: GroupMember, at time: Instant) {
+    private mutating func check(_ client: inout Client, nextRing: RingID?, by member: GroupMember, at time: Instant) {
         for (undecided, messages) in client.undecided {
             var step = undecided
             step.nextRing = nextRing
@@ -161,8 +168,8 @@ struct OrderChecker {
             violations.append(
                 .init(
                     .virtualSynchrony, at: time,
-                    "between the same configurations \(other.by) got \(summary(other.messages)) and "
-                        + "\(member) got \(summary(messages))"))
+                    "between the same configurations, \(other.by) received \(summary(other.messages)) but "
+                        + "\(member) received \(summary(messages))"))
         }
         client.undecided = []
     }
@@ -171,19 +178,20 @@ struct OrderChecker {
         messages.count > 12 ? "\(messages.prefix(12))… (\(messages.count))" : "\(messages)"
     }
 
-    /// What can only be judged when everything has been delivered that ever will be.
+    /// Runs the checks that require all deliveries to be complete.
     ///
-    /// - Parameter present: the clients that are still there; they have the same messages since their last configuration.
+    /// - Parameter present: the clients that are still connected. They must have received the same messages since their
+    ///   last configuration.
     mutating func finish(at time: Instant, present: [GroupMember]) {
         for member in present {
             guard var client = clients[member], client.view != nil else { continue }
-            judgeMove(of: &client, member, at: time)
+            checkMove(of: &client, member, at: time)
             client.endStep(nextView: nil)
-            judge(&client, nextRing: nil, by: member, at: time)
+            check(&client, nextRing: nil, by: member, at: time)
         }
         for (member, client) in clients.sorted(by: { $0.key < $1.key }) where !client.awaited.isEmpty {
             violations.append(
-                .init(.selfDelivery, at: time, "\(member) never got its own \(summary(client.awaited))"))
+                .init(.selfDelivery, at: time, "\(member) never received its own messages \(summary(client.awaited))"))
         }
         if let cycle = findCycle() {
             violations.append(
@@ -191,7 +199,7 @@ struct OrderChecker {
         }
     }
 
-    /// The messages that no order can satisfy: what Kahn's algorithm leaves over.
+    /// Returns the messages that cannot be put in a common order, which are those left over by Kahn's algorithm.
     private func findCycle() -> [UInt64]? {
         var successors: [UInt64: [UInt64]] = [:]
         var predecessorCount: [UInt64: Int] = [:]

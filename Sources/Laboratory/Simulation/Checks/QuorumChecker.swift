@@ -1,14 +1,13 @@
 internal import ClusterTypes
 
-/// Watches the quorum that nodes are told: never two quorate partitions, and never a ring's number twice.
+/// Checks the quorum state reported to nodes: two partitions are never quorate at once, and a ring ID is never reused.
 struct QuorumChecker {
-    /// How votes are counted, as far as the promise depends on it.
+    /// The voting rules that determine which guarantees apply.
     struct Promise {
-        /// By node.
         var votes: [NodeID: UInt32]
-        /// Two nodes may both be quorate: fencing decides between them.
+        /// Both nodes of a two-node cluster may be quorate at once. Fencing decides between them.
         var allowsPairs = false
-        /// Half of the votes may be quorate, too.
+        /// A partition with exactly half of the votes may be quorate.
         var breaksTies = false
     }
 
@@ -24,7 +23,7 @@ struct QuorumChecker {
         totalVotes = promise.votes.values.reduce(0, +)
     }
 
-    /// A promise for nodes with one vote each.
+    /// Creates a checker for nodes with one vote each.
     init(nodes: [NodeID], allowsPairs: Bool) {
         self.init(Promise(votes: Dictionary(uniqueKeysWithValues: nodes.map { ($0, 1) }), allowsPairs: allowsPairs))
     }
@@ -35,7 +34,8 @@ struct QuorumChecker {
         if let known = rings.updateValue(view.members, forKey: view.ring), known != view.members {
             violations.append(
                 .init(
-                    .uniqueRings, at: time, "ring \(view.ring) has the members \(known) and the members \(view.members)"
+                    .uniqueRings, at: time,
+                    "ring \(view.ring) has two different memberships: \(known) and \(view.members)"
                 ))
         }
         if !view.members.contains(node) {
@@ -54,12 +54,13 @@ struct QuorumChecker {
                 violations.append(
                     .init(
                         .oneQuorum, at: time,
-                        "\(node) is quorate with \(view.members) while \(other) is with \(otherView.members)"))
+                        "\(node) is quorate with \(view.members) while \(other) is quorate with \(otherView.members)"))
             }
         }
     }
 
-    /// Two majorities share a node; two halves need not, while a node sleeps whose half was left by others since.
+    /// Returns whether a view is stale. Two majorities always overlap, but with a tie breaker two quorate views can be
+    /// disjoint if a node is suspended while the rest of its partition moves to a newer ring.
     private func isOutdated(_ view: QuorumView) -> Bool {
         promise.breaksTies
             && view.members.contains { node in
@@ -67,12 +68,12 @@ struct QuorumChecker {
             }
     }
 
-    /// The node's disk was replaced: it begins to number its rings anew.
+    /// Records that the node's disk was replaced, so its ring sequence numbers start over.
     mutating func nodeForgotten(_ node: NodeID) { rings = rings.filter { $0.key.representative != node } }
 
-    /// How long the node has been in its ring.
+    /// Returns how long the node has been in its current ring.
     func ringAge(of node: NodeID, at time: Instant) -> Duration { time - (ringsFormedAt[node] ?? time) }
 
-    /// The view of a node that runs.
+    /// Returns the node's quorum view, or `nil` if the node is down.
     func view(of node: NodeID) -> QuorumView? { views[node] }
 }

@@ -1,29 +1,32 @@
 internal import ClusterTypes
 internal import Totem
 
-// The configurations of each node, and what those owe each other who go from one to the next together.
+// Checks each node's configuration changes, and the guarantees for nodes that move to the next ring together.
 extension RingChecker {
     mutating func enterTransitional(_ change: RingConfiguration, _ life: Int, at time: Instant) {
         let node = lives[life].node
         if lives[life].transitional != nil {
-            report(.configurationChanges, at: time, "\(node) got a second transitional configuration in a row")
+            report(.configurationChanges, at: time, "\(node) received two transitional configurations in a row")
         }
         lives[life].transitional = change
         let members = Set(change.members)
         guard let old = lives[life].configuration else {
             if !members.subtracting([node]).isEmpty {
-                report(.membership, at: time, "\(node) comes from nowhere, yet with \(change.members)")
+                report(
+                    .membership, at: time,
+                    "\(node) has no previous ring, but reports transitional members \(change.members)")
             }
             return
         }
         if !members.contains(node) || !members.isSubset(of: old.members) {
             report(
                 .membership, at: time,
-                "\(node) goes from ring \(old.ring) of \(old.members) to \(change.ring) with \(change.members)")
+                "\(node) moves from ring \(old.ring) of \(old.members) to \(change.ring) with \(change.members)")
         }
         if Set(change.left) != Set(old.members).subtracting(members) {
             report(
-                .membership, at: time, "\(node) says that \(change.left) left, of \(old.members) to \(change.members)")
+                .membership, at: time,
+                "\(node) reports that \(change.left) left when \(old.members) became \(change.members)")
         }
     }
 
@@ -32,10 +35,10 @@ extension RingChecker {
         guard let transitional = lives[life].transitional, transitional.ring == change.ring else {
             report(
                 .configurationChanges, at: time,
-                "\(node) came to ring \(change.ring) without a transitional configuration")
+                "\(node) entered ring \(change.ring) without a transitional configuration")
             return install(change, life)
         }
-        judgeMembers(of: change, transitional, node, at: time)
+        checkMembers(of: change, transitional, node, at: time)
         if let old = lives[life].configuration { leave(old.ring, for: change.ring, transitional, life, at: time) }
         install(change, life)
     }
@@ -51,7 +54,7 @@ extension RingChecker {
         highestSequence[node] = max(highestSequence[node] ?? 0, change.ring.sequence)
     }
 
-    private mutating func judgeMembers(
+    private mutating func checkMembers(
         of change: RingConfiguration, _ transitional: RingConfiguration, _ node: NodeID, at time: Instant
     ) {
         let ring = change.ring
@@ -61,10 +64,11 @@ extension RingChecker {
         {
             report(
                 .membership, at: time,
-                "\(node) came with \(transitional.members) to ring \(ring) of \(change.members)")
+                "\(node) entered ring \(ring) of \(change.members) with transitional members \(transitional.members)")
         }
         if Set(change.joined) != members.subtracting(transitional.members) {
-            report(.membership, at: time, "\(node) says that \(change.joined) joined ring \(ring) of \(change.members)")
+            report(
+                .membership, at: time, "\(node) reports that \(change.joined) joined ring \(ring) of \(change.members)")
         }
         if let known = rings[ring]?.members, known != change.members {
             report(
@@ -74,11 +78,11 @@ extension RingChecker {
         if let highest = highestSequence[node], ring.sequence <= highest {
             report(
                 .membership, at: time,
-                "\(node) came to ring \(ring) after a ring of the number \(String(highest, radix: 16))")
+                "\(node) entered ring \(ring) after a ring with sequence number \(String(highest, radix: 16))")
         }
     }
 
-    /// A node has got everything of its old ring.
+    /// Checks a node's deliveries in its old ring, which are now complete.
     private mutating func leave(
         _ old: RingID, for next: RingID, _ transitional: RingConfiguration, _ life: Int, at time: Instant
     ) {
@@ -86,11 +90,11 @@ extension RingChecker {
         let departed = Departed(node: node, position: position, tail: tail)
         for place in rings[old]?.safe ?? [] {
             guard let message = rings[old]?.order[place] else { continue }
-            judgeSafety(of: place, message, departed, old, at: time)
+            checkSafety(of: place, message, departed, old, at: time)
         }
         rings[old]?.departed.append(departed)
-        judgeTail(tail, after: position, of: old, node, at: time)
-        judgeOrigins(transitional.members, old, next, node, at: time)
+        checkTail(tail, after: position, of: old, node, at: time)
+        checkOrigins(transitional.members, old, next, node, at: time)
         let move = Move(from: old, to: next)
         guard let other = moves[move] else {
             moves[move] = Moved(by: node, transitional: transitional.members, position: position, tail: tail)
@@ -99,24 +103,24 @@ extension RingChecker {
         if other.transitional != transitional.members {
             report(
                 .membership, at: time,
-                "from ring \(old) to \(next) went \(transitional.members), says \(node), and \(other.transitional), says \(other.by)"
+                "the members moving from ring \(old) to \(next) are \(transitional.members) on \(node) but \(other.transitional) on \(other.by)"
             )
         } else if other.position != position || other.tail != tail {
             report(
                 .virtualSynchrony, at: time,
-                "\(node) and \(other.by) went from ring \(old) to \(next) together, one with \(position) and \(tail.count) "
-                    + "messages, the other with \(other.position) and \(other.tail.count)\(other.tail == tail ? "" : ", not the same")"
+                "\(node) and \(other.by) moved from ring \(old) to \(next) together, but delivered \(position)+\(tail.count) "
+                    + "and \(other.position)+\(other.tail.count) regular+transitional messages\(other.tail == tail ? "" : ", which differ")"
             )
         }
     }
 
-    /// What comes in the transitional configuration has gaps, but the order of the ring.
-    private mutating func judgeTail(
+    /// Checks that deliveries in the transitional configuration follow the ring's order. Gaps are allowed.
+    private mutating func checkTail(
         _ tail: [Message], after position: Int, of ring: RingID, _ node: NodeID, at time: Instant
     ) {
         guard !tail.isEmpty, let order = rings[ring]?.order, position < order.count else { return }
         var next = position
-        // A node's heartbeats are all alike, so an earlier message with the same bytes may simply be an earlier one.
+        // A node's heartbeats are identical, so an earlier message with the same bytes may be a different message.
         var matched: Set<Int> = []
         for message in tail {
             if let place = order[next...].firstIndex(of: message) {
@@ -125,14 +129,14 @@ extension RingChecker {
             } else if (position..<next).contains(where: { order[$0] == message && !matched.contains($0) }) {
                 report(
                     .agreedOrder, at: time,
-                    "the last messages of ring \(ring) came to \(node) in another order than elsewhere")
+                    "\(node) delivered the last messages of ring \(ring) in a different order than other nodes")
                 return
             }
         }
     }
 
-    /// Whoever is said to have come along came from the same ring.
-    private mutating func judgeOrigins(
+    /// Checks that all members of a transitional configuration came from the same ring.
+    private mutating func checkOrigins(
         _ members: [NodeID], _ old: RingID, _ next: RingID, _ node: NodeID, at time: Instant
     ) {
         for member in members {
@@ -143,7 +147,7 @@ extension RingChecker {
             if known.ring != old {
                 report(
                     .membership, at: time,
-                    "\(member) came to ring \(next) from ring \(old), says \(node), and from \(known.ring), says \(known.said)"
+                    "\(member) entered ring \(next) from \(old) according to \(node), but from \(known.ring) according to \(known.said)"
                 )
             }
         }

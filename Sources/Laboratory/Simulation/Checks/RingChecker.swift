@@ -2,48 +2,53 @@ internal import ClusterTypes
 internal import Messaging
 internal import Totem
 
-/// Judges what the ring of each node gave its services against the properties of extended virtual synchrony.
+/// Checks the messages and configurations that each node's ring delivers against the properties of extended virtual
+/// synchrony.
 ///
-/// Independent of the code it checks: it knows nothing of tokens, only what went in and came out at each node, in the order in
-/// which the world saw it. Messages are told apart by sender and content; equal ones of one sender count as often as they were sent.
+/// It is independent of the code under test: it sees only each node's sends and deliveries, in simulation order, and
+/// nothing of the token. Messages are identified by sender and content. Identical messages from one sender are counted
+/// once per send.
 ///
-/// - Source: Moser, Amir, Melliar-Smith, Agarwal, "Extended Virtual Synchrony", 1994, section 3: specifications 1 to 7; Amir, Moser,
-///   Melliar-Smith, Agarwal, Ciarfella, "The Totem Single-Ring Ordering and Membership Protocol", 1995, section 3.
-/// - Deviation: of corosync's services nobody asks for safe delivery, and libcpg promises agreed delivery only; so that property is
-///   checked for probes, which the simulated world sends.
+/// - Source: Moser, Amir, Melliar-Smith, Agarwal, "Extended Virtual Synchrony", 1994, section 3: specifications 1 to 7;
+///   Amir, Moser, Melliar-Smith, Agarwal, Ciarfella, "The Totem Single-Ring Ordering and Membership Protocol", 1995,
+///   section 3.
+/// - Deviation: no Corosync service requests safe delivery, and libcpg guarantees only agreed delivery. Safe delivery
+///   is therefore checked with probe messages that the simulator sends.
 struct RingChecker {
     struct Message: Hashable {
         var digest: UInt64
         var sender: NodeID
     }
 
-    /// What a node's service gave its ring.
+    /// A message that a service submitted to its node's ring.
     struct Sent {
         var lane: PackedRing.Lane
         var guarantee: Guarantee
         var time: Instant
-        /// How many messages of which ring its node had delivered by then: what may have caused it.
+        /// The sender's ring and the number of messages it had delivered in that ring. These are the message's possible
+        /// causes.
         var ring: RingID?
         var position: Int
     }
 
-    /// A node from its start to its end.
+    /// One incarnation of a node, from the start of its daemon until its exit.
     struct Life {
         var node: NodeID
         var sent: [Sent] = []
         var sentByDigest: [UInt64: [Int]] = [:]
-        /// What was sent and did not come back yet.
+        /// The indices of sent messages that have not been delivered locally yet.
         var awaited: Set<Int> = []
-        /// The regular configuration that it is in.
+        /// The current regular configuration.
         var configuration: RingConfiguration?
-        /// From the transitional configuration to the next regular one.
+        /// The transitional configuration, until the next regular one is installed.
         var transitional: RingConfiguration?
-        /// Messages delivered in the regular configuration, and in the transitional one after it.
+        /// The number of messages delivered in the regular configuration. `tail` holds those delivered in the
+        /// transitional one.
         var position = 0
         var tail: [Message] = []
-        /// Its order differs from that of others: said once a ring.
+        /// Whether the delivery order differs from that of other nodes. This is reported once per ring.
         var hasDiverged = false
-        /// The last message of each sender's life and lane, by its place among those sent.
+        /// For each sender incarnation and lane, the index in `sent` of the last message delivered.
         var lastOfSender: [SenderLane: Int] = [:]
     }
 
@@ -52,15 +57,15 @@ struct RingChecker {
         var isSynchronisation: Bool
     }
 
-    /// A ring as those saw it who installed it.
+    /// A ring as seen by the nodes that installed it.
     struct Ring {
         var members: [NodeID]
-        /// What was delivered in the regular configuration: everybody delivers a beginning of this.
+        /// The messages delivered in the regular configuration. Every member delivers a prefix of this list.
         var order: [Message] = []
         var lives: [NodeID: Int] = [:]
-        /// Places in `order` that somebody took for safe.
+        /// The indices in `order` of the messages that some node delivered as safe.
         var safe: [Int] = []
-        /// Those who went on to another ring, and what they delivered in this one.
+        /// The nodes that have moved to another ring, with their deliveries in this one.
         var departed: [Departed] = []
     }
 
@@ -75,7 +80,7 @@ struct RingChecker {
         var to: RingID
     }
 
-    /// What those must have in common who go from one ring to the next together.
+    /// The state that must be identical on all nodes that move from one ring to the next together.
     struct Moved {
         var by: NodeID
         var transitional: [NodeID]
@@ -87,9 +92,9 @@ struct RingChecker {
     var lifeOfNode: [NodeID: Int] = [:]
     var rings: [RingID: Ring] = [:]
     var moves: [Move: Moved] = [:]
-    /// Of each ring, from where its members came, as they say and as those say who came along.
+    /// For each ring, the previous ring of each member and the node that reported it.
     var origins: [RingID: [NodeID: (ring: RingID, said: NodeID)]] = [:]
-    /// The highest number of a ring that a node was in since it started.
+    /// The highest ring sequence number of each node since it started.
     var highestSequence: [NodeID: UInt64] = [:]
     var violations: [Violation] = []
 
@@ -99,10 +104,11 @@ struct RingChecker {
         highestSequence[node] = nil
     }
 
-    /// The node is gone with all that it sent and nobody received.
+    /// Records that the node is down. Messages that it sent but no other node received are lost.
     mutating func nodeStopped(_ node: NodeID) { lifeOfNode[node] = nil }
 
-    /// The node's disk was replaced: it begins to number its rings anew. The others have yet to leave that which they were in with it.
+    /// Records that the node's disk was replaced, so its ring sequence numbers start over. Rings that other nodes are
+    /// still in are kept.
     mutating func nodeForgotten(_ node: NodeID) {
         let present = Set(lifeOfNode.values.compactMap { lives[$0].configuration?.ring })
         func isKept(_ ring: RingID) -> Bool { ring.representative != node || present.contains(ring) }
@@ -141,7 +147,8 @@ struct RingChecker {
     private mutating func delivered(_ message: Message, to life: Int, at time: Instant) {
         let node = lives[life].node
         guard let ring = lives[life].configuration?.ring else {
-            return report(.configurationChanges, at: time, "\(node) got a message of \(message.sender) before any ring")
+            return report(
+                .configurationChanges, at: time, "\(node) received a message from \(message.sender) outside any ring")
         }
         guard let origin = origin(of: message, for: life, in: ring, at: time) else { return }
         if origin.life == life { lives[life].awaited.remove(origin.index) }
@@ -150,8 +157,8 @@ struct RingChecker {
         if sent.ring == ring, count < sent.position {
             report(
                 .causalOrder, at: time,
-                "\(node) got a message of \(message.sender) in ring \(ring) after \(count) messages, \(sent.position) of "
-                    + "which may have caused it")
+                "\(node) received a message from \(message.sender) in ring \(ring) after only \(count) messages, but it "
+                    + "may depend on the first \(sent.position)")
         }
         if lives[life].transitional == nil {
             place(message, life, ring, isSafe: sent.guarantee == .safe, at: time)
@@ -160,7 +167,8 @@ struct RingChecker {
         }
     }
 
-    /// Sendings that say the same, as they may arrive: what waits for the end of a synchronisation is overtaken by what is sent in it.
+    /// Sorts identical messages into a possible delivery order. Messages sent as part of a synchronisation overtake
+    /// those that wait for it to end.
     private func inOrder(_ candidates: [Int], of sender: Int, in ring: RingID) -> [Int] {
         let overtaking = candidates.filter { index in
             let sent = lives[sender].sent[index]
@@ -169,13 +177,15 @@ struct RingChecker {
         return overtaking.count < candidates.count ? overtaking + candidates : candidates
     }
 
-    /// Where the message comes from; `nil`, and reported, when it cannot come from there.
+    /// Returns the send that matches a delivered message. Reports a violation and returns `nil` if there is none.
     private mutating func origin(
         of message: Message, for life: Int, in ring: RingID, at time: Instant
     ) -> (life: Int, index: Int)? {
         let node = lives[life].node
         guard let sender = rings[ring]?.lives[message.sender] else {
-            report(.basicDelivery, at: time, "\(node) got a message of \(message.sender), who is not in ring \(ring)")
+            report(
+                .basicDelivery, at: time,
+                "\(node) received a message from \(message.sender), which is not in ring \(ring)")
             return nil
         }
         let candidates = lives[sender].sentByDigest[message.digest] ?? []
@@ -187,12 +197,12 @@ struct RingChecker {
             }
         }
         let fault =
-            candidates.isEmpty ? "that it never sent" : "a second time, or after one that it sent later"
-        report(.basicDelivery, at: time, "\(node) got a message of \(message.sender) in ring \(ring) \(fault)")
+            candidates.isEmpty ? "that was never sent" : "twice or out of order"
+        report(.basicDelivery, at: time, "\(node) received a message from \(message.sender) in ring \(ring) \(fault)")
         return nil
     }
 
-    /// The next message of a regular configuration: for everybody the same.
+    /// Records the next delivery in a regular configuration, which must be the same message on every node.
     private mutating func place(_ message: Message, _ life: Int, _ ring: RingID, isSafe: Bool, at time: Instant) {
         let place = lives[life].position
         lives[life].position += 1
@@ -204,37 +214,38 @@ struct RingChecker {
             lives[life].hasDiverged = true
             report(
                 .agreedOrder, at: time,
-                "message \(place + 1) of ring \(ring) is one of \(message.sender) on \(lives[life].node) and another elsewhere"
+                "message \(place + 1) of ring \(ring) on \(lives[life].node), sent by \(message.sender), differs on other nodes"
             )
             return
         }
         guard isSafe, rings[ring]?.safe.contains(place) == false else { return }
         rings[ring]?.safe.append(place)
         for departed in rings[ring]?.departed ?? [] {
-            judgeSafety(of: place, message, departed, ring, at: time)
+            checkSafety(of: place, message, departed, ring, at: time)
         }
     }
 
-    mutating func judgeSafety(
+    mutating func checkSafety(
         of place: Int, _ message: Message, _ departed: Departed, _ ring: RingID, at time: Instant
     ) {
         if place < departed.position || departed.tail.contains(message) { return }
         report(
             .safeDelivery, at: time,
-            "a safe message of \(message.sender) was delivered in ring \(ring), which \(departed.node) left without it")
+            "a safe message from \(message.sender) was delivered in ring \(ring), but \(departed.node) left without it")
     }
 
-    // MARK: The end
+    // MARK: Final checks
 
-    /// What can only be judged when everything has been calm since `calm`; `isStill` when nobody sends any more.
+    /// Runs the checks that require the cluster to have been stable since `calm`. `isStill` means that no node is
+    /// sending any more.
     mutating func finish(at time: Instant, calmSince calm: Instant, isStill: Bool) {
         for (node, life) in lifeOfNode.sorted(by: { $0.key < $1.key }) {
             let lost = lives[life].awaited.filter { lives[life].sent[$0].time < calm }
             if !lost.isEmpty {
-                report(.selfDelivery, at: time, "\(node) never got \(lost.count) messages that it sent itself")
+                report(.selfDelivery, at: time, "\(node) never received \(lost.count) of its own messages")
             }
             if let transitional = lives[life].transitional {
-                report(.configurationChanges, at: time, "\(node) is still on its way to ring \(transitional.ring)")
+                report(.configurationChanges, at: time, "\(node) never completed its move to ring \(transitional.ring)")
             }
             guard isStill, let ring = lives[life].configuration?.ring, let known = rings[ring]?.order.count else {
                 continue
@@ -242,7 +253,8 @@ struct RingChecker {
             if lives[life].position != known {
                 report(
                     .virtualSynchrony, at: time,
-                    "\(node) got \(lives[life].position) messages of ring \(ring), others \(known)")
+                    "\(node) received \(lives[life].position) messages in ring \(ring), but other nodes received \(known)"
+                )
             }
         }
     }

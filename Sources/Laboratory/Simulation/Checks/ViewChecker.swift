@@ -1,21 +1,21 @@
 internal import ClusterTypes
 
-/// Watches that the members of a group are told the same of it: two that go through a ring together see the group change alike, step
-/// by step, as long as both are in it.
+/// Checks that group members see the same membership changes. Two clients in the same ring must see identical views for
+/// as long as both are in the group.
 struct ViewChecker {
     fileprivate struct Place: Hashable {
         var group: GroupName
         var ring: RingID
-        /// Where its clients went then; `nil` for those that stayed.
+        /// The ring that the clients moved to, or `nil` if they stayed.
         var next: RingID?
     }
 
-    /// What a client was told of its group in one ring.
+    /// The views of its group that a client received in one ring.
     fileprivate struct Stay {
         var client: GroupMember
         var place: Place
         var views: [[GroupMember]] = []
-        /// The members that it lost on the way out: they went another way.
+        /// The members that did not move to the client's next ring.
         var lost: [GroupMember] = []
     }
 
@@ -38,13 +38,13 @@ struct ViewChecker {
         if !lost.isEmpty, let last = ended.lastIndex(where: { $0.client == client }) { ended[last].lost += lost }
     }
 
-    /// A client that is gone has perhaps not been told everything.
+    /// Excludes a departed client from the check, because it may have missed the last views.
     mutating func clientLeft(_ client: GroupMember) {
         present[client] = nil
         gone.insert(client)
     }
 
-    /// Judges what was told until now; those who are there have been told everything.
+    /// Returns the violations so far. It assumes that the connected clients have received all views.
     func violations(at time: Instant) -> [Violation] {
         let stays = ended + present.values.sorted { $0.client < $1.client }
         var found: [Violation] = []
@@ -67,7 +67,7 @@ struct ViewChecker {
 }
 
 extension ViewChecker.Stay {
-    /// What the client was told while both were members.
+    /// Returns the views that contain both clients.
     fileprivate func views(with other: GroupMember) -> [[GroupMember]] {
         views.filter { $0.contains(client) && $0.contains(other) }
     }

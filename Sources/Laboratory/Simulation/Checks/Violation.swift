@@ -1,74 +1,78 @@
 package import ClusterTypes
 
-/// A promise that was broken, with the moment in simulated time.
+/// A failed check and the simulated time at which it failed.
 package struct Violation: Sendable, Equatable, CustomStringConvertible {
-    /// The promises that are checked.
+    /// The properties that the simulator checks.
     package enum Promise: String, Sendable, CaseIterable {
-        /// Messages are delivered once, unchanged, from members, in each sender's order.
+        /// Messages are delivered once, unmodified, only from members, and in each sender's order.
         case integrity
         /// Any two nodes deliver their common messages in the same order.
         case agreedOrder = "agreed order"
-        /// Those who go from one configuration to the next together delivered the same messages in between.
+        /// Nodes that move to the next configuration together have delivered the same messages in the previous one.
         case virtualSynchrony = "virtual synchrony"
-        /// Nobody's own message gets lost while it stays.
+        /// A sender receives its own messages unless it leaves or fails.
         case selfDelivery = "self delivery"
-        /// What a ring delivers was sent, by a member, and comes once, in the order of its sending.
+        /// A ring delivers only messages that a member sent, each once and in the order in which they were sent.
         case basicDelivery = "basic delivery"
-        /// A node's configurations alternate: transitional, regular; and every message has its place among them.
+        /// Transitional and regular configurations alternate, and every message is delivered within a configuration.
         case configurationChanges = "configuration changes"
-        /// Nothing comes before what its sender had delivered when it sent it.
+        /// A message is delivered after all messages that its sender had delivered before sending it.
         case causalOrder = "causal order"
-        /// What somebody delivered as safe, every member of that ring delivers unless it fails.
+        /// If any node delivers a message as safe, every member of that ring delivers it unless the member fails.
         case safeDelivery = "safe delivery"
-        /// All members of a ring name the same members, come from where the others say, and never meet an older ring.
+        /// All members of a ring agree on its membership and on each member's previous ring. Ring sequence numbers only
+        /// increase.
         case membership
-        /// A ring's number is used once.
+        /// A ring ID is never reused.
         case uniqueRings = "unique rings"
         /// Two partitions are never quorate at once.
         case oneQuorum = "one quorum"
-        /// When faults stop, all nodes form one quorate ring and agree on the groups, in bounded time.
+        /// After the faults stop, all nodes form one quorate ring and agree on the groups within a time limit.
         case convergence
-        /// A ring of nodes that all live lasts, on a network that loses, delays and reorders packets within bounds.
+        /// A ring of healthy nodes survives bounded packet loss, delay and reordering.
         case noFalseAlarm = "no false alarm"
         /// A resource runs on one node at a time.
         case oneActive = "one active"
-        /// Nothing is recovered from a lost node before it is confirmed fenced.
+        /// Resources are not recovered from an unclean node until its fencing is confirmed.
         case fencingFirst = "fencing first"
         /// No node counts as fenced by its watchdog before it has been reset.
         case fencedMeansOff = "fenced means off"
-        /// A node that gave no reason to be fenced is not.
+        /// A healthy node is never fenced.
         case noNeedlessFencing = "no needless fencing"
-        /// A node is fenced once for one reason.
+        /// A node is fenced only once for the same cause.
         case oneFencing = "one fencing"
-        /// Fencing that fails is tried until it succeeds, and then everything comes back.
+        /// Failed fencing is retried until it succeeds, and the cluster then recovers fully.
         case fencingGoesOn = "fencing goes on"
-        /// While a disk is frozen, nodes are fenced, resources are recovered and changes are answered.
+        /// A frozen disk does not block fencing, resource recovery or responses to configuration changes.
         case recoveryWithoutDisk = "recovery without disk"
-        /// A daemon ends when it is asked to, or killed.
+        /// A daemon exits only when it is shut down or killed.
         case noEndByItself = "no end by itself"
-        /// Which resources failed where is known as long as somebody is there who knew it.
+        /// Fail counts survive as long as any node that knew them remains in the cluster.
         case failuresRemembered = "failures remembered"
-        /// The members of a group see it change alike.
+        /// All members of a group see the same membership changes.
         case sameViews = "same views"
-        /// Whose node went another way for a moment is told to have left, before it is there again.
+        /// A member whose node briefly left the ring is reported as having left before it is reported as having
+        /// rejoined.
         case noticedAbsence = "noticed absence"
-        /// Messages are sent again for those who lost them only.
+        /// Messages are retransmitted only if they were lost.
         case noStorm = "no storm"
-        /// Nothing that a user without a `write` rule asks for changes a node, reaches another, or reveals a hidden value.
+        /// No request from a user without a `write` ACL changes a node, reaches another node, or reveals a hidden
+        /// value.
         case harmlessUsers = "harmless users"
-        /// What is answered about a change is as good as it can be.
+        /// The response to a change accurately reports its durability and any failing disks.
         case honestAnswers = "honest answers"
-        /// When faults stop, all nodes have the same document.
+        /// After the faults stop, all nodes have the same CIB.
         case equalReplicas = "equal replicas"
         /// No multicast is larger than the group accepts.
         case messagesFit = "messages fit"
-        /// A member that is hung, or speaks another protocol version, does not keep the others from recovering resources.
+        /// A member that is hung, or uses an incompatible protocol version, does not prevent the others from recovering
+        /// resources.
         case noMemberBlocks = "no member blocks"
-        /// An acknowledged configuration change is in the document from then on.
+        /// An acknowledged configuration change is never lost from the CIB.
         case durability
 
-        /// What is judged in hard worlds only.
-        package static let ofHardWorlds: [Promise] = [
+        /// The checks that apply only to hard runs.
+        package static let ofHardRuns: [Promise] = [
             .noNeedlessFencing, .oneFencing, .fencingGoesOn, .noEndByItself, .failuresRemembered, .honestAnswers,
         ]
     }

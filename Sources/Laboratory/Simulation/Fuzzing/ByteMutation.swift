@@ -1,12 +1,13 @@
 internal import ClusterTypes
 
-/// Damages bytes the way that finds faults in readers: at the ends of fields, in lengths and counts, by cutting and joining.
+/// Corrupts bytes in ways that tend to expose decoder bugs: boundary values, wrong lengths and counts, truncation and
+/// splicing.
 enum ByteMutation {
     private static let words: [UInt32] = [
         0, 1, 2, 7, 8, 127, 128, 255, 256, 383, 385, 65535, 65536, 1 << 20, 0x7FFF_FFFF, 0x8000_0000, .max,
     ]
 
-    /// - Parameter others: bytes of the same kind, to take pieces from.
+    /// - Parameter others: inputs of the same kind, used for splicing.
     static func mutate(_ bytes: inout [UInt8], others: [[UInt8]], _ generator: inout SeededGenerator) {
         for _ in 0..<1 + generator.below(4) { mutateOnce(&bytes, others: others, &generator) }
     }

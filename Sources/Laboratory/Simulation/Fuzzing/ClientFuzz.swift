@@ -5,8 +5,8 @@ internal import LocalServices
 internal import Messaging
 internal import Totem
 
-/// Our tools' clients with a daemon that lies: a real one's answers and events, most of them with some bytes changed, cut or joined.
-/// Whatever it says, no reader traps, and every call comes to an end.
+/// Fuzzes the client code of our tools with a real daemon's responses and events, many of them modified, truncated or
+/// spliced. No decoder may crash, and every call must return.
 struct ClientFuzz {
     private static let roundCount = 8
 
@@ -28,7 +28,7 @@ struct ClientFuzz {
         return outcome
     }
 
-    /// Each call of each client, with the service that answers it.
+    /// One closure for each call of each client, connected to the matching service.
     private var calls: [() throws -> Void] {
         let channel = channel
         func over(_ service: LocalServiceKind) -> DamagedChannel {
@@ -76,10 +76,10 @@ struct ClientFuzz {
     }
 }
 
-/// A daemon behind a wire that damages what it says.
+/// A connection to a daemon that corrupts the daemon's responses and events.
 private final class DamagedChannel: ServiceChannel {
     let descriptor: Int32 = -1
-    /// Which service answers from now on: a new connection to it.
+    /// The service to use. Setting it opens a new connection.
     var service = LocalServiceKind.quorum { didSet { connect() } }
     private(set) var answerCount = 0
 
@@ -118,7 +118,7 @@ private final class DamagedChannel: ServiceChannel {
 
     private func apply(_ event: MessagingDaemon.Event) {
         var pending = [event]
-        // Some effects come back as events; what takes a ring or a timer stays unanswered.
+        // Some effects are fed back as events. Requests that need a ring or a timer get no response.
         for _ in 0..<16 where !pending.isEmpty {
             var effects: [MessagingDaemon.Effect] = []
             for event in pending { daemon.receive(event, at: now, into: &effects) }

@@ -4,16 +4,16 @@ internal import LocalServices
 internal import Messaging
 internal import Totem
 
-/// Two messaging daemons, programs of every service, and a network between them that damages packets: whatever arrives, nothing
-/// traps, and programs are still answered.
+/// Fuzzes two messaging daemons, with clients of every service, over a network that corrupts packets. No input may
+/// cause a crash, and clients must still get responses.
 ///
-/// Mutations know the structure: packets and requests are real ones with some bytes changed, cut or joined, most of them behind the
-/// headers, so that they get far. Every reader of the wire (tokens, joins, commit tokens, packed messages, messages of all services)
-/// and of programs' requests is met in the states in which it works.
+/// The fuzzer is structure-aware. It modifies, truncates or splices real packets and requests, mostly after their
+/// headers, so that they pass the early validation. Every decoder (tokens, joins, commit tokens, packed messages,
+/// service messages and client requests) is exercised in the states in which it is used.
 struct DecoderFuzz {
     private struct Daemon {
         var messaging: MessagingDaemon
-        /// When each timer expires.
+        /// The expiry time of each timer.
         var timers: [MessagingNode.Timer: Instant] = [:]
         var clients: [LocalServiceKind: LocalClient] = [:]
         var requests: [[UInt8]] = []
@@ -60,17 +60,17 @@ struct DecoderFuzz {
             if step > 60, generator.chance(0.3) { request(of: generator.below(daemons.count)) }
             advance()
         }
-        for index in daemons.indices { judge(index) }
+        for index in daemons.indices { check(index) }
         return outcome
     }
 
-    // MARK: The world
+    // MARK: Network and timers
 
-    /// The next packet, or the next timer when none is on its way.
+    /// Delivers the next packet or event, or fires the next timer if none is pending.
     private mutating func advance() {
         now = now + .microseconds(50)
         guard !pending.isEmpty else { return expire() }
-        // Now and then one overtakes the others.
+        // Occasionally deliver out of order.
         let next = pending.remove(at: generator.chance(0.05) ? generator.below(pending.count) : 0)
         switch next {
         case .event(let event, let index): apply(event, to: index)
@@ -87,7 +87,7 @@ struct DecoderFuzz {
         let due = daemons.indices.flatMap { index in
             daemons[index].timers.map { (time: $0.value, timer: $0.key, index: index) }
         }
-        // A dictionary has no order of its own: what expires first, and then by its name.
+        // Dictionary order is not deterministic, so sort by expiry time and then by name.
         let next = due.min { ($0.time, $0.index, "\($0.timer)") < ($1.time, $1.index, "\($1.timer)") }
         guard let next else { return }
         daemons[next.index].timers[next.timer] = nil
@@ -101,13 +101,14 @@ struct DecoderFuzz {
         guard isMessage, generator.chance(0.8) else {
             return ByteMutation.mutate(&bytes, others: seen, &generator)
         }
-        // Behind the header, or behind the lengths of what is packed, so that it stays a packet of this ring.
+        // Corrupt only the bytes after the header, or after the packed lengths, so that the ring still accepts the
+        // packet.
         let start = messageHeader + (generator.chance(0.3) ? 0 : 10 + generator.below(24))
         guard start < bytes.count else { return }
         var payload = Array(bytes[start...])
         ByteMutation.mutate(&payload, others: seen.map { Array($0.dropFirst(start)) }, &generator)
         if generator.chance(0.8) {
-            // Packed messages say how long they are: most of the time they still tell the truth.
+            // Packed messages carry their length. Usually keep the size unchanged, so that the length stays valid.
             let size = bytes.count - start
             payload = Array(payload.prefix(size)) + Array(repeating: 0, count: max(0, size - payload.count))
         }
@@ -150,7 +151,7 @@ struct DecoderFuzz {
         case .shareBuffer(let ticket, _, _, let client):
             pending.append(.event(.bufferRead(generator.chance(0.5) ? .shared(ticket) : .failed, client), at: index))
         case .readBuffer(_, let client):
-            var request = ProgramRequests.drawn(for: .processGroups, &generator)
+            var request = RandomIPCRequests.drawn(for: .processGroups, &generator)
             ByteMutation.mutate(&request, others: [], &generator)
             pending.append(.event(.bufferRead(.content(request), client), at: index))
         case .daemon(.reload(let requester)): pending.append(.event(.reloaded(nil, requester: requester), at: index))
@@ -160,13 +161,13 @@ struct DecoderFuzz {
         case .daemon(.watchdog(.open(_, let timeout))), .daemon(.watchdog(.setTimeout(let timeout))):
             pending.append(.event(.watchdog(.armed(timeout: timeout)), at: index))
         case .arm(let timer, _):
-            // Few are left to run, since each of them begins the next.
+            // Fire only a few timers, because each one arms the next.
             if generator.chance(0.2) { pending.append(.event(.timerFired(timer), at: index)) }
         case .unshareBuffer, .messaging, .holdRequests, .cancel, .report, .daemon: break
         }
     }
 
-    // MARK: Programs
+    // MARK: Clients
 
     private mutating func connect(_ service: LocalServiceKind, to index: Int) {
         lastClient += 1
@@ -179,7 +180,7 @@ struct DecoderFuzz {
     private mutating func request(of index: Int) {
         let service = LocalServiceKind.allCases[generator.below(LocalServiceKind.allCases.count)]
         guard let client = daemons[index].clients[service] else { return connect(service, to: index) }
-        var request = ProgramRequests.drawn(for: service, &generator)
+        var request = RandomIPCRequests.drawn(for: service, &generator)
         if generator.chance(0.5) { ByteMutation.mutate(&request, others: daemons[index].requests, &generator) }
         if daemons[index].requests.count < 32 { daemons[index].requests.append(request) }
         apply(.clientRequested(ByteStrings(request), by: client), to: index)
@@ -188,8 +189,8 @@ struct DecoderFuzz {
         }
     }
 
-    /// Whatever came before, a program that asks for what does not exist is told so.
-    private mutating func judge(_ index: Int) {
+    /// Checks that every service still responds, by sending it a request for an unknown function.
+    private mutating func check(_ index: Int) {
         for service in LocalServiceKind.allCases {
             if daemons[index].clients[service] == nil { connect(service, to: index) }
             guard let client = daemons[index].clients[service] else { continue }
@@ -197,7 +198,7 @@ struct DecoderFuzz {
             apply(
                 .clientRequested(ByteStrings([200, 0, 0, 0] + Array(repeating: 0, count: 12)), by: client), to: index)
             if daemons[index].responseCount != before + 1 {
-                outcome.violations.append(.init(.integrity, at: now, "\(service.name) answers no more"))
+                outcome.violations.append(.init(.integrity, at: now, "\(service.name) no longer responds"))
             }
         }
     }

@@ -3,10 +3,11 @@ internal import ClusterTypes
 internal import Kronosnet
 internal import PacketCryptography
 
-/// Two nodes of kronosnet's protocol and a wire that damages packets: whatever arrives, nothing traps, and when the damage ends,
-/// packets pass again.
+/// Fuzzes two Kronosnet nodes over a network that corrupts packets. No input may cause a crash, and traffic must resume
+/// once the corruption stops.
 ///
-/// Half of the seeds seal packets. Then some are damaged before, as by somebody who has the key, and some behind, as by anybody.
+/// Half of the seeds use packet cryptography. Some packets are then corrupted before encryption, as by an attacker who
+/// has the key, and some after it, as by an attacker who does not.
 struct TransportFuzz {
     private static let roundCount = 150
     private static let linkCount: UInt8 = 2
@@ -69,27 +70,28 @@ struct TransportFuzz {
             pass(.milliseconds(10), damages: true)
             send(1 + generator.below(generator.chance(0.1) ? 66_000 : 4_000), from: generator.below(2))
         }
-        judge()
+        check()
         return outcome
     }
 
-    /// A packet passes in each direction when nothing is damaged any more.
-    private mutating func judge() {
+    /// Checks that a packet gets through in each direction after the corruption has stopped.
+    private mutating func check() {
         isDamaging = false
         for sender in nodes.indices {
             let before = deliveredCount
-            // Damaged numbers may have made the other believe that it has the next packets already.
+            // Corrupted sequence numbers may make the receiver treat the next packets as duplicates.
             for _ in 0..<100 where deliveredCount == before {
                 pass(.milliseconds(100), damages: false)
                 send(5_000, from: sender)
             }
             if deliveredCount == before {
-                outcome.violations.append(.init(.convergence, at: now, "node \(sender + 1) is not heard any more"))
+                outcome.violations.append(
+                    .init(.convergence, at: now, "packets from node \(sender + 1) no longer arrive"))
             }
         }
     }
 
-    // MARK: The wire
+    // MARK: Network
 
     private mutating func pass(_ duration: Duration, damages: Bool) {
         isDamaging = damages
@@ -133,7 +135,8 @@ struct TransportFuzz {
         }
     }
 
-    /// Brings a packet to the other node: sealed and opened when there is a key, and mostly as it was sent.
+    /// Delivers a packet to the other node, sometimes corrupted. If there is a key, the packet is encrypted and
+    /// decrypted on the way.
     private mutating func carry(_ packet: [UInt8], from index: Int, over link: KronosnetProtocol.LinkIndex) {
         var packet = packet
         if seen.count < 32 { seen.append(packet) } else { seen[generator.below(32)] = packet }
@@ -148,7 +151,7 @@ struct TransportFuzz {
         perform(at: target)
     }
 
-    /// Half of the damage is in the header and what stands at its end.
+    /// Corrupts a packet. Half of the time, only the header and the fields that directly follow it are affected.
     private mutating func damage(_ packet: inout [UInt8]) {
         guard generator.chance(0.5), packet.count > WireFormat.pingLength else {
             return ByteMutation.mutate(&packet, others: seen, &generator)

@@ -1,6 +1,6 @@
 internal import ClusterTypes
 
-/// The future of the simulated world: what happens when, in the order of time and, within a moment, of insertion.
+/// The pending events of a simulation, ordered by time and then by insertion order.
 struct EventQueue<Payload> {
     private struct Entry {
         var time: Int64
@@ -10,7 +10,7 @@ struct EventQueue<Payload> {
         func comes(before other: Entry) -> Bool { (time, order) < (other.time, other.order) }
     }
 
-    /// A binary heap of small entries; the payloads stay where they are.
+    /// A binary heap of small entries. The payloads are stored separately so that they are never moved.
     private var heap: [Entry] = []
     private var slots: [Payload?] = []
     private var free: [Int] = []
@@ -31,7 +31,7 @@ struct EventQueue<Payload> {
         nextOrder += 1
     }
 
-    /// The next event, unless it comes after `limit`.
+    /// Removes and returns the next event, unless it is due after `limit`.
     mutating func pop(until limit: Instant) -> (time: Instant, payload: Payload)? {
         guard let first = heap.first, first.time <= limit.nanoseconds else { return nil }
         let last = heap.removeLast()
@@ -42,7 +42,7 @@ struct EventQueue<Payload> {
         return (Instant(nanoseconds: first.time), payload)
     }
 
-    /// Moves later entries down from above the last place, until there is the right one for `entry`.
+    /// Appends `entry` and moves it up the heap to its position.
     private mutating func siftUp(_ entry: Entry) {
         var child = heap.count
         heap.append(entry)
@@ -53,7 +53,7 @@ struct EventQueue<Payload> {
         heap[child] = entry
     }
 
-    /// Moves earlier entries up into the first place and below, until there is the right one for `entry`.
+    /// Replaces the root with `entry` and moves it down the heap to its position.
     private mutating func siftDown(_ entry: Entry) {
         var (parent, child) = (0, 1)
         while child < heap.count {

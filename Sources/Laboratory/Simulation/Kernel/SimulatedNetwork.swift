@@ -1,18 +1,18 @@
 internal import ClusterTypes
 
-/// A network that loses, repeats, delays and reorders packets, and blocks them in single directions.
+/// A network that drops, duplicates, delays and reorders packets, and can block each direction of a link separately.
 struct SimulatedNetwork {
     struct Conditions {
-        /// 0 to 1.
+        /// A probability from 0 to 1.
         var loss = 0.0
-        /// 0 to 1.
+        /// A probability from 0 to 1.
         var duplication = 0.0
-        /// Packets overtake each other when the range is wide.
+        /// A wide range causes packets to be reordered.
         var delay: ClosedRange<Duration> = .microseconds(50)...(.microseconds(300))
 
         static let good = Conditions()
 
-        /// 40 ms delay, 20 ms jitter in each direction.
+        /// Returns conditions with 40 ms delay and 20 ms jitter in each direction.
         static func wideArea(lossPercent: Int) -> Conditions {
             Conditions(loss: Double(lossPercent) / 100, delay: .milliseconds(20)...(.milliseconds(60)))
         }
@@ -20,7 +20,7 @@ struct SimulatedNetwork {
 
     var conditions = Conditions.good
     private let nodeCount: Int
-    /// How many reasons block the direction, at `from × nodeCount + to`.
+    /// The number of faults that block each direction, indexed by `from × nodeCount + to`.
     private var blocks: [Int]
 
     init(nodeCount: Int) {
@@ -42,10 +42,10 @@ struct SimulatedNetwork {
 
     func isOpen(from: Int, to: Int) -> Bool { blocks[from * nodeCount + to] == 0 }
 
-    /// A link works when packets pass both ways, as kronosnet's pings find out.
+    /// Returns whether packets pass in both directions, which Kronosnet's pings require for a link to be up.
     func isLinked(_ one: Int, _ other: Int) -> Bool { isOpen(from: one, to: other) && isOpen(from: other, to: one) }
 
-    /// How long each copy of a packet takes; empty when it is lost.
+    /// Returns the delay of a packet and of its duplicate, if any. Both are `nil` if the packet is lost.
     func arrivals(from: Int, to: Int, _ generator: inout SeededGenerator) -> (first: Duration?, second: Duration?) {
         guard isOpen(from: from, to: to) else { return (nil, nil) }
         if conditions.loss > 0, generator.chance(conditions.loss) { return (nil, nil) }

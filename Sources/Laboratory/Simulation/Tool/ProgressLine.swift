@@ -1,7 +1,7 @@
 internal import Glibc
 internal import Synchronization
 
-/// One line on a terminal that says how far the seeds are; nothing where nobody watches.
+/// A progress line on standard error. It is shown only if standard error is a terminal.
 final class ProgressLine: Sendable {
     private struct State {
         var done = 0
@@ -19,7 +19,7 @@ final class ProgressLine: Sendable {
         state = Mutex(State(shownAt: .now - .seconds(1)))
     }
 
-    /// Counts a seed, prints what it found, and shows the line again when it is old.
+    /// Counts a finished seed, prints its violations, and redraws the progress line if it is out of date.
     func finished(_ findings: [String]) {
         state.withLock { state in
             state.done += 1
@@ -35,7 +35,7 @@ final class ProgressLine: Sendable {
         }
     }
 
-    /// Makes room for the closing line.
+    /// Erases the progress line.
     func clear() { if isShown { write("\r\u{1b}[K") } }
 
     private func write(_ text: String) {

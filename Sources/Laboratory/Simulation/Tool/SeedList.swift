@@ -1,13 +1,14 @@
-/// The seeds of a file, one a line: a scope, a seed, and in words what it once found. `#` begins a remark.
+/// A parsed seed file. Each line has a scope, a seed, and a description of the bug that the seed found. `#` starts a
+/// comment.
 struct SeedList {
     struct Failure: Error, CustomStringConvertible {
         let description: String
     }
 
-    /// In the place of a scope: whole nodes without hardship.
+    /// A pseudo-scope that selects a mild run of the `cluster` scope.
     private static let mild = "mild"
 
-    /// In the order of the file.
+    /// The runs, in file order.
     private(set) var runs: [SimulationOptions] = []
 
     init(parsing text: String) throws(Failure) {

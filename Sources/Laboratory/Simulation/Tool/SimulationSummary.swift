@@ -1,6 +1,6 @@
 internal import ClusterTypes
 
-/// What many simulations amount to.
+/// The combined statistics of many simulations.
 struct SimulationSummary: Sendable {
     var seedCount = 0
     var failedSeeds: [UInt64] = []
@@ -45,7 +45,7 @@ struct SimulationSummary: Sendable {
         longestConvergence = max(longestConvergence, other.longestConvergence)
     }
 
-    /// The closing line.
+    /// Returns the summary line.
     func text(elapsed: Duration) -> String {
         let verdict =
             failedSeeds.isEmpty
@@ -60,8 +60,8 @@ struct SimulationSummary: Sendable {
         if deliveredCount > 0 { counts.append("\(deliveredCount) deliveries") }
         if scheduleCount > 0 {
             counts += [
-                "\(scheduleCount) schedules", "\(startCount) starts", "\(fencingCount) fencings",
-                "\(acknowledgedCount) changes kept", "longest settling \(longestSettling.milliseconds) ms",
+                "\(scheduleCount) scheduler runs", "\(startCount) starts", "\(fencingCount) fencing actions",
+                "\(acknowledgedCount) durable changes", "longest settling \(longestSettling.milliseconds) ms",
             ]
         }
         counts.append("longest convergence \(longestConvergence.milliseconds) ms")

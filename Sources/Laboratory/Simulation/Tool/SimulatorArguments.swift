@@ -7,22 +7,22 @@ package struct SimulatorArguments: Sendable, Equatable {
     }
 
     package var seeds: ClosedRange<UInt64> = 1...100
-    /// A file of seeds to run instead.
+    /// A seed file to run instead of `seeds`.
     package var seedFile: String?
-    /// 1 or more.
+    /// The number of threads, at least 1.
     package var jobCount = 1
     package var isTracing = false
     package var nodeCount: Int?
     package var resourceCounts: ClosedRange<Int>?
     package var scope = SimulationOptions.Scope.cluster
-    /// 0 to 90.
+    /// From 0 to 90.
     package var lossPercent = 5
     package var hasQuorumDevice = false
     package var hasWatchdogs = false
     package var selfTest: CheckerSelfTest?
-    /// Visits every state of two and of three nodes instead: `MergeExploration`.
+    /// Whether to run the model checker (`MergeExploration`) for two and three nodes instead of seeds.
     package var exploresMerges = false
-    package var soughtPromise: Violation.Promise?
+    package var stopAtCheck: Violation.Promise?
     package var allowsHostileUsers = true
     package var isMild = true
     package var wantsHelp = false
@@ -30,33 +30,46 @@ package struct SimulatorArguments: Sendable, Equatable {
     package static let help = """
         Usage: lockstep-simulator [options]
 
-        Runs clusters in a simulated world and checks what must hold: each seed draws the network, the crashes, the
-        partitions and the load. The same seed gives the same run.
+        Runs deterministic cluster simulations and checks their safety and recovery.
+        The seed determines the network, crashes, partitions and load, so the same seed
+        always produces the same run.
 
           --seed N            run one seed
           --seeds A..B        run the seeds from A to B (default 1..100)
-          --seed-file FILE    run the seeds of a file: each line a scope, a seed and what it once found
+          --seed-file FILE    run the seeds listed in FILE, one "SCOPE SEED" per line
           --jobs N            use N threads (default 1)
-          --scope WHAT        cluster: whole nodes (default); messaging: only that, under more load;
-                              wide-area: that, for an hour on a bad network; decoders: damaged packets and requests;
-                              transport: damaged packets of kronosnet; tools: damaged answers to our tools
-          --nodes N           2 to 128 nodes (default: 2 to 5, drawn from the seed)
-          --resources A..B    cluster: so many services, drawn from the seed (default 1..4), at most 2000
-          --quorum-device     2 or 4 nodes, of which a quorum device chooses a half
-          --watchdog          cluster: fencing by watchdog instead of a fence device; a quorum device then also stalls
-          --loss PERCENT      what the wide-area network loses (default 5)
-          --merges            no seeds: visit every state of two and of three nodes that are cut, changed, killed, stopped,
-                              fenced and joined in any order while disks hang, and look for an acknowledged change that is lost
+          --scope SCOPE       choose what to simulate:
+                                cluster    complete nodes (default)
+                                messaging  the messaging layer only, under heavier load
+                                wide-area  the messaging layer, for an hour on a poor
+                                           network
+                                decoders   corrupted packets and client requests
+                                transport  corrupted Kronosnet packets
+                                tools      corrupted responses to the tools
+          --nodes N           simulate 2 to 128 nodes (default: 2 to 5, at random)
+          --resources A..B    cluster scope: run a random number of resources in this
+                              range (default 1..4, at most 2000)
+          --quorum-device     simulate 2 or 4 nodes with a quorum device
+          --watchdog          cluster scope: use watchdog fencing instead of a fence
+                              device; a quorum device, if any, then also stalls
+          --loss PERCENT      wide-area scope: set the packet loss (default 5)
+          --merges            instead of running seeds, model check two and three nodes
+                              for lost acknowledged changes, under every order of
+                              partitions, changes, crashes, shutdowns, fencing, merges
+                              and hung disks
           --trace             print every event
-          --sabotage LIE      let the world lie, to see that the checkers notice: \(
+          --stop-at CHECK     end a run when CHECK fails, for example "one fencing"
+          --mild              cluster scope: inject basic random faults only (default)
+          --hard              cluster scope: also inject badly timed failures and
+                              administrator actions
+          --no-hostile-users  with --hard: omit the attacks by unprivileged users
+          --sabotage DEFECT   introduce a defect to verify that the checkers detect it;
+                              DEFECT is one of: \(
             CheckerSelfTest.allCases.map(\.rawValue).joined(separator: ", "))
-          --stop-at CHECK     end a run as soon as this check fails, for example "one fencing"
-          --no-hostile-users  with --hard: leave out the attacks by unprivileged users
-          --mild, --hard      cluster: nothing but faults that strike one by one, or also what machines and people do at
-                              the worst moment
-          --help              print this
+          --help              print this help
 
-        The exit status is 0 when everything held, 1 when something was violated, 2 for wrong arguments.
+        The exit status is 0 if all checks passed, 1 if any failed, and 2 for invalid
+        arguments.
         """
 
     package init(_ arguments: [String]) throws(Failure) {
@@ -76,7 +89,7 @@ package struct SimulatorArguments: Sendable, Equatable {
             case "--resources":
                 let counts = try Self.range(option, &rest)
                 guard counts.lowerBound > 0, counts.upperBound <= 2000 else {
-                    throw Failure(description: "\(option) must lie within 1..2000, not '\(counts)'")
+                    throw Failure(description: "\(option) must be within 1..2000, not '\(counts)'")
                 }
                 resourceCounts = Int(counts.lowerBound)...Int(counts.upperBound)
             case "--quorum-device": hasQuorumDevice = true
@@ -84,7 +97,7 @@ package struct SimulatorArguments: Sendable, Equatable {
             case "--loss": lossPercent = Int(try Self.number(option, &rest, in: 0...90))
             case "--scope": scope = try Self.choice(option, &rest)
             case "--sabotage": selfTest = try Self.choice(option, &rest)
-            case "--stop-at": soughtPromise = try Self.choice(option, &rest)
+            case "--stop-at": stopAtCheck = try Self.choice(option, &rest)
             case "--no-hostile-users": allowsHostileUsers = false
             case "--mild": isMild = true
             case "--hard": isMild = false
@@ -116,7 +129,7 @@ package struct SimulatorArguments: Sendable, Equatable {
         let text = try value(option, &rest)
         let parts = text.split(separator: ".", omittingEmptySubsequences: true).map { UInt64($0) }
         guard parts.count == 2, let first = parts[0], let last = parts[1], first <= last, last < UInt64.max else {
-            throw Failure(description: "\(option) must be two numbers like 1..100, not '\(text)'")
+            throw Failure(description: "\(option) must be a range such as 1..100, not '\(text)'")
         }
         return first...last
     }

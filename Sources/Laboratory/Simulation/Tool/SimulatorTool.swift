@@ -3,7 +3,7 @@ internal import Glibc
 internal import Synchronization
 internal import SystemAccess
 
-/// What `lockstep-simulator` does: runs seeds on several threads and tells what was violated.
+/// The entry point of `lockstep-simulator`. It runs seeds on several threads and reports violations.
 package enum SimulatorTool {
     /// - Returns: the exit status.
     package static func run(arguments: [String]) async -> Int32 {
@@ -30,7 +30,8 @@ package enum SimulatorTool {
 
     private static func exploreMerges() async -> Int32 {
         var models = [3, 2].map { MergeModel(nodeCount: $0, rule: .present(nodeCount: $0)) }
-        // Of a pair the one disk may be the only one with a change that was made while the other node was off.
+        // Disk replacement needs three nodes: with two, the replaced disk may hold the only copy of a change made while
+        // the peer was off.
         models.append(MergeModel(nodeCount: 3, rule: .present(nodeCount: 3), replacesDisk: true, beginning: .lived))
         models.append(MergeModel(nodeCount: 2, rule: .withDevice(), hasDevice: true))
         return await withTaskGroup(of: (MergeModel, MergeExploration).self) { group in
@@ -49,7 +50,7 @@ package enum SimulatorTool {
         }
     }
 
-    /// The runs that a file asks for; `nil` when none is given.
+    /// Returns the runs listed in the seed file, or `nil` if no file was given.
     private static func listedRuns(_ arguments: SimulatorArguments) throws(SeedList.Failure) -> [SimulationOptions]? {
         guard let path = arguments.seedFile else { return nil }
         do { return try SeedList(parsing: try readText(path)).runs } catch {
@@ -65,16 +66,16 @@ package enum SimulatorTool {
         _ arguments: SimulatorArguments, listed: [SimulationOptions]?
     ) async -> SimulationSummary {
         let count = listed.map { UInt64($0.count) } ?? (arguments.seeds.upperBound - arguments.seeds.lowerBound + 1)
-        let places = PlaceDispenser(count)
+        let places = IndexDispenser(count)
         let progress = ProgressLine(total: count)
         let total = await withTaskGroup(of: SimulationSummary.self) { group in
-            TrapReport.install()
+            CrashReport.install()
             for job in 0..<arguments.jobCount {
                 group.addTask { @concurrent in
                     var summary = SimulationSummary()
                     while let place = places.next() {
                         let options = options(at: place, arguments, listed: listed)
-                        TrapReport.begins(options.seed, in: job)
+                        CrashReport.begins(options.seed, in: job)
                         let outcome = simulate(options)
                         progress.finished(findings(outcome, of: options))
                         summary.add(outcome)
@@ -101,7 +102,7 @@ package enum SimulatorTool {
         options.lossPercent = arguments.lossPercent
         if arguments.isTracing { options.trace = { print($0) } }
         options.selfTest = arguments.selfTest
-        options.soughtPromise = arguments.soughtPromise
+        options.stopAtCheck = arguments.stopAtCheck
         options.allowsHostileUsers = arguments.allowsHostileUsers
         options.hasQuorumDevice = arguments.hasQuorumDevice
         options.hasWatchdogs = arguments.hasWatchdogs && options.scope == .cluster
@@ -109,7 +110,7 @@ package enum SimulatorTool {
         return options
     }
 
-    /// What a run violated, and how to see it happen.
+    /// Returns the lines that describe a run's violations and the command that replays it.
     private static func findings(_ outcome: SimulationOutcome, of options: SimulationOptions) -> [String] {
         if outcome.violations.isEmpty { return [] }
         var lines = outcome.violations.prefix(5).map { "seed \(outcome.seed) (\(outcome.nodeCount) nodes): \($0)" }
@@ -129,8 +130,8 @@ package enum SimulatorTool {
     }
 }
 
-/// Hands every place of the work to one of several threads.
-private final class PlaceDispenser: Sendable {
+/// Distributes the indices of the runs among the threads.
+private final class IndexDispenser: Sendable {
     private let upcoming = Atomic<UInt64>(0)
     private let count: UInt64
 

@@ -4,7 +4,7 @@ internal import XMLTree
 /// A setting that the schema allows but Lockstep does not support.
 ///
 /// It is stored unchanged so that existing configurations can be imported, but it is reported on every load, by every
-/// check and in each node's log. Everything else in the schema is implemented, and `NothingSilentTests` looks for
+/// check and in each node's log. Everything else in the schema is implemented, and `SchemaCoverageTests` looks for
 /// settings that are neither implemented nor reported.
 struct UnsupportedSetting: Sendable {
     /// The names of the elements in which the setting can appear.

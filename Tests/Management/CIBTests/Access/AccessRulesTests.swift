@@ -3,8 +3,8 @@ import XMLTree
 
 @testable import CIB
 
-/// What access rules let a user see and change. The answers are those of Pacemaker 2.1.5: `cibadmin --user u` on the same
-/// document in a file (`CIB_file`).
+/// Tests what ACLs let a user read and change. The expected results come from Pacemaker 2.1.5, by running `cibadmin
+/// --user u` on the same CIB in a file (`CIB_file`).
 @Suite struct AccessRulesTests {
     /// - Parameter permissions: such as `read xpath /cib|deny reference a`.
     static func document(_ permissions: String, isOn: Bool = true) throws -> CIBDocument {
@@ -111,7 +111,7 @@ import XMLTree
         ("write xpath //crm_config|read xpath /cib", "nnynnnnnnnnnnnnnn", everything),
     ]
 
-    @Test(arguments: table) func asTheIncumbent(_ permissions: String, _ allowed: String, _ visible: String) throws {
+    @Test(arguments: table) func matchesPacemaker(_ permissions: String, _ allowed: String, _ visible: String) throws {
         let document = try Self.document(permissions)
         let subject = AccessSubject(user: "u")
         var answers = ""

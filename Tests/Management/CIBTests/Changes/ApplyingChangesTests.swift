@@ -24,7 +24,7 @@ func dummy(_ id: String) -> XMLElement {
     XMLElement("primitive", ["id": id, "class": "ocf", "provider": "heartbeat", "type": "Dummy"])
 }
 
-/// Expects the edit to fail with the code, and to leave the document alone.
+/// Expects the edit to fail with the given code and leave the CIB unchanged.
 func expectRefusal(
     _ code: CIBFailure.Code, _ document: CIBDocument, _ operations: CIBOperation...,
     expecting version: CIBVersion? = nil, sourceLocation: SourceLocation = #_sourceLocation
@@ -241,7 +241,7 @@ func expectRefusal(
 }
 
 @Suite struct DigestTests {
-    @Test func isThatOfTheIncumbent() {
+    @Test func matchesPacemakersDigest() {
         // cibadmin --md5-sum of Pacemaker 2.1.5.
         let text = """
             <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="4" num_updates="2" admin_epoch="0">

@@ -3,7 +3,7 @@ import XMLTree
 
 @testable import CIB
 
-/// What people have written beside their configuration stays there, whatever is edited around it.
+/// XML comments in the configuration survive edits to the surrounding elements.
 @Suite struct CommentTests {
     private let document = cib(
         resources: """

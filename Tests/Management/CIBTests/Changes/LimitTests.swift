@@ -4,7 +4,7 @@ import XMLTree
 
 @testable import CIB
 
-/// The CIB accepts from clients only what every reader can read again, at a bounded cost.
+/// The CIB accepts only client input that every reader can parse again at a bounded cost.
 @Suite struct LimitTests {
     private func document() throws -> CIBDocument { try AccessRulesTests.document("write xpath /cib") }
 

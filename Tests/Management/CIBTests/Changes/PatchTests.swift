@@ -29,7 +29,7 @@ import XMLTree
         #expect(CIBPatch(from: old, to: old).changes.isEmpty)
     }
 
-    @Test func readsWhatTheIncumbentWrites() throws {
+    @Test func readsPacemakersFormat() throws {
         let patch = try CIBPatch(
             xml(
                 """

@@ -4,8 +4,8 @@ import XMLTree
 
 @testable import CIB
 
-/// A client's change and what the cluster knows better.
-@Suite struct ClusterFactsTests {
+/// Client changes to fields that the cluster itself maintains.
+@Suite struct ProtectedStatusTests {
     private static func state(_ id: Int, running: [String], isMember: Bool = true) -> String {
         let histories = running.map {
             "<lrm_resource id='\($0)'><lrm_rsc_op id='\($0)_last_0' operation='start' rc-code='0'/></lrm_resource>"

@@ -6,7 +6,7 @@ import XMLTree
 
 @Suite struct CIBReplicaTests {
     @Test func aChangeIsAcknowledgedWhenAllDisksHaveIt() {
-        var world = ReplicaWorld(2)
+        var world = ReplicaHarness(2)
         world.installGroup()
         world.settle()
         world.request(CIBRequestID(1), creation("a"), at: NodeID(1))
@@ -25,7 +25,7 @@ import XMLTree
     }
 
     @Test func aStatusChangeWaitsForNoDisk() {
-        var world = ReplicaWorld(2)
+        var world = ReplicaHarness(2)
         world.installGroup()
         world.settle()
         world.request(CIBRequestID(1), statusUpdate(1, "online"), at: NodeID(1))
@@ -35,7 +35,7 @@ import XMLTree
     }
 
     @Test func aFailureReachesOnlyTheOrigin() {
-        var world = ReplicaWorld(2)
+        var world = ReplicaHarness(2)
         world.installGroup()
         world.settle()
         world.request(CIBRequestID(1), creation("a"), at: NodeID(1))
@@ -50,7 +50,7 @@ import XMLTree
     }
 
     @Test func aChangeForThePresentGroupDoesNotOutliveIt() {
-        var world = ReplicaWorld(2)
+        var world = ReplicaHarness(2)
         world.installGroup()
         world.settle()
         world.give(.changeRequested(CIBRequestID(1), creation("a"), isForCurrentGroup: true), to: NodeID(1))
@@ -66,7 +66,7 @@ import XMLTree
     }
 
     @Test func requestsBeforeTheGroupAreKept() {
-        var world = ReplicaWorld(1)
+        var world = ReplicaHarness(1)
         world.request(CIBRequestID(1), creation("a"), at: NodeID(1))
         #expect(world.underwayCount == 0)
         world.installGroup()
@@ -76,7 +76,7 @@ import XMLTree
     }
 
     @Test func aLostDiskIsFilledFromTheOthers() {
-        var world = ReplicaWorld(3)
+        var world = ReplicaHarness(3)
         world.installGroup()
         for number in 0..<100 { world.request(CIBRequestID(UInt64(number)), creation("r\(number)"), at: NodeID(1)) }
         world.request(CIBRequestID(1000), statusUpdate(1, String(repeating: "x", count: 700_000)), at: NodeID(2))
@@ -94,7 +94,7 @@ import XMLTree
     }
 
     @Test func onlyAJoinNeedsDigests() {
-        var world = ReplicaWorld(3)
+        var world = ReplicaHarness(3)
         world.installGroup()
         world.settle()
         world.crash(NodeID(3), losing: true)
@@ -112,7 +112,7 @@ import XMLTree
     }
 
     @Test func amongEqualVersionsTheMajorityWins() {
-        var world = ReplicaWorld(3)
+        var world = ReplicaHarness(3)
         for (node, id) in [(1, "mine"), (2, "ours"), (3, "ours")] as [(UInt32, String)] {
             world.crash(NodeID(2), losing: true)
             world.crash(NodeID(3), losing: true)
@@ -129,7 +129,7 @@ import XMLTree
     }
 
     @Test func amongEqualVersionsWhoWasThereKnowsTheStatus() {
-        var world = ReplicaWorld(2)
+        var world = ReplicaHarness(2)
         world.installGroup()
         world.request(CIBRequestID(1), statusUpdate(1, "x"), at: NodeID(2))
         world.request(CIBRequestID(2), creation("a"), at: NodeID(2))
@@ -144,7 +144,7 @@ import XMLTree
     }
 
     @Test func whatAMergeOverrulesIsRefused() {
-        var world = ReplicaWorld(2)
+        var world = ReplicaHarness(2)
         // Node 2 has changed twice while alone.
         world.crash(NodeID(1), losing: true)
         world.installGroup()
@@ -175,7 +175,7 @@ import XMLTree
     @Test(arguments: 1...30 as ClosedRange<UInt64>)
     func replicasEndEqualAndKeepWhatWasAcknowledged(seed: UInt64) throws {
         var generator = SeededGenerator(seed: seed)
-        var world = ReplicaWorld(3)
+        var world = ReplicaHarness(3)
         var requests: [CIBRequestID: String] = [:]
         world.installGroup()
         for step in 0..<300 {

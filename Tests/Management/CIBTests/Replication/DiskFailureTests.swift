@@ -4,7 +4,7 @@ import Testing
 @testable import CIB
 
 @Suite struct DiskFailureTests {
-    private var world = ReplicaWorld(2)
+    private var world = ReplicaHarness(2)
 
     init() {
         world.installGroup()

@@ -5,10 +5,10 @@ import XMLTree
 
 @testable import CIB
 
-/// What outweighs what when copies meet, and what may be promised: docs/acknowledged.md.
+/// Tests which CIB copy wins when partitions merge, and when a change counts as durable. See docs/acknowledged.md.
 @Suite struct LineageTests {
     /// The third node makes these changes while it is alone; when the others are back, all have theirs.
-    private func overruleWhatTheThirdDoesAlone(in world: inout ReplicaWorld, _ changes: ClosedRange<UInt64>) {
+    private func overruleWhatTheThirdDoesAlone(in world: inout ReplicaHarness, _ changes: ClosedRange<UInt64>) {
         for node: UInt32 in 1...2 { world.crash(NodeID(node), losing: true) }
         world.restart(NodeID(3))
         world.installGroup()
@@ -21,7 +21,7 @@ import XMLTree
     }
 
     @Test func whatWasAcknowledgedWithQuorumOutweighsMoreChangesWithout() {
-        var world = ReplicaWorld(3)
+        var world = ReplicaHarness(3)
         world.installGroup()
         world.settle()
         world.crash(NodeID(3), losing: true)
@@ -39,7 +39,7 @@ import XMLTree
 
     /// Two of three are a majority also while the third is stopped, and what they acknowledge outweighs what it does alone.
     @Test func aStoppedNodeTakesNoPromiseAwayAndBringsNoOlderCopyBack() {
-        var world = ReplicaWorld(3)
+        var world = ReplicaHarness(3)
         world.installGroup()
         world.settle()
         world.stop(NodeID(3))
@@ -54,7 +54,7 @@ import XMLTree
 
     /// Of a pair that was cut, the one that had the other fenced has the copy that counts, however often the other changed its.
     @Test func theSurvivorsCopyCountsFromWhenTheOtherIsOff() {
-        var world = ReplicaWorld(2)
+        var world = ReplicaHarness(2)
         world.isPair = true
         world.installGroup()
         world.settle()
@@ -88,7 +88,7 @@ import XMLTree
 
     /// Everything goes on, and so do promises as soon as the disk does, or the others know that they are without it.
     @Test(arguments: [false, true]) func aHangingDiskDelaysPromisesOnly(diesHanging: Bool) {
-        var world = ReplicaWorld(3)
+        var world = ReplicaHarness(3)
         world.installGroup()
         world.settle()
         world.hangingDisk = NodeID(1)
@@ -117,7 +117,7 @@ import XMLTree
     }
 
     @Test func anAdministratorsEpochOutweighsLineage() {
-        var world = ReplicaWorld(3)
+        var world = ReplicaHarness(3)
         world.installGroup()
         world.settle()
         world.crash(NodeID(3), losing: true)
@@ -157,7 +157,7 @@ import XMLTree
 
     /// Node 1 was where the third one drew a number, and has forgotten it with its disk: with node 2 it makes no majority.
     @Test func aNewDiskMakesNoPromiseWithOneThatMayHaveMissedOne() {
-        var world = ReplicaWorld(3)
+        var world = ReplicaHarness(3)
         world.installGroup()
         world.settle()
         world.crash(NodeID(2), losing: true)

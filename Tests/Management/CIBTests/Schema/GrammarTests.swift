@@ -3,7 +3,7 @@ import XMLTree
 
 @testable import CIB
 
-/// The parts of a resource section that a version brought or took away.
+/// Constructs of the resources section that a schema version added or removed.
 private let resources: [(since: SchemaVersion, before: SchemaVersion?, text: String)] = [
     (.init(1, 0), nil, "<primitive id='a' class='lsb' type='x'/>"),
     (.init(1, 0), .init(4, 0), "<master id='m'><primitive id='a' class='lsb' type='x'/></master>"),

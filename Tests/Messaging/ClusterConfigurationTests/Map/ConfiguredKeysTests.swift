@@ -3,7 +3,7 @@ import Testing
 
 @testable import ClusterConfiguration
 
-/// What a file becomes in the map, against what corosync 3.1.7 shows for the same file (`corosync-cmapctl`).
+/// Compares the configuration map for a file with the output of `corosync-cmapctl` on Corosync 3.1.7.
 @Suite struct ConfiguredKeysTests {
     @Test func theMapIsThatOfCorosync() throws {
         let settings = try ClusterSettings.parse(text, file: "corosync.conf").settings

@@ -27,7 +27,7 @@ import Testing
     ])
 
     @Test func theStatusOfANodeHasTheLayoutOfCorosync() {
-        var world = ServiceWorld()
+        var world = ServiceHarness()
         let client = world.connect(.configuration)
         let request: (inout WireWriter) -> Void = {
             $0.padded(2)
@@ -39,7 +39,7 @@ import Testing
             Issue.record("no answer")
             return
         }
-        let answer = ServiceWorld.Answer(bytes: bytes)
+        let answer = ServiceHarness.Answer(bytes: bytes)
         #expect(bytes.count == 24 + 4176 && answer.isOfStatedSize)
         #expect(answer.number(24) == 1 && answer.number(28) == 2 && bytes[32] == 1)
         #expect(Array(bytes[40..<44]) == [1, 1, 0, 0] && answer.number(44) == 1446)
@@ -48,12 +48,12 @@ import Testing
     }
 
     @Test func addressesAndTheOldLinkStatus() {
-        var world = ServiceWorld()
+        var world = ServiceHarness()
         let client = world.connect(.configuration)
         #expect(world.ask(client, Function.addresses) { $0.padded(2) } == nil)
         #expect(world.ask(client, Function.linkStatus) == nil)
         world.receive(.transportObserved(Self.transport))
-        let answers = (world.answers[client.id] ?? []).map { ServiceWorld.Answer(bytes: $0) }
+        let answers = (world.answers[client.id] ?? []).map { ServiceHarness.Answer(bytes: $0) }
         #expect(answers.map(\.function) == [Answer.addresses, Answer.linkStatus])
         guard answers.count == 2 else { return }
         #expect(answers[0].number(24) == 2 && answers[0].number(28) == 1)
@@ -63,18 +63,18 @@ import Testing
     }
 
     @Test func aReloadGoesRoundTheRingAndIsAnsweredWhenItIsDone() {
-        var world = ServiceWorld()
+        var world = ServiceHarness()
         let client = world.connect(.configuration)
         #expect(world.ask(client, Function.reload) == nil)
         #expect(world.requests == [.reload(requester: client.id.rawValue)])
         world.receive(.reloaded(nil, requester: client.id.rawValue))
-        let answer = world.answers[client.id]?.first.map { ServiceWorld.Answer(bytes: $0) }
+        let answer = world.answers[client.id]?.first.map { ServiceHarness.Answer(bytes: $0) }
         #expect(answer?.function == Answer.reload && answer?.error == .invalidParameter)
         #expect(world.daemon.configurationMap.map["config.totemconfig_reload_in_progress"] == .uint8(0))
     }
 
     @Test func whyAReloadFailedIsKeptUntilTheNext() {
-        var world = ServiceWorld()
+        var world = ServiceHarness()
         world.receive(.reloaded(nil, requester: 0, complaint: "line 3"))
         #expect(world.daemon.configurationMap.map["config.reload_error_message"] == .string("line 3"))
         world.receive(.reloaded(nil, requester: 0))
@@ -110,7 +110,7 @@ import Testing
     }
 
     @Test func aNodeThatIsNoMemberCannotBeKilled() {
-        var world = ServiceWorld()
+        var world = ServiceHarness()
         let client = world.connect(.configuration)
         for (node, error) in [(UInt32(9), ServiceError.notExist), (1, .ok)] {
             let answer = world.ask(client, Function.killNode) {
@@ -125,7 +125,7 @@ import Testing
     }
 
     @Test func aShutdownAsksThoseWhoTrack() {
-        var world = ServiceWorld()
+        var world = ServiceHarness()
         let (tracker, other, requester) = (
             world.connect(.configuration), world.connect(.configuration), world.connect(.configuration)
         )
@@ -136,7 +136,7 @@ import Testing
         #expect(world.takeEvents(tracker).map(\.function) == [Answer.testShutdown])
         #expect(world.ask(tracker, Function.replyToShutdown) { $0.padded(0) }?.error == .ok)
         #expect(world.ask(other, Function.replyToShutdown) { $0.padded(1) }?.error == .ok)
-        #expect(world.answers[requester.id]?.first.map { ServiceWorld.Answer(bytes: $0).error } == .busy)
+        #expect(world.answers[requester.id]?.first.map { ServiceHarness.Answer(bytes: $0).error } == .busy)
         #expect(world.requests.isEmpty)
         // Nobody runs a vote now.
         #expect(world.ask(tracker, Function.replyToShutdown) { $0.padded(1) }?.error == .access)
@@ -144,7 +144,7 @@ import Testing
         #expect(world.ask(requester, Function.tryShutdown) { $0.padded(0) } == nil)
         #expect(world.ask(tracker, Function.replyToShutdown) { $0.padded(1) }?.error == .ok)
         world.receive(.clientDisconnected(other))
-        #expect(world.answers[requester.id]?.first.map { ServiceWorld.Answer(bytes: $0).error } == .ok)
+        #expect(world.answers[requester.id]?.first.map { ServiceHarness.Answer(bytes: $0).error } == .ok)
         #expect(world.requests == [.leave])
     }
 
@@ -152,12 +152,12 @@ import Testing
         for (flags, error, requests) in [
             (UInt32(0), ServiceError.busy, [DaemonRequest]()), (1, .ok, [.leave]), (2, .ok, [.leave]),
         ] {
-            var world = ServiceWorld()
+            var world = ServiceHarness()
             let (tracker, requester) = (world.connect(.configuration), world.connect(.configuration))
             #expect(world.ask(tracker, Function.startTracking) { $0.padded(0) }?.error == .ok)
             _ = world.ask(requester, Function.tryShutdown) { $0.padded(flags) }
             world.receive(.timerFired(.shutdownVote))
-            #expect(world.answers[requester.id]?.first.map { ServiceWorld.Answer(bytes: $0).error } == error)
+            #expect(world.answers[requester.id]?.first.map { ServiceHarness.Answer(bytes: $0).error } == error)
             #expect(world.requests == requests)
         }
     }

@@ -11,7 +11,7 @@ import Totem
     private static let uint32: UInt8 = 6
 
     private func set(
-        _ world: inout ServiceWorld, _ client: LocalClient, _ key: String, _ kind: UInt8, _ value: [UInt8]
+        _ world: inout ServiceHarness, _ client: LocalClient, _ key: String, _ kind: UInt8, _ value: [UInt8]
     ) -> ServiceError? {
         world.ask(client, Function.set) {
             $0.mapName(Array(key.utf8))
@@ -21,8 +21,8 @@ import Totem
         }?.error
     }
 
-    private func get(_ world: inout ServiceWorld, _ client: LocalClient, _ key: String, room: UInt64)
-        -> ServiceWorld.Answer?
+    private func get(_ world: inout ServiceHarness, _ client: LocalClient, _ key: String, room: UInt64)
+        -> ServiceHarness.Answer?
     {
         world.ask(client, Function.get) {
             $0.mapName(Array(key.utf8))
@@ -31,7 +31,7 @@ import Totem
     }
 
     @Test func aValueIsSetReadAndDeleted() {
-        var world = ServiceWorld()
+        var world = ServiceHarness()
         let client = world.connect(.configurationMap)
         #expect(set(&world, client, "a.b", Self.uint32, [5, 0, 0, 0]) == .ok)
         let length = get(&world, client, "a.b", room: 0)
@@ -46,7 +46,7 @@ import Totem
     }
 
     @Test func whatIsWrongIsRefusedAsCorosyncDoes() {
-        var world = ServiceWorld()
+        var world = ServiceHarness()
         let client = world.connect(.configurationMap)
         #expect(set(&world, client, "ab", Self.uint32, [5, 0, 0, 0]) == .nameTooLong)
         #expect(set(&world, client, "a b", Self.uint32, [5, 0, 0, 0]) == .nameTooLong)
@@ -57,7 +57,7 @@ import Totem
     }
 
     @Test func integersCountUpAndDown() {
-        var world = ServiceWorld()
+        var world = ServiceHarness()
         let client = world.connect(.configurationMap)
         #expect(set(&world, client, "a.b", Self.uint32, [5, 0, 0, 0]) == .ok)
         for step: Int32 in [1, 1, -1] {
@@ -71,7 +71,7 @@ import Totem
     }
 
     @Test func iteratorsShowWhatWasThereWhenTheyBegan() {
-        var world = ServiceWorld()
+        var world = ServiceHarness()
         let client = world.connect(.configurationMap)
         for key in ["x.b", "x.a", "y.a"] { #expect(set(&world, client, key, 2, [1]) == .ok) }
         let begin = world.ask(client, Function.iterate) { $0.mapName(Array("x.".utf8)) }
@@ -91,7 +91,7 @@ import Totem
     }
 
     @Test func trackersHearOfChangesByOthers() {
-        var world = ServiceWorld()
+        var world = ServiceHarness()
         let (tracker, other) = (world.connect(.configurationMap), world.connect(.configurationMap))
         let answer = world.ask(tracker, Function.track) {
             $0.mapName(Array("a.".utf8))
@@ -119,7 +119,7 @@ import Totem
     }
 
     @Test func statisticsAreGatheredOnDemandAndCannotBeSet() {
-        var world = ServiceWorld()
+        var world = ServiceHarness()
         let client = world.connect(.configurationMap)
         #expect(world.ask(client, Function.chooseMap) { $0.padded(1) }?.error == .ok)
         #expect(get(&world, client, "stats.srp.gather_entered", room: 8) == nil)
@@ -139,7 +139,7 @@ import Totem
     }
 
     @Test func theMapIsChangedOnlyWithoutOpenHandles() {
-        var world = ServiceWorld()
+        var world = ServiceHarness()
         let client = world.connect(.configurationMap)
         _ = world.ask(client, Function.track) {
             $0.mapName(Array("a.".utf8))
@@ -155,7 +155,7 @@ import Totem
         var map = ConfigurationMap(readOnly: .corosync)
         map.put("nodelist.node.0.nodeid", .uint32(1))
         map.put("nodelist.node.0.ring0_addr", .string("10.0.0.1"))
-        let world = ServiceWorld(map: map)
+        let world = ServiceHarness(map: map)
         let shown = world.daemon.configurationMap.map
         #expect(shown["runtime.members.1.status"] == .string("joined"))
         #expect(shown["runtime.members.1.ip"] == .string("r(0) ip(10.0.0.1) "))
@@ -164,7 +164,7 @@ import Totem
 
     @Test func noRequestStopsTheService() {
         var generator = SeededGenerator(seed: 5)
-        var world = ServiceWorld()
+        var world = ServiceHarness()
         for service in [LocalServiceKind.configurationMap, .configuration] {
             let client = world.connect(service)
             for round in 0..<6000 {
@@ -184,7 +184,7 @@ import Totem
     }
 
     @Test func whoTracksStatisticsIsToldOfProgramsAndLinksAtOnce() {
-        var world = ServiceWorld()
+        var world = ServiceHarness()
         let client = world.connect(.configurationMap)
         world.receive(.linkChanged)
         #expect(world.requests.isEmpty)
@@ -213,7 +213,7 @@ import Totem
 
     // MARK: Settings
 
-    private func tuned(_ world: inout ServiceWorld, _ runtime: [(String, MapValue)]) {
+    private func tuned(_ world: inout ServiceHarness, _ runtime: [(String, MapValue)]) {
         var map = ConfigurationMap()
         for (key, value) in runtime { map.put("runtime.config.\(key)", value) }
         let ring = RingSettings(node: NodeID(1), peers: [], reportsReachability: false)
@@ -222,7 +222,7 @@ import Totem
     }
 
     @Test func aSettingIsTriedBeforeItIsStored() {
-        var world = ServiceWorld()
+        var world = ServiceHarness()
         let client = world.connect(.configurationMap)
         #expect(set(&world, client, "totem.token", Self.uint32, [0x88, 0x13, 0, 0]) == nil, "not answered yet")
         var changes = RuntimeOverrides()
@@ -230,17 +230,17 @@ import Totem
         #expect(world.requests == [.tune(changes)])
         #expect(world.daemon.configurationMap.map["totem.token"] == nil)
         tuned(&world, [("totem.token", .uint32(5000))])
-        #expect(world.answers[client.id]?.first.map { ServiceWorld.Answer(bytes: $0).error } == .ok)
+        #expect(world.answers[client.id]?.first.map { ServiceHarness.Answer(bytes: $0).error } == .ok)
         #expect(world.daemon.configurationMap.map["totem.token"] == .uint32(5000))
         #expect(world.daemon.configurationMap.map["runtime.config.totem.token"] == .uint32(5000))
     }
 
     @Test func anImpossibleSettingIsRefusedAndForgotten() {
-        var world = ServiceWorld()
+        var world = ServiceHarness()
         let client = world.connect(.configurationMap)
         #expect(set(&world, client, "totem.token", Self.uint32, [1, 0, 0, 0]) == nil)
         world.receive(.tuned(nil))
-        #expect(world.answers[client.id]?.first.map { ServiceWorld.Answer(bytes: $0).error } == .invalidParameter)
+        #expect(world.answers[client.id]?.first.map { ServiceHarness.Answer(bytes: $0).error } == .invalidParameter)
         #expect(world.daemon.configurationMap.map["totem.token"] == nil)
         #expect(set(&world, client, "totem.merge", Self.uint32, [200, 0, 0, 0]) == nil)
         var changes = RuntimeOverrides()
@@ -249,7 +249,7 @@ import Totem
     }
 
     @Test func settingsOfSeveralProgramsAreTriedOneByOneAndAddUp() {
-        var world = ServiceWorld()
+        var world = ServiceHarness()
         let (first, second) = (world.connect(.configurationMap), world.connect(.configurationMap))
         #expect(set(&world, first, "totem.merge", Self.uint32, [200, 0, 0, 0]) == nil)
         #expect(set(&world, second, "totem.join", Self.uint32, [60, 0, 0, 0]) == nil)
@@ -275,7 +275,7 @@ import Totem
     }
 
     @Test func theMapSaysWhatHoldsAndNotWhatOnlyARestartChanges() throws {
-        var world = ServiceWorld()
+        var world = ServiceHarness()
         func reload(transport: String, token: UInt32, keptKeys: Set<String>) throws {
             var map = ConfigurationMap()
             _ = try map.set("totem.transport", to: .string(transport))
@@ -296,7 +296,7 @@ import Totem
     }
 
     @Test func keysThatAreNoSettingsAreJustStored() {
-        var world = ServiceWorld()
+        var world = ServiceHarness()
         let client = world.connect(.configurationMap)
         for key in [
             "totem.nothing", "logging.logger_subsys.X.subsys", "quorum.device.votes", "totem.interface.0.mcastport",

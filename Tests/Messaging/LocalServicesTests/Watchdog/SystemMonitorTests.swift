@@ -9,7 +9,7 @@ import Testing
     private let memory = SystemResource.memoryUsed
 
     @Test func `what has no limit is not looked at`() {
-        var world = ResourceWorld()
+        var world = WatchdogHarness()
         world.start()
         world.run(for: .seconds(60))
         #expect(world.readingCount == 0 && world.timers.isEmpty)
@@ -17,7 +17,7 @@ import Testing
     }
 
     @Test func `a resource is looked at once a period, and the map says what it is`() {
-        var world = ResourceWorld([
+        var world = WatchdogHarness([
             memory.key("max"): .string("90"), memory.key("poll_period"): .uint64(1000),
         ])
         world.start()
@@ -35,7 +35,7 @@ import Testing
         MapValue.string("0.1"), .string(" 0.1 percent"), .double(0.1), .float(0.1), .uint32(0), .string("-1"),
     ])
     func `a limit that is set below the load fails at once`(limit: MapValue) {
-        var world = ResourceWorld()
+        var world = WatchdogHarness()
         world.start()
         world.set(load.key("max"), limit)
         #expect(world.text(load.key("state")) == "failed")
@@ -43,7 +43,7 @@ import Testing
     }
 
     @Test func `a failure lasts until the limit is set anew`() {
-        var world = ResourceWorld([load.key("max"): .string("0.1")])
+        var world = WatchdogHarness([load.key("max"): .string("0.1")])
         world.start()
         #expect(world.text(load.key("state")) == "failed")
         world.readings[.load15Minutes] = 0
@@ -55,7 +55,7 @@ import Testing
     }
 
     @Test func `the limit itself is within the limit`() {
-        var world = ResourceWorld([memory.key("max"): .string("40")])
+        var world = WatchdogHarness([memory.key("max"): .string("40")])
         world.start()
         #expect(world.text(memory.key("state")) == "running")
         world.readings[.memoryUsed] = 41
@@ -64,7 +64,7 @@ import Testing
     }
 
     @Test func `without a limit, or with one that means nothing, it stops`() {
-        var world = ResourceWorld([load.key("max"): .string("80"), memory.key("max"): .string("80")])
+        var world = WatchdogHarness([load.key("max"): .string("80"), memory.key("max"): .string("80")])
         world.start()
         world.delete(load.key("max"))
         world.set(memory.key("max"), .string("much"))
@@ -73,7 +73,7 @@ import Testing
     }
 
     @Test func `a period out of range changes nothing but the log`() {
-        var world = ResourceWorld([load.key("max"): .string("80")])
+        var world = WatchdogHarness([load.key("max"): .string("80")])
         world.start()
         for value in [
             MapValue.uint64(499), .uint64(.max), .uint64(120_001), .string("soon"), .string("-5"), .float(600),
@@ -87,7 +87,7 @@ import Testing
     }
 
     @Test func `what the system does not say is said once, and asked again`() {
-        var world = ResourceWorld([load.key("max"): .string("80")])
+        var world = WatchdogHarness([load.key("max"): .string("80")])
         world.readings = [:]
         world.start()
         world.run(for: .seconds(9))

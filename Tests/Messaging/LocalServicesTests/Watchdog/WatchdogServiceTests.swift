@@ -9,13 +9,13 @@ import Testing
     private let device = [ResourceSettings.deviceKey: MapValue.string("/dev/watchdog")]
     private let process = "resources.process.7."
 
-    private func world(_ keys: [String: MapValue] = [:]) -> ResourceWorld {
-        ResourceWorld(device.merging(keys) { $1 })
+    private func world(_ keys: [String: MapValue] = [:]) -> WatchdogHarness {
+        WatchdogHarness(device.merging(keys) { $1 })
     }
 
     /// As libsam does.
     private func supervise(
-        _ world: inout ResourceWorld, recovery: String = "quit", period: UInt64 = 1000, state: String = "running"
+        _ world: inout WatchdogHarness, recovery: String = "quit", period: UInt64 = 1000, state: String = "running"
     ) {
         world.set(process + "recovery", .string(recovery))
         world.set(process + "poll_period", .uint64(period))
@@ -23,11 +23,11 @@ import Testing
         world.set(process + "state", .string(state))
     }
 
-    private func beat(_ world: inout ResourceWorld) {
+    private func beat(_ world: inout WatchdogHarness) {
         world.set(process + "last_updated", .uint64(UInt64(world.now.nanoseconds)))
     }
 
-    private func isPinged(_ world: inout ResourceWorld) -> Bool {
+    private func isPinged(_ world: inout WatchdogHarness) -> Bool {
         let before = world.pings.count
         world.run(for: .seconds(12))
         return world.pings.count > before
@@ -35,7 +35,7 @@ import Testing
 
     @Test(arguments: [nil, MapValue.string(""), .string("off"), .uint32(1)])
     func `without a device nothing is watched`(value: MapValue?) {
-        var world = ResourceWorld(value.map { [ResourceSettings.deviceKey: $0] } ?? [:])
+        var world = WatchdogHarness(value.map { [ResourceSettings.deviceKey: $0] } ?? [:])
         world.start()
         supervise(&world, state: "failed")
         world.run(for: .seconds(60))
@@ -68,8 +68,8 @@ import Testing
         }
     }
 
-    private func fenced(by lease: WatchdogLease?) -> ResourceWorld {
-        ResourceWorld([ResourceSettings.deviceKey: .string("/dev/watchdog")], lease: lease)
+    private func fenced(by lease: WatchdogLease?) -> WatchdogHarness {
+        WatchdogHarness([ResourceSettings.deviceKey: .string("/dev/watchdog")], lease: lease)
     }
 
     @Test func `the pings end when no quorate ring is confirmed, although quorum was never reported lost`() {

@@ -1,7 +1,7 @@
 import ClusterTypes
 import Totem
 
-/// A message of the harness: magic, sender, incarnation, number, then a pattern up to its size.
+/// A test message: a magic number, the sender, its incarnation and a sequence number, padded with a pattern.
 struct TestMessage: Hashable, CustomStringConvertible {
     let sender: NodeID
     let incarnation: Int
@@ -40,7 +40,7 @@ struct TestMessage: Hashable, CustomStringConvertible {
     var description: String { "\(sender)/\(incarnation)#\(number)" }
 }
 
-/// What one incarnation of a node saw, in order.
+/// The events that one incarnation of a node observed, in order.
 struct History {
     enum Entry {
         case configuration(RingConfiguration)

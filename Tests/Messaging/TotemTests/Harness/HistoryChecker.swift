@@ -1,7 +1,7 @@
 import ClusterTypes
 import Totem
 
-/// What extended virtual synchrony promises, checked on what the nodes saw, without looking into the protocol.
+/// Checks the nodes' histories against the guarantees of extended virtual synchrony, without using protocol internals.
 ///
 /// - Source: Moser et al., "Extended Virtual Synchrony", 1994, section 2.
 struct HistoryChecker {

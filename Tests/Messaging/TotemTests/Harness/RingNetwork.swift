@@ -2,7 +2,7 @@ import ClusterTypes
 import Testing
 import Totem
 
-/// Some nodes on a simulated network, in simulated time; everything that happens follows from the seed.
+/// Nodes on a simulated network with a simulated clock. The seed determines every event.
 struct RingNetwork {
     struct Faults {
         /// Probability that a packet vanishes.

@@ -1,0 +1,25 @@
+internal import CIBGenerator
+internal import XMLTree
+
+/// Maps seeds to plausible CIBs, which are either generated or derived from files.
+struct SeededCIBs {
+    /// The first seeds use each file unchanged, and later seeds mutate it. If there are no files, CIBs are generated.
+    var files: [String] = []
+
+    /// Returns the CIB for a seed. Prints an error and returns `nil` if its file cannot be read.
+    func document(_ seed: UInt64) -> XMLElement? {
+        if files.isEmpty {
+            var generator = CIBGenerator(seed: seed)
+            return CIBGenerator.withoutRepeatedResults(generator.document())
+        }
+        let file = files[Int(seed % UInt64(files.count))]
+        guard let bytes = contents(of: file), var cib = try? XMLElement(parsing: bytes) else {
+            print("cannot read \(file)")
+            return nil
+        }
+        if cib.child("status") == nil { cib.children.append(XMLElement("status")) }
+        if cib["execution-date"] == nil { cib["execution-date"] = String(CIBGenerator.now) }
+        var mutator = CIBMutator(seed: seed, isWide: true)
+        return seed < UInt64(files.count) ? cib : mutator.mutate(cib)
+    }
+}

@@ -1,0 +1,51 @@
+internal import CIB
+internal import ClusterTypes
+internal import XMLTree
+
+/// Checks that acknowledged configuration changes are durable and that all CIB replicas converge.
+struct CIBChecker {
+    private var acknowledged: [(id: String, at: Instant)] = []
+
+    mutating func changeAcknowledged(_ id: String, at time: Instant) { acknowledged.append((id, time)) }
+
+    var acknowledgedCount: Int { acknowledged.count }
+    var acknowledgedChanges: Set<String> { Set(acknowledged.map(\.id)) }
+
+    /// Returns the IDs of the operators' changes in a CIB, and the ID that marks the initial configuration.
+    static func content(of document: CIBDocument?) -> Set<String> {
+        var ids: Set<String> = []
+        document?.configuration.collectIDs(into: &ids)
+        return ids.filter { $0.hasPrefix("change-") || $0 == "fence" }
+    }
+
+    func violations(_ documents: [(node: NodeID, document: CIBDocument)], at time: Instant) -> [Violation] {
+        var found: [Violation] = []
+        guard let first = documents.first else { return [] }
+        for (node, document) in documents.dropFirst() where document != first.document {
+            found.append(
+                .init(
+                    .equalReplicas, at: time,
+                    "node \(first.node) has version \(first.document.version), node \(node) has "
+                        + "\(document.version)\(document.version == first.document.version ? " with different content" : "")"
+                ))
+        }
+        for (node, document) in documents {
+            var present: Set<String> = []
+            document.configuration.collectIDs(into: &present)
+            for change in acknowledged where !present.contains(change.id) {
+                found.append(
+                    .init(
+                        .durability, at: time,
+                        "\(change.id), acknowledged at \(change.at) ms, is missing from the CIB of node \(node)"))
+            }
+        }
+        return found
+    }
+}
+
+extension XMLElement {
+    fileprivate func collectIDs(into ids: inout Set<String>) {
+        if let id { ids.insert(id) }
+        for child in children { child.collectIDs(into: &ids) }
+    }
+}

@@ -1,0 +1,53 @@
+internal import ClusterTypes
+
+/// The badly timed failures and administrator actions that a hard run adds to the basic random faults. They are chosen
+/// from the seed, and each run omits some so that one kind of fault cannot mask the others.
+struct FaultProfile {
+    /// The time between two hard faults, or `nil` in a mild run.
+    var interval: ClosedRange<Duration>?
+    /// Disables the basic random faults, so that the effects of each hard fault can be checked in isolation.
+    var isQuiet = false
+    /// The time added to the fault phase.
+    var time = Duration.zero
+    /// Two operators on different nodes change the configuration several times per second.
+    var hasBusyOperators = false
+    /// Stop operations sometimes fail.
+    var failsStops = false
+    /// Fenced nodes reboot almost immediately.
+    var rebootsImmediately = false
+    /// The daemon that called a fence device is suspended while the device acts.
+    var delaysFencingResults = false
+    /// Disks hang for seconds while everything else continues. No node or resource may fail as a result.
+    var hangsDisks = false
+    /// After the cluster has recovered, a node dies while its fence device is temporarily broken.
+    var outage: Outage?
+
+    struct Outage {
+        var duration: Duration
+        /// Whether the configuration changes continuously during the outage.
+        var isBusy: Bool
+    }
+
+    /// Creates the profile of a mild run.
+    init() {}
+
+    init(_ generator: inout SeededGenerator) {
+        if generator.chance(0.2) { return }
+        isQuiet = generator.chance(0.6)
+        interval = isQuiet ? .milliseconds(1500)...(.seconds(6)) : .milliseconds(300)...(.seconds(2))
+        if isQuiet { time = generator.duration(in: .seconds(4)...(.seconds(16))) }
+        hasBusyOperators = generator.chance(0.6)
+        failsStops = generator.chance(0.4)
+        rebootsImmediately = generator.chance(0.5)
+        delaysFencingResults = generator.chance(0.4)
+        if generator.chance(0.1) {
+            let isBusy = generator.chance(0.7)
+            outage = Outage(duration: .seconds(isBusy ? 8 : 65), isBusy: isBusy)
+        }
+        // Use a copy of the generator, so that existing seeds still produce the same runs.
+        var copy = generator
+        hangsDisks = copy.chance(0.4)
+    }
+
+    var isPresent: Bool { interval != nil }
+}

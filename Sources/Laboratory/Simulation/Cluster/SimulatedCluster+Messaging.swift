@@ -1,0 +1,128 @@
+internal import ClusterTypes
+internal import LocalServices
+internal import Messaging
+internal import Totem
+
+// Drives the `MessagingDaemon` of each node, as `MessagingDriver` does in the daemon.
+extension SimulatedCluster {
+    func feed(_ node: Int, _ event: MessagingNode.Event) { feedDaemon(node, .messaging(event)) }
+
+    /// Submits requests from an in-process client.
+    func request(_ requests: [MessagingRequest], by member: GroupMember, on node: Int) {
+        feedDaemon(node, .inProcessClientRequested(requests, processID: member.processID))
+    }
+
+    /// Passes an event to a node's messaging daemon and performs the resulting effects.
+    func feedDaemon(_ node: Int, _ event: MessagingDaemon.Event) {
+        guard nodes[node].messaging != nil else { return }
+        if options.trace != nil { traceEvent(node, event) }
+        var effects: [MessagingDaemon.Effect] = []
+        let time = nodes[node].localTime(now)
+        nodes[node].messaging?.receive(event, at: time, into: &effects)
+        watchRing(node)
+        for effect in effects {
+            switch effect {
+            case .messaging(let effect): perform(effect, on: node)
+            case .service(let effect): perform(effect, on: node)
+            }
+        }
+    }
+
+    private func arm(_ timer: DaemonTimer, after duration: Duration, on node: Int) {
+        let generation = nextGeneration()
+        nodes[node].timers[timer] = generation
+        schedule(
+            .timerExpires(node: node, life: nodes[node].life, timer, generation: generation),
+            after: nodes[node].worldDuration(duration))
+    }
+
+    private func perform(_ effect: ServiceEffect, on node: Int) {
+        switch effect {
+        case .arm(let timer, let duration): arm(.service(timer), after: duration, on: node)
+        case .cancel(let timer): nodes[node].timers[.service(timer)] = nil
+        case .report(let report): trace(node, "logs \(report)")
+        case .daemon(.watchdog(let request)): operateWatchdog(request, on: node)
+        case .daemon(.reload):
+            schedule(.configurationRead(node: node, life: nodes[node].life), after: .milliseconds(5))
+        case .daemon, .messaging, .respond, .sendEvent, .sendEvents, .disconnect, .holdRequests, .shareBuffer,
+            .unshareBuffer, .readBuffer:
+            break  // IPC clients and system monitoring are not simulated.
+        }
+    }
+
+    private func perform(_ effect: MessagingNode.Effect, on node: Int) {
+        switch effect {
+        case .send(let packet, let target):
+            if let peer = nodes.firstIndex(where: { $0.id == target }) { transmit(packet, from: node, to: peer) }
+        case .broadcast(let packet):
+            var reachesAll = true
+            for peer in nodes.indices where peer != node {
+                if !transmit(packet, from: node, to: peer) { reachesAll = false }
+            }
+            if checksRetransmissions, packet.count > 3, packet[3] == 1 {
+                retransmissionChecker.sent(packet, reachesAll: reachesAll)
+            }
+        case .arm(let timer, let duration): arm(.messaging(timer), after: duration, on: node)
+        case .cancel(let timer): nodes[node].timers[.messaging(timer)] = nil
+        case .storeRingSequence(let sequence):
+            // The disk completes writes sequentially.
+            nodes[node].diskIsFreeAt = max(now, nodes[node].diskIsFreeAt) + diskDelay()
+            schedule(
+                .ringSequenceStored(node: node, life: nodes[node].life, sequence),
+                after: nodes[node].diskIsFreeAt - now)
+        case .deliver(let event, let processID): deliver(event, to: processID, on: node)
+        case .synchronised(let membership):
+            departureChecker.synchronised(membership.ring, on: nodes[node].id, at: now)
+        // These effects are only for IPC clients.
+        case .deliverMessages, .deliverFragment, .quorumChanged, .flowControlChanged: break
+        case .votingBegan(let ring, _): votingBegan(ring, on: node)
+        case .storeExpectedVotes(let votes): nodes[node].storedExpectedVotes = votes
+        case .administration, .configurationVersion, .configurationOutdated: break
+        case .report(let report): trace(node, "logs \(report)")
+        }
+    }
+
+    private func diskDelay() -> Duration {
+        let usual = generator.duration(in: .microseconds(100)...(.milliseconds(8)))
+        guard faultInjection.hasSlowDisks, adversary.chance(0.3) else { return usual }
+        return adversary.duration(in: usual...token * 3)
+    }
+
+    /// - Returns: whether the packet will arrive.
+    @discardableResult private func transmit(_ packet: [UInt8], from: Int, to: Int) -> Bool {
+        outcome.packetCount += 1
+        guard nodes[from].trustedLinks[to] else { return false }
+        if faultProfile.isPresent, rejectsPackets(to, from: from) {
+            let answer = SimulationEvent.packetRejected(node: from, life: nodes[from].life, by: to)
+            schedule(answer, after: .microseconds(200))
+            return false
+        }
+        if faultInjection.actsInTheNetwork, isBreaking, adversary.chance(0.05) {
+            capturedPackets.note(.init(bytes: packet, from: from, to: to))
+        }
+        let (first, second) = network.arrivals(from: from, to: to, &generator)
+        if let first { schedule(.packetArrives(node: to, from: from, packet), after: first) }
+        if let second { schedule(.packetArrives(node: to, from: from, packet), after: second) }
+        return first != nil
+    }
+
+    /// Returns whether the node answers with "port unreachable", because it has no daemon or has changed its address.
+    private func rejectsPackets(_ node: Int, from peer: Int) -> Bool {
+        if nodes[node].rejectsUntil > now { return true }
+        return !nodes[node].isUp && nodes[node].machine.isOn && network.isLinked(peer, node)
+    }
+
+    private func traceEvent(_ node: Int, _ event: MessagingDaemon.Event) {
+        switch event {
+        case .messaging(.packetReceived(let packet, let sender)):
+            trace(
+                node,
+                "packet of type \(packet.dropFirst(3).first ?? 0) from \(sender?.description ?? "?"), \(packet.count) bytes"
+            )
+        case .messaging(let event): trace(node, "event \(event)")
+        case .inProcessClientRequested(let requests, let processID):
+            trace(node, "process \(processID) makes \(requests.count) requests")
+        default: trace(node, "event \(event)")
+        }
+    }
+}

@@ -1,0 +1,118 @@
+internal import ClusterTypes
+internal import LocalServices
+internal import Messaging
+internal import Totem
+
+extension SimulatedCluster {
+    func start(_ node: Int) {
+        guard !nodes[node].isUp else { return }
+        nodes[node].life += 1
+        nodes[node].timers = [:]
+        nodes[node].pausedUntil = now
+        nodes[node].daemonSuspendedUntil = now
+        nodes[node].diskIsFreeAt = now
+        nodes[node].isAskedToStop = false
+        nodes[node].addressChangeIsolation = nil
+        nodes[node].machine.isOn = true
+        nodes[node].reachable = Array(repeating: false, count: nodes.count)
+        nodes[node].trustedLinks = nodes[node].reachable
+        nodes[node].messaging = MessagingDaemon(
+            MessagingNode(ring: ringSettings(node), quorum: quorumRules(node)), localNode: nodes[node].id,
+            daemonProcessID: hasManagers ? nextProcessID : Self.observer, map: configurationMap,
+            lease: watchdogLease(node))
+        arbiter?.programs[node].restart()
+        nodes[node].messaging?.observeRing()
+        nodes[node].withheld = WithheldObservation()
+        if nodes[node].hasNewDisk {
+            // The node's ring sequence numbers start over. The other nodes have left the rings that it was in.
+            ringChecker.nodeForgotten(nodes[node].id)
+            quorumChecker.nodeForgotten(nodes[node].id)
+        }
+        orderChecker.nodeStarted(nodes[node].id)
+        ringChecker.nodeStarted(nodes[node].id)
+        groundTruth.started(nodes[node].id)
+        trace(node, "starts, stored ring sequence \(nodes[node].storedRingSequence)")
+        feed(node, .started)
+        feed(node, .clientConnected(processID: Self.observer))
+        updateLinks()
+        if arbiter != nil {
+            schedule(.quorumDevicePolls(node: node, life: nodes[node].life, repeats: true), after: token / 4)
+        }
+        if hasManagers {
+            startManager(node)
+            scheduleFailCountCheck(node)
+        } else {
+            for _ in 0..<(faultInjection.hasManyClients ? 25 : 1 + generator.below(2)) { connectClient(node) }
+            scheduleClient(node)
+        }
+    }
+
+    /// Powers the node off. Only the data on its disk survives.
+    func powerOff(_ node: Int) {
+        trace(node, "loses power")
+        nodes[node].machine.powerCycle += 1
+        nodes[node].machine.active = []
+        nodes[node].machine.isOn = false
+        operateWatchdog(.disarm, on: node)
+        nodes[node].pausedUntil = now
+        nodes[node].daemonSuspendedUntil = now
+        stopDaemon(node)
+    }
+
+    /// Stops the daemon. The resources on the node keep running.
+    func stopDaemon(_ node: Int) {
+        guard nodes[node].isUp else { return }
+        trace(node, "its daemon is gone")
+        nodes[node].messaging = nil
+        nodes[node].manager = nil
+        groundTruth.ended(nodes[node].id, at: now)
+        fencingChecker.ended(nodes[node].id, groundTruth, at: now)
+        for client in nodes[node].clients {
+            forget(client.member)
+        }
+        nodes[node].clients = []
+        quorumChecker.nodeStopped(nodes[node].id)
+        ringChecker.nodeStopped(nodes[node].id)
+        updateLinks()
+    }
+
+    private func ringSettings(_ node: Int) -> RingSettings {
+        var settings = RingSettings(
+            node: nodes[node].id, peers: nodes.map(\.id).filter { $0 != nodes[node].id },
+            timeouts: .derived(token: token), storedRingSequence: nodes[node].storedRingSequence)
+        settings.packetSizeLimit = 1500
+        settings.firstSequence = firstSequence
+        return settings
+    }
+
+    private func quorumRules(_ node: Int) -> QuorumRules {
+        var rules = votes.rules(
+            node: node, waitsForAll: waitsForAll, storedExpectedVotes: nodes[node].storedExpectedVotes)
+        if options.selfTest == .miscountVotes, node == 0 {
+            rules.expectedVotes = 1
+            rules.votes = votes.total
+            rules.tracksExpectedVotes = false
+        }
+        return rules
+    }
+
+    /// Notifies each node, after a delay, of the links that have come up or gone down since its last notification.
+    func updateLinks() {
+        for node in nodes.indices where nodes[node].isUp {
+            for peer in nodes.indices where peer != node {
+                let isUp = nodes[peer].isUp && network.isLinked(node, peer)
+                guard isUp != nodes[node].reachable[peer] else { continue }
+                nodes[node].reachable[peer] = isUp
+                nodes[node].linkGeneration[peer] += 1
+                // Kronosnet needs several pongs to bring a link up, and waits for the token timeout before it declares
+                // a link down.
+                let delay = isUp ? token / 8...token / 2 : token...token * 5 / 4
+                schedule(
+                    .linkChanges(
+                        node: node, life: nodes[node].life, peer: peer, isUp: isUp,
+                        generation: nodes[node].linkGeneration[peer]),
+                    after: generator.duration(in: delay))
+            }
+        }
+    }
+}

@@ -1,0 +1,125 @@
+internal import ClusterTypes
+internal import LocalServices
+internal import Messaging
+
+/// A simulated corosync-qnetd server, which the quorum device of each node connects to.
+///
+/// - Source: `ffsplit` in corosync-qnetd(8): one partition has the votes, and another partition gets them only after
+///   all nodes outside it have stopped counting them.
+struct SimulatedQnetd {
+    /// The server is unavailable until this time.
+    var isGoneUntil = Instant.origin
+    /// The ring that each node's client last reported, by node index.
+    var rings: [RingID?]
+
+    /// By node index.
+    var programs: [Program]
+    /// Whether the server has timed out a node that was alive, as qnetd does when heartbeats stop.
+    var hasGivenUpOnLiveNode = false
+
+    /// corosync-qdevice on one node.
+    struct Program {
+        /// The period during which it cannot reach the server.
+        var cutOff: Range<Instant>?
+        /// The period during which it is stalled.
+        var stalled: Range<Instant>?
+        /// The last vote that it reported to the daemon.
+        var lastVote: (ring: RingID, isCast: Bool)?
+
+        /// Resets the client, which restarts together with its daemon.
+        mutating func restart() { (stalled, lastVote) = (nil, nil) }
+
+        /// Returns how long the server has had no heartbeat from this client, or `nil` if heartbeats are arriving.
+        func silence(at now: Instant) -> Duration? {
+            [cutOff, stalled].compactMap { $0?.contains(now) == true ? $0.map { now - $0.lowerBound } : nil }.max()
+        }
+    }
+
+    init(nodeCount: Int) {
+        rings = Array(repeating: nil, count: nodeCount)
+        programs = Array(repeating: Program(), count: nodeCount)
+    }
+
+    /// Returns the ring that gets the votes: the largest one or, in a tie, the one with the lowest node ID.
+    ///
+    /// - Parameter alive: the nodes that are up, in ascending order.
+    func chosen(among alive: [Int]) -> RingID? {
+        var (best, size): (RingID?, Int) = (nil, 0)
+        for node in alive {
+            guard let ring = rings[node], ring != best else { continue }
+            let count = alive.count { rings[$0] == ring }
+            if count > size { (best, size) = (ring, count) }
+        }
+        return best
+    }
+}
+
+extension SimulatedCluster {
+    static let quorumDevice = "Qdevice"
+
+    /// Notifies the node's quorum device of a new ring.
+    func votingBegan(_ ring: RingID, on node: Int) {
+        guard arbiter != nil else { return }
+        arbiter?.rings[node] = ring
+        schedule(
+            .quorumDevicePolls(node: node, life: nodes[node].life, repeats: false),
+            after: adversary.duration(in: .milliseconds(1)...(.milliseconds(60))))
+    }
+
+    func quorumDevicePolls(_ node: Int, repeats: Bool) {
+        guard let arbiter else { return }
+        if repeats { schedule(.quorumDevicePolls(node: node, life: nodes[node].life, repeats: true), after: token / 2) }
+        if isBreaking, arbiter.isGoneUntil <= now, adversary.chance(0.01) {
+            self.arbiter?.isGoneUntil = now + adversary.duration(in: token...token * 20)
+            traceWorld("the quorum device's server is temporarily unavailable")
+        }
+        guard arbiter.isGoneUntil <= now || !isBreaking, let ring = arbiter.rings[node] else { return }
+        guard let castsVote = vote(for: ring, on: node, arbiter) else { return }
+        self.arbiter?.programs[node].lastVote = (ring, castsVote)
+        if !isRegistered(node) { feed(node, .quorumDeviceRequested(.register(name: Self.quorumDevice))) }
+        feed(node, .quorumDeviceRequested(.poll(name: Self.quorumDevice, castsVote: castsVote, ring: ring)))
+    }
+
+    /// Returns the vote that the node's quorum device reports to its daemon now, or `nil` if it reports nothing.
+    ///
+    /// - Source: corosync-qdevice(8) and corosync-qnetd(8): the heartbeat interval is 0.8 times the timeout. qnetd
+    ///   drops a client after 1.5 intervals, and the client gives up on qnetd after at most 2.
+    private func vote(for ring: RingID, on node: Int, _ arbiter: SimulatedQnetd) -> Bool? {
+        let heartbeat = (votes.device?.timeout ?? .zero) * 8 / 10
+        func silence(_ node: Int) -> Duration? { isBreaking ? arbiter.programs[node].silence(at: now) : nil }
+        if let silence = silence(node) {
+            let program = arbiter.programs[node]
+            if program.stalled?.contains(now) == true { return nil }
+            if silence >= heartbeat * 2 { return false }
+            return program.lastVote?.ring == ring ? program.lastVote?.isCast : nil
+        }
+        let alive = nodes.indices.filter { nodes[$0].isUp }
+        let heard = alive.filter { silence($0) ?? .zero < heartbeat * 3 / 2 }
+        // The server decides on a new ring only after every client has reported or timed out.
+        if arbiter.programs[node].lastVote?.ring != ring, heard.contains(where: { silence($0) != nil }) { return nil }
+        if heard != alive { self.arbiter?.hasGivenUpOnLiveNode = true }
+        let chosen = arbiter.chosen(among: heard)
+        return ring == chosen && !heard.contains { arbiter.rings[$0] != chosen && countsDeviceVote($0) }
+    }
+
+    /// Makes the node's quorum device lose its server, stall, or both, either now or after a short delay.
+    func disturbQuorumDevice(of node: Int, for duration: Duration) {
+        func period() -> Range<Instant> {
+            let delay = generator.chance(0.6) ? .zero : generator.duration(in: .zero...duration / 3)
+            return now + delay..<now + duration
+        }
+        let (cutOff, stalled) = (generator.chance(0.7) ? period() : nil, generator.chance(0.5) ? period() : nil)
+        arbiter?.programs[node].cutOff = cutOff
+        arbiter?.programs[node].stalled = stalled
+        trace(
+            node,
+            "its quorum device is cut off \(cutOff?.description ?? "never"), stalls \(stalled?.description ?? "never")")
+    }
+
+    private func word(_ node: Int) -> QuorumDevice.Word {
+        nodes[node].messaging?.node.quorumStatus.nodes.first { $0.id == nodes[node].id }?.device ?? []
+    }
+
+    private func countsDeviceVote(_ node: Int) -> Bool { word(node).contains(.castsVote) }
+    private func isRegistered(_ node: Int) -> Bool { word(node).contains(.isRegistered) }
+}

@@ -1,0 +1,98 @@
+internal import ClusterConfiguration
+internal import ClusterTypes
+internal import Fencing
+internal import LocalServices
+internal import Messaging
+internal import ResourceManager
+
+/// A node's watchdog. It keeps counting down while the daemon is dead or the node is paused.
+struct SimulatedWatchdog {
+    /// The generation of the last ping, or `nil` if the watchdog is not armed.
+    var generation: UInt32?
+}
+
+extension WatchdogTimeouts {
+    /// Returns the timeouts for a simulated cluster, using the shortest allowed `watchdog_timeout`.
+    static func simulated(token: Duration, device: QuorumDevice.Rules?) -> WatchdogTimeouts {
+        WatchdogTimeouts(
+            timeout: ResourceSettings.watchdogTimeouts.lowerBound, token: token, consensus: token * 12 / 10,
+            device: device.map { ($0.timeout, $0.synchronisationTimeout) })
+    }
+}
+
+// Clusters without a fence device, which rely on watchdog fencing.
+extension SimulatedCluster {
+    /// The configuration map of every daemon.
+    var configurationMap: ConfigurationMap {
+        var map = ConfigurationMap()
+        guard let watchdogTimes else { return map }
+        map.put(ResourceSettings.deviceKey, .string("/dev/watchdog"))
+        map.put(ResourceSettings.timeoutKey, .uint32(UInt32(clamping: watchdogTimes.timeout.milliseconds / 1000)))
+        return map
+    }
+
+    func watchdogLease(_ node: Int) -> WatchdogLease? {
+        watchdogTimes.map { WatchdogLease(grace: $0.grace, wasLeftArmed: nodes[node].watchdog.generation != nil) }
+    }
+
+    var watchdogLimits: WatchdogLimits? {
+        watchdogTimes.map { times in
+            WatchdogLimits(
+                timeout: times.timeout, shortestSetting: times.shortestSetting,
+                shortestWait: options.selfTest == .shortenWatchdogWait ? times.timeout * 2 : times.shortestWait)
+        }
+    }
+
+    func operateWatchdog(_ request: WatchdogRequest, on node: Int) {
+        guard let timeout = watchdogTimes?.timeout else { return }
+        if request == .disarm {
+            nodes[node].watchdog.generation = nil
+            return watchdogChecker.ended(nodes[node].id)
+        }
+        let generation = nextGeneration()
+        nodes[node].watchdog.generation = generation
+        schedule(.watchdogExpires(node: node, generation: generation), after: nodes[node].worldDuration(timeout))
+        if request != .ping { feedDaemon(node, .watchdog(.armed(timeout: timeout))) }
+    }
+
+    func watchdogExpires(_ node: Int, generation: UInt32) {
+        guard nodes[node].watchdog.generation == generation, options.selfTest != .jamWatchdog else { return }
+        trace(node, "is reset by its watchdog")
+        crashFor(.milliseconds(200 + generator.below(1500)), node)
+    }
+
+    /// Notifies the checker when a resource manager starts waiting for a watchdog, and when it counts the target as
+    /// fenced.
+    func watchFencing(_ event: ClusterEvent, on node: Int) {
+        guard watchdogTimes != nil else { return }
+        func id(_ target: String) -> NodeID? { nodes.indices.first { name($0) == target }.map { nodes[$0].id } }
+        switch event.kind {
+        case .fencingStarted(let target, _, _, let executor) where executor == name(node):
+            if let target = id(target) { watchdogChecker.waitBegan(for: target, on: nodes[node].id) }
+        case .fencingSucceeded(let target, _, _):
+            guard let target = id(target) else { return }
+            if watchdogChecker.countedAsFenced(target, on: nodes[node].id, at: now) { outcome.fencingCount += 1 }
+            activityChecker.met(target, running: nodes.first { $0.id == target }?.machine.active ?? [])
+        default: break
+        }
+    }
+
+    /// Occasionally isolates a node for about as long as the others wait for its watchdog, and adds faults that delay
+    /// its reset.
+    ///
+    /// - Returns: the time until the next fault, or `nil` if no fault was injected.
+    func injectLongIsolation() -> Duration? {
+        guard let wait = watchdogTimes?.shortestWait, generator.chance(0.4) else { return nil }
+        outcome.faultCount += 1
+        let node = generator.below(nodes.count)
+        let duration = generator.duration(in: wait / 2...wait * 3 / 2)
+        isolate(node, duration)
+        if arbiter != nil { disturbQuorumDevice(of: node, for: duration) }
+        if generator.chance(0.2) {
+            // The service manager restarts the daemon right away.
+            stopDaemon(node)
+            schedule(.machineStarts(node: node), after: generator.duration(in: .milliseconds(100)...(.seconds(1))))
+        }
+        return generator.chance(0.6) ? duration : generator.duration(in: faultInterval)
+    }
+}

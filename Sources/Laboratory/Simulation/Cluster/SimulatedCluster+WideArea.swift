@@ -1,0 +1,31 @@
+internal import ClusterTypes
+internal import Messaging
+
+// The `wide-area` scope: a poor network with no other faults, so any ring change is a false failure detection.
+extension SimulatedCluster {
+    /// Waits for all nodes to form a ring, and then checks for an hour that the ring does not change.
+    func endure() {
+        isBreaking = false
+        network.conditions = .wideArea(lossPercent: options.lossPercent)
+        let bound = token * 30
+        while !isAgreed, now < .origin + bound { advance(to: now + .milliseconds(20)) }
+        guard isAgreed else {
+            violations.append(.init(.convergence, at: now, "no ring of all nodes after \(bound)"))
+            return
+        }
+        outcome.convergenceTime = now - .origin
+        expectedRing = quorumChecker.view(of: nodes[0].id)?.ring
+        if options.selfTest == .suspendNode { nodes[0].pausedUntil = now + token * 3 }
+        advance(to: now + faultTime)
+        isSending = false
+        advance(to: now + token * 4)
+        checkGroups()
+    }
+
+    /// Reports a new ring as a violation. All nodes are healthy, so a node was wrongly declared dead.
+    func note(_ view: QuorumView, on node: NodeID) {
+        guard let expectedRing, view.ring != expectedRing else { return }
+        violations.append(
+            .init(.noFalseAlarm, at: now, "\(node) is in ring \(view.ring) of \(view.members), not in \(expectedRing)"))
+    }
+}

@@ -1,0 +1,310 @@
+internal import CIB
+internal import ClusterConfiguration
+internal import ClusterTypes
+internal import Messaging
+internal import Totem
+
+/// A deterministic simulation of a cluster in one process. The network, disks and clocks are all driven by a seed.
+///
+/// The first phase injects random faults and checks safety properties. The second phase repairs everything and requires
+/// the nodes to converge within a time limit.
+final class SimulatedCluster {
+    let options: SimulationOptions
+    var generator: SeededGenerator
+    var queue = EventQueue<SimulationEvent>()
+    var now = Instant.origin
+    var network: SimulatedNetwork
+    let nodes: [SimulatedNode]
+    let faultInjection: FaultInjection
+    let faultProfile: FaultProfile
+    /// A separate generator for additional faults, so that they do not affect the other random choices.
+    var adversary: SeededGenerator
+    var capturedPackets = CapturedPackets()
+    /// A separate generator for disk faults.
+    var diskTrouble: SeededGenerator
+    var frozenDisk: FrozenDisk?
+    var protocolFaults: ProtocolFaults
+    /// Whether the message being sent is a probe.
+    var isProbing = false
+    var orderChecker = OrderChecker()
+    var ringChecker = RingChecker()
+    var quorumChecker: QuorumChecker
+    var viewChecker = ViewChecker()
+    var departureChecker = DepartureChecker()
+    var retransmissionChecker = RetransmissionChecker()
+    var groundTruth: GroundTruth
+    var activityChecker = ActivityChecker()
+    var fencingChecker = FencingChecker()
+    var watchdogChecker = WatchdogChecker()
+    var failCountChecker = FailCountChecker()
+    var cibChecker = CIBChecker()
+    var violations: [Violation] = []
+    var outcome: SimulationOutcome
+    var isBreaking = true
+    var isSending = true
+    var nextProcessID: UInt32 = 100
+    var nextMessageID: UInt64 = 1
+    var changeCount = 0
+    var fencingRequestCount: UInt64 = 0
+    /// All fence devices fail until this time.
+    var deviceIsBrokenUntil = Instant.origin
+    /// The ring that must not change in the `wide-area` scope.
+    var expectedRing: RingID?
+    let resourceCount: Int
+    var selfTestIsDue: Bool
+    let token: Duration
+    let faultInterval: ClosedRange<Duration>
+    let faultTime: Duration
+    let waitsForAll: Bool
+    let votes: SimulatedVotes
+    /// `nil` without a quorum device.
+    var arbiter: SimulatedQnetd?
+    let firstSequence: UInt32
+    /// Retransmissions are checked only in scopes whose load consists of messages.
+    let checksRetransmissions: Bool
+    /// `nil` without watchdog fencing.
+    let watchdogTimes: WatchdogTimeouts?
+
+    init(_ options: SimulationOptions) {
+        self.options = options
+        var generator = SeededGenerator(seed: options.seed)
+        let drawnNodes = options.nodeCount ?? 2 + generator.below(4)
+        // A quorum device needs an even number of nodes, so that the cluster can split evenly. Two nodes can use
+        // watchdog fencing only with a quorum device.
+        let fewest = options.hasWatchdogs && !options.hasQuorumDevice ? 3 : 2
+        let count = max(fewest, min(128, options.hasQuorumDevice ? drawnNodes / 2 * 2 : drawnNodes))
+        if options.hasQuorumDevice { arbiter = SimulatedQnetd(nodeCount: count) }
+        adversary = SeededGenerator(seed: options.seed ^ 0x6164_7665_7273)
+        diskTrouble = SeededGenerator(seed: options.seed ^ 0x6469_736B)
+        faultInjection = FaultInjection(isCalm: options.scope != .messaging, &adversary)
+        faultProfile = options.scope == .cluster && !options.isMild ? FaultProfile(&adversary) : FaultProfile()
+        protocolFaults = ProtocolFaults(seed: options.seed, isHard: faultProfile.isPresent)
+        // With watchdogs, the token timeout must be long enough for a stalled quorum device to outlast two watchdog
+        // timeouts, but short enough to simulate quickly.
+        let tokens = options.hasWatchdogs ? [300] : [150, 300, 1000]
+        let drawnToken = Duration.milliseconds(tokens[generator.below(tokens.count)])
+        // The `wide-area` scope uses the default token timeout and `token_coefficient`.
+        token = options.scope == .wideArea ? .milliseconds(1000 + 650 * (count - 2)) : drawnToken
+        let pace = Duration.milliseconds([200, 600, 1500][generator.below(3)])
+        faultInterval = pace / 4...pace * 2
+        // With watchdogs, the two device timeouts keep their default ratio, which determines how dangerous a stalled
+        // device is.
+        let device =
+            options.hasQuorumDevice
+            ? QuorumDevice.Rules(
+                votes: 1, timeout: token * 8, synchronisationTimeout: token * (options.hasWatchdogs ? 24 : 16)) : nil
+        watchdogTimes = options.hasWatchdogs ? .simulated(token: token, device: device) : nil
+        let drawnFaultTime =
+            Duration.milliseconds(4000 + generator.below(6000)) + faultProfile.time
+            + (watchdogTimes?.shortestWait ?? .zero) * 2
+        faultTime = options.faultTime ?? (options.scope == .wideArea ? .seconds(3600) : drawnFaultTime)
+        waitsForAll = generator.chance(0.5) && !options.hasQuorumDevice
+        // In half of the runs, the 32-bit sequence numbers wrap around.
+        firstSequence = generator.chance(0.5) ? 0 : 0xFFFF_FE00
+        checksRetransmissions = options.scope != .cluster
+        network = SimulatedNetwork(nodeCount: count)
+        nodes = (0..<count).map { index in
+            SimulatedNode(
+                id: NodeID(UInt32(index + 1)), nodeCount: count,
+                clockOffset: generator.duration(in: .zero ... .seconds(1000)),
+                clockRate: 1 + Double(generator.below(2001) - 1000) / 100_000)
+        }
+        // Use a separate generator, so that existing seeds still produce the same runs.
+        var votesGenerator = SeededGenerator(seed: options.seed ^ 0x766F_7465)
+        votes = SimulatedVotes(
+            nodes: nodes.map(\.id), isPlain: options.scope == .cluster || options.hasQuorumDevice,
+            device: device, &votesGenerator)
+        quorumChecker = QuorumChecker(
+            .init(
+                votes: Dictionary(uniqueKeysWithValues: zip(nodes.map(\.id), votes.votes)),
+                allowsPairs: votes.isTwoNode, breaksTies: votes.breaksTies || options.hasQuorumDevice))
+        groundTruth = GroundTruth(nodes: nodes.map(\.id), token: token)
+        for index in nodes.indices { nodes[index].storedRingSequence = faultInjection.firstRingSequence }
+        outcome = SimulationOutcome(seed: options.seed)
+        outcome.nodeCount = count
+        selfTestIsDue = options.selfTest != nil
+        let drawnCount = 1 + generator.below(4)
+        if let counts = options.resourceCounts {
+            var resourceGenerator = SeededGenerator(seed: options.seed ^ 0x6D61_6E79)
+            resourceCount = counts.lowerBound + resourceGenerator.below(counts.count)
+        } else {
+            resourceCount = drawnCount
+        }
+        self.generator = generator
+    }
+
+    /// Runs the simulation to completion.
+    func run() -> SimulationOutcome {
+        for index in nodes.indices { schedule(.machineStarts(node: index), after: .milliseconds(generator.below(200))) }
+        if hasManagers {
+            let document = addHostileUsers(to: initialDocument(resourceCount: resourceCount))
+            for index in nodes.indices {
+                nodes[index].storedDocument = document
+                // Act as if all nodes had run with this CIB before, so that a node that loses its disk is behind the
+                // others.
+                nodes[index].storedLineage = CIBLineage(1, drawn: 1)
+            }
+            scheduleOperator()
+            if faultProfile.hasBusyOperators {
+                for number in 0...1 { schedule(.busyOperatorActs(number: number), after: token) }
+            }
+        }
+        if options.scope == .wideArea {
+            endure()
+        } else {
+            if !faultProfile.isQuiet { scheduleFault() }
+            scheduleHardFault()
+            if faultInjection.actsInTheNetwork { scheduleAdversary() }
+            advance(to: .origin + faultTime)
+            repairEverything()
+            converge()
+        }
+        let present = nodes.flatMap(\.clients).filter { $0.isJoined && !$0.isLeaving }.map(\.member)
+        orderChecker.finish(at: now, present: present)
+        ringChecker.finish(at: now, calmSince: now + .seconds(-2), isStill: !hasManagers)
+        outcome.violations = foundSoFar + viewChecker.violations(at: now) + retransmissionChecker.violations(at: now)
+        if arbiter?.hasGivenUpOnLiveNode == true {
+            // One partition may then have the device's vote before another has noticed losing it.
+            outcome.violations.removeAll { $0.promise == .oneQuorum }
+        }
+        if options.isMild || options.hasWatchdogs {
+            outcome.violations.removeAll { Violation.Promise.ofHardRuns.contains($0.promise) }
+        }
+        if faultInjection.forgesPackets { outcome.violations.removeAll { $0.promise != .convergence } }
+        outcome.startCount = activityChecker.startCount
+        outcome.acknowledgedCount = cibChecker.acknowledgedCount
+        outcome.simulatedTime = now - .origin
+        outcome.deliveredCount = orderChecker.deliveredCount
+        return outcome
+    }
+
+    /// The violations found by the checks that run during the simulation.
+    private var foundSoFar: [Violation] {
+        violations + quorumChecker.violations + ringChecker.violations + orderChecker.violations
+            + departureChecker.violations + activityChecker.violations + fencingChecker.violations
+            + failCountChecker.violations + watchdogChecker.violations
+    }
+
+    private var shouldStopEarly: Bool {
+        guard let promise = options.stopAtCheck else { return false }
+        return foundSoFar.contains { $0.promise == promise }
+    }
+
+    func schedule(_ event: SimulationEvent, after delay: Duration) { queue.push(event, at: now + delay) }
+
+    /// Processes all events up to the given time.
+    func advance(to end: Instant) {
+        while !shouldStopEarly, let (time, event) = queue.pop(until: end) {
+            now = time
+            happen(event)
+        }
+        now = end
+    }
+
+    func trace(_ node: Int, _ text: @autoclosure () -> String) {
+        options.trace?("\(now) \(nodes[node].id) \(text())")
+    }
+
+    func traceWorld(_ text: @autoclosure () -> String) {
+        options.trace?("\(now) * \(text())")
+    }
+
+    private func happen(_ event: SimulationEvent) {
+        switch event {
+        case .packetArrives(let node, let from, let packet):
+            guard nodes[node].isUp else { return }
+            if faultInjection.dropsPacketsWhilePaused, nodes[node].pausedUntil > now { return }
+            guard !isPaused(node, event) else { return }
+            feed(node, .packetReceived(packet, from: nodes[from].id))
+        case .timerExpires(let node, let life, let timer, let generation):
+            guard isAlive(node, life), !isPaused(node, event), nodes[node].timers[timer] == generation else { return }
+            nodes[node].timers[timer] = nil
+            feedDaemon(node, timer.event)
+        case .linkChanges(let node, let life, let peer, let isUp, let generation):
+            guard isAlive(node, life), nodes[node].linkGeneration[peer] == generation, !isPaused(node, event) else {
+                return
+            }
+            nodes[node].trustedLinks[peer] = isUp
+            feed(node, .reachabilityChanged(nodes[peer].id, isReachable: isUp))
+        case .ringSequenceStored(let node, let life, let sequence):
+            guard isAlive(node, life), !isWaitingForDisk(node, event) else { return }
+            // The disk keeps working while the node's processes are paused.
+            if options.selfTest != .forgetRingSequence { nodes[node].storedRingSequence = sequence }
+            guard !isPaused(node, event) else { return }
+            feed(node, .ringSequenceStored(sequence))
+        case .machineStarts(let node): start(node)
+        case .clientActs(let node, let life):
+            guard isAlive(node, life), !isPaused(node, event) else { return }
+            actAsClient(node)
+        case .packetRejected(let node, let life, let peer):
+            guard isAlive(node, life), !isPaused(node, event) else { return }
+            feed(node, .daemonMissing(nodes[peer].id))
+        case .configurationRead(let node, let life):
+            guard isAlive(node, life), !isPaused(node, event) else { return }
+            leaveAddress(node)
+        case .manager(let node, let life, let happening):
+            if case .documentStored = happening, isWaitingForDisk(node, event) { return }
+            if case .scheduleDone = happening, options.selfTest == .waitForDisk, isWaitingForDisk(node, event) {
+                return
+            }
+            if case .agentDone = happening, nodes[node].pausedUntil <= now {
+                // Agents keep running if only their daemon is suspended.
+            } else if isPaused(node, event) {
+                return
+            }
+            handleManagerEvent(node, life, happening)
+        case .operatorActs: actAsOperator()
+        case .busyOperatorActs(let number): actAsBusyOperator(number)
+        case .hostileUserActs(let users): act(as: users)
+        case .powerSwitched(let action, let target, let node, let life, let powerCycle, let sight):
+            if nodes[node].machine.powerCycle == powerCycle {
+                switchPower(action, target, by: node, life: life, sight)
+            }
+        case .failCountCheckIsDue: checkFailCounts()
+        case .adversaryActs: actAsAdversary()
+        case .quorumDevicePolls(let node, let life, let repeats):
+            guard isAlive(node, life), !isPaused(node, event) else { return }
+            quorumDevicePolls(node, repeats: repeats)
+        case .watchdogExpires(let node, let generation): watchdogExpires(node, generation: generation)
+        case .faultIsDue:
+            guard isBreaking else { return }
+            if let calm = injectLongIsolation() { return schedule(.faultIsDue, after: calm) }
+            strike()
+            scheduleFault()
+        case .hardFaultIsDue:
+            guard isBreaking else { return }
+            injectHardFault()
+        case .repaired(let repair):
+            guard isBreaking else { return }
+            perform(repair)
+        }
+    }
+
+    private func isAlive(_ node: Int, _ life: UInt32) -> Bool { nodes[node].isUp && nodes[node].life == life }
+
+    func isAwake(_ node: Int) -> Bool { max(nodes[node].pausedUntil, nodes[node].daemonSuspendedUntil) <= now }
+
+    /// Defers the event and returns `true` if the node is paused or its daemon is suspended.
+    private func isPaused(_ node: Int, _ event: SimulationEvent) -> Bool {
+        if isAwake(node) { return false }
+        let end = max(nodes[node].pausedUntil, nodes[node].daemonSuspendedUntil)
+        // The repair resumes every node. Its timers must fire then, or it would be excluded for missing heartbeats.
+        let afterRepair = Instant.origin + faultTime + .nanoseconds(1)
+        queue.push(event, at: now < afterRepair ? min(end, afterRepair) : end)
+        return true
+    }
+
+    /// Defers a write completion and returns `true` if the node's disk is hung or frozen.
+    private func isWaitingForDisk(_ node: Int, _ event: SimulationEvent) -> Bool {
+        if holdForThaw(event, of: node) { return true }
+        if nodes[node].diskHangsUntil <= now { return false }
+        queue.push(event, at: nodes[node].diskHangsUntil)
+        return true
+    }
+
+    private var generationCounter: UInt32 = 0
+    func nextGeneration() -> UInt32 {
+        generationCounter &+= 1
+        return generationCounter
+    }
+}

@@ -1,0 +1,53 @@
+internal import ClusterTypes
+internal import LocalServices
+internal import Messaging
+
+/// A scheduled event in the simulation. Nodes are identified by index.
+enum SimulationEvent {
+    case packetArrives(node: Int, from: Int, [UInt8])
+    case timerExpires(node: Int, life: UInt32, DaemonTimer, generation: UInt32)
+    case linkChanges(node: Int, life: UInt32, peer: Int, isUp: Bool, generation: UInt32)
+    case ringSequenceStored(node: Int, life: UInt32, UInt64)
+    /// A peer reports that no daemon is listening on the port.
+    case packetRejected(node: Int, life: UInt32, by: Int)
+    /// The configuration has been reloaded.
+    case configurationRead(node: Int, life: UInt32)
+    case machineStarts(node: Int)
+    case clientActs(node: Int, life: UInt32)
+    /// Indirect because this is the largest payload, and the queue would otherwise move that much data for every event.
+    indirect case manager(node: Int, life: UInt32, ManagerEvent)
+    case operatorActs
+    case busyOperatorActs(number: Int)
+    /// Indirect because it carries the users' random generator.
+    indirect case hostileUserActs(HostileUsers)
+    /// A fence device powers a node off, and powers it on again if the action requires that.
+    case powerSwitched(action: String, target: Int, by: Int, life: UInt32, powerCycle: UInt32, sight: AgentTask.Sight)
+    case failCountCheckIsDue
+    case faultIsDue
+    case hardFaultIsDue
+    case adversaryActs
+    /// A node's quorum device polls its server and reports the vote to the daemon, periodically if `repeats` is set.
+    case quorumDevicePolls(node: Int, life: UInt32, repeats: Bool)
+    /// A watchdog resets its node, unless it has been pinged or disarmed in the meantime.
+    case watchdogExpires(node: Int, generation: UInt32)
+    case repaired(Repair)
+
+    /// The end of a fault.
+    enum Repair {
+        case unblock([(from: Int, to: Int)])
+        case goodNetwork
+    }
+}
+
+/// A timer of a `MessagingDaemon`.
+enum DaemonTimer: Hashable {
+    case messaging(MessagingNode.Timer)
+    case service(ServiceTimer)
+
+    var event: MessagingDaemon.Event {
+        switch self {
+        case .messaging(let timer): .messaging(.timerFired(timer))
+        case .service(let timer): .timerFired(timer)
+        }
+    }
+}

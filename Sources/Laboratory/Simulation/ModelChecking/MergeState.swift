@@ -1,0 +1,171 @@
+/// The state of two or three nodes, reduced to what determines whether one configuration change survives: the first
+/// change acknowledged as durable.
+///
+/// Other changes are modeled only by their effect, which is that any copy within a lineage may be the newest. Only the
+/// relative order of lineage numbers is kept, so the number of states is finite.
+struct MergeState: Equatable, Sendable {
+    enum Power: UInt8 {
+        /// Powered off, or not in a ring yet.
+        case off
+        case on
+        /// The resource manager has left, but the daemon is still in the ring.
+        case leaving
+    }
+
+    /// A copy of the CIB and its lineage numbers, in memory or on disk.
+    struct Copy: Hashable, Sendable {
+        var hasChange = false
+        var lineage: UInt8 = 0
+        var drawn: UInt8 = 0
+        /// Whether the node knows these numbers only from other nodes, because its disk is new.
+        var isHearsay = false
+
+        func isWorse(than other: Copy) -> Bool { (lineage, drawn) < (other.lineage, other.drawn) }
+
+        fileprivate var numbers: [UInt8] { [lineage, drawn] }
+
+        fileprivate mutating func renumber(_ change: (UInt8) -> UInt8) {
+            lineage = change(lineage)
+            drawn = change(drawn)
+        }
+    }
+
+    struct Node: Hashable, Sendable {
+        var power = Power.off
+        /// The members of the node's ring, as seen by this node.
+        var ring = NodeSet.none
+        /// The resource managers' membership.
+        var members = NodeSet.none
+        /// Whether the membership was installed on the current ring.
+        var isInstalledHere = false
+        /// Whether the node has yet to allocate a lineage number in this membership.
+        var mayDraw = false
+        var memory = Copy()
+        var disk = Copy()
+        /// Whether the node has seen all nodes since it started, as `wait_for_all` requires.
+        var hasMetAll = false
+        /// The nodes known to be off. The next field holds those that were fenced but whose result has not arrived yet.
+        var knownOff = NodeSet.none
+        var unconfirmedFencing = NodeSet.none
+        /// Whether the node is isolated and has the quorum device's vote.
+        var hasDeviceVote = false
+    }
+
+    var first = Node()
+    var second = Node()
+    var third = Node()
+    var isMade = false
+    var isAcknowledged = false
+    /// Whether a disk has been replaced. This happens at most once per trace.
+    var hasNewDisk = false
+
+    /// A state in which all nodes are off after having been in a primary membership together.
+    static var lived: MergeState {
+        var state = MergeState()
+        for node in 0..<3 { state[node].disk = Copy(lineage: 2, drawn: 2) }
+        return state
+    }
+
+    subscript(_ node: Int) -> Node {
+        get { node == 0 ? first : node == 1 ? second : third }
+        set {
+            switch node {
+            case 0: first = newValue
+            case 1: second = newValue
+            default: third = newValue
+            }
+        }
+    }
+
+    /// Returns the representative of all states that differ from this one only in node numbering.
+    func canonical(nodeCount: Int) -> MergeState {
+        var least = self
+        if nodeCount == 2 {
+            least.takeLesser(of: reordered(1, 0, 2))
+        } else {
+            least.takeLesser(of: reordered(0, 2, 1))
+            least.takeLesser(of: reordered(1, 0, 2))
+            least.takeLesser(of: reordered(1, 2, 0))
+            least.takeLesser(of: reordered(2, 0, 1))
+            least.takeLesser(of: reordered(2, 1, 0))
+        }
+        return least
+    }
+
+    private mutating func takeLesser(of other: MergeState) { if other.key < key { self = other } }
+
+    /// Returns the state with the given nodes renumbered as 0, 1 and 2.
+    private func reordered(_ first: Int, _ second: Int, _ third: Int) -> MergeState {
+        func renamed(_ set: NodeSet) -> NodeSet {
+            let bits = set.bits
+            return NodeSet(
+                bits >> UInt8(first) & 1 | (bits >> UInt8(second) & 1) << 1 | (bits >> UInt8(third) & 1) << 2)
+        }
+        func renamed(_ node: Node) -> Node {
+            var node = node
+            node.ring = renamed(node.ring)
+            node.members = renamed(node.members)
+            node.knownOff = renamed(node.knownOff)
+            node.unconfirmedFencing = renamed(node.unconfirmedFencing)
+            return node
+        }
+        var result = self
+        result.first = renamed(self[first])
+        result.second = renamed(self[second])
+        result.third = renamed(self[third])
+        return result
+    }
+
+    private var key: (UInt64, UInt64, UInt64) { (first.key, second.key, third.key) }
+
+    /// Replaces the lineage numbers with even numbers in the same order, so that a new number fits between any two.
+    mutating func normalise() {
+        var known: UInt64 = 0
+        for node in 0..<3 {
+            for copy in [self[node].memory, self[node].disk] {
+                for number in copy.numbers where number > 0 { known |= 1 << UInt64(number) }
+            }
+        }
+        /// Returns twice the count of numbers in use up to and including this one.
+        func rank(_ number: UInt8) -> UInt8 { UInt8((known & ((2 << UInt64(number)) - 1)).nonzeroBitCount) * 2 }
+        for node in 0..<3 {
+            var changed = self[node]
+            changed.memory.renumber(rank)
+            changed.disk.renumber(rank)
+            self[node] = changed
+        }
+    }
+}
+
+extension MergeState: Hashable {
+    func hash(into hasher: inout Hasher) {
+        let (first, second, third) = key
+        hasher.combine(first)
+        hasher.combine(second)
+        hasher.combine(third)
+    }
+}
+
+extension MergeState.Node {
+    /// The node's state packed into one integer.
+    fileprivate var key: UInt64 {
+        var key: UInt64 = 0
+        func add(_ value: UInt8, bits: UInt64) { key = key << bits | UInt64(value) }
+        add(power.rawValue, bits: 2)
+        add(ring.bits, bits: 3)
+        add(members.bits, bits: 3)
+        for copy in [memory, disk] {
+            add(copy.hasChange ? 1 : 0, bits: 1)
+            add(copy.lineage, bits: 6)
+            add(copy.drawn, bits: 6)
+            add(copy.isHearsay ? 1 : 0, bits: 1)
+        }
+        add(isInstalledHere ? 1 : 0, bits: 1)
+        add(mayDraw ? 1 : 0, bits: 1)
+        add(hasMetAll ? 1 : 0, bits: 1)
+        add(hasDeviceVote ? 1 : 0, bits: 1)
+        add(knownOff.bits, bits: 3)
+        add(unconfirmedFencing.bits, bits: 3)
+        return key
+    }
+}

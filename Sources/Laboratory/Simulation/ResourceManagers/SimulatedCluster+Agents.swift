@@ -1,0 +1,139 @@
+internal import APIMessages
+internal import Agents
+internal import ClusterTypes
+internal import ResourceManager
+
+extension SimulatedCluster {
+    /// Starts an agent. Its duration and result are chosen now, and its effect is applied when it completes.
+    func runAgent(_ run: AgentRun, _ invocation: AgentInvocation, on node: Int) {
+        var task: AgentTask
+        switch run {
+        case .executor: task = AgentTask(operation: invocation)
+        case .fencer: task = AgentTask(fencing: invocation)
+        case .alert: task = .query
+        }
+        nodes[node].manager?.openRuns.insert(run)
+        var duration = generator.duration(in: .milliseconds(2)...(.milliseconds(40)))
+        var ending = AgentOutcome.Ending.exited(0)
+        if isBreaking {
+            if generator.chance(0.03) { duration = generator.duration(in: .milliseconds(500)...(.seconds(3))) }
+            if case .power = task, generator.chance(0.25) { ending = .exited(1) }
+            if case .operation(let resource, "stop") = task, faultProfile.failsStops, adversary.chance(0.1) {
+                trace(node, "cannot stop \(resource)")
+                ending = .exited(1)
+            }
+        }
+        if case .power = task, deviceIsBrokenUntil > now { ending = .exited(1) }
+        if case .operation(let resource, "start") = task { beginStart(resource, on: node) }
+        if duration > invocation.timeout {
+            duration = invocation.timeout
+            ending = .timedOut
+        }
+        if case .power(let action, let target, _) = task, ending == .exited(0),
+            let victim = nodes.indices.first(where: { name($0) == target })
+        {
+            let sight = AgentTask.Sight(
+                isMember: counts(victim, asMemberOn: node), life: nodes[node].manager?.met[nodes[victim].id])
+            task = .power(action: action, target: target, sight: sight)
+            if faultProfile.isPresent { task = beginPowerSwitch(action, victim, by: node, sight, duration) }
+        }
+        scheduleForManager(
+            node, .agentDone(run, task, ending: ending, powerCycle: nodes[node].machine.powerCycle), after: duration)
+    }
+
+    /// Schedules the fencing to take effect before the device reports success. In between, the target may come back and
+    /// the calling daemon may be suspended.
+    private func beginPowerSwitch(
+        _ action: String, _ victim: Int, by node: Int, _ sight: AgentTask.Sight, _ duration: Duration
+    ) -> AgentTask {
+        let moment = adversary.duration(in: .zero...duration)
+        schedule(
+            .powerSwitched(
+                action: action, target: victim, by: node, life: nodes[node].life,
+                powerCycle: nodes[node].machine.powerCycle, sight: sight),
+            after: moment)
+        if faultProfile.delaysFencingResults, isBreaking, adversary.chance(0.5) {
+            suspendDaemon(node, duration + adversary.duration(in: .milliseconds(1)...token * 3 / 2))
+        }
+        return .query
+    }
+
+    /// Marks a resource as active, which it may be as soon as its start operation begins.
+    private func beginStart(_ resource: String, on node: Int) {
+        trace(node, "is starting \(resource)")
+        let otherHosts = nodes.indices.filter { $0 != node && nodes[$0].machine.runs(resource) }.map { nodes[$0].id }
+        activityChecker.startBegan(resource, on: nodes[node].id, alsoOn: otherHosts, at: now)
+        nodes[node].machine.activate(resource)
+    }
+
+    /// Applies the effect of a completed agent, unless its node has lost power in the meantime.
+    ///
+    /// - Parameter life: the incarnation of the daemon that ran the agent.
+    func finish(
+        _ task: AgentTask, on node: Int, life: UInt32, powerCycle: UInt32, ending: AgentOutcome.Ending
+    ) -> AgentOutcome {
+        guard nodes[node].machine.powerCycle == powerCycle else { return AgentOutcome(ending) }
+        guard ending == .exited(0) else {
+            if case .operation(_, "stop") = task { fencingChecker.expectFencing(nodes[node].id) }
+            return AgentOutcome(ending)
+        }
+        switch task {
+        case .metadata(let text): return AgentOutcome(.exited(0), output: text)
+        case .query: return AgentOutcome(.exited(0))
+        case .power(let action, let target, let sight):
+            if let victim = nodes.indices.first(where: { name($0) == target }) {
+                switchPower(action, victim, by: node, life: life, sight)
+            }
+            return AgentOutcome(.exited(0))
+        case .operation(let resource, "monitor"):
+            let isActive = nodes[node].machine.runs(resource)
+            if !isActive { activityChecker.foundInactive(resource, on: nodes[node].id) }
+            return AgentOutcome(.exited(isActive ? 0 : 7))
+        case .operation(let resource, "stop"):
+            trace(node, "has stopped \(resource)")
+            nodes[node].machine.deactivate(resource)
+            activityChecker.stopped(resource, on: nodes[node].id)
+            return AgentOutcome(.exited(0))
+        case .operation: return AgentOutcome(.exited(0))
+        }
+    }
+
+    /// Returns whether `node` considers `other` a member.
+    private func counts(_ other: Int, asMemberOn node: Int) -> Bool {
+        nodes[node].manager?.core.status.memberNodes.contains { $0.id == nodes[other].id } ?? false
+    }
+
+    /// - Parameter sight: the node's view of the target when it called the device.
+    func switchPower(_ action: String, _ victim: Int, by node: Int, life: UInt32, _ sight: AgentTask.Sight) {
+        outcome.fencingCount += 1
+        trace(node, "fences \(name(victim)): \(action)")
+        if options.selfTest == .fenceNothing { return }
+        if action != "on" {
+            // If the target has rejoined before a slow device acts, the other nodes see a new failure.
+            let isBelated = !sight.isMember && counts(victim, asMemberOn: node)
+            // If the caller had not seen the target's current incarnation, the result confirms only that an earlier one
+            // is gone.
+            let hasMet = sight.life == nodes[victim].lastMember
+            let isReported = nodes[node].life == life && nodes[node].manager != nil && hasMet && !isBelated
+            fencingChecker.fenced(
+                nodes[victim].id, by: nodes[node].id, isForCurrentIncarnation: hasMet, isReported: isReported,
+                groundTruth, at: now)
+            powerOff(victim)
+            activityChecker.fenced(nodes[victim].id)
+        }
+        if action == "off" { return }
+        let isQuick = faultProfile.rebootsImmediately && adversary.chance(0.7)
+        let absence =
+            isQuick ? adversary.duration(in: .zero...(.milliseconds(60))) : .milliseconds(200 + generator.below(1500))
+        schedule(.machineStarts(node: victim), after: absence)
+    }
+
+    /// Makes a random resource on the node fail. Its monitor will detect the failure.
+    func breakResource(_ node: Int) {
+        let active = nodes[node].machine.active
+        guard !active.isEmpty else { return }
+        let resource = active[generator.below(active.count)]
+        trace(node, "\(resource) fails")
+        nodes[node].machine.deactivate(resource)
+    }
+}

@@ -1,0 +1,200 @@
+internal import Agents
+internal import CIB
+internal import ClusterTypes
+internal import LocalServices
+internal import Messaging
+internal import RemoteExecution
+internal import Replication
+internal import ResourceManager
+internal import Scheduler
+
+/// An event between a daemon's resource manager and its environment. Nodes are identified by index.
+enum ManagerEvent {
+    case input(ResourceManagerNode.Event)
+    /// The queued messaging requests are due to be sent.
+    case sendingIsDue
+    case timerExpires(ResourceManagerNode.Timer, generation: UInt32)
+    case documentStored(CIBStoreID, CIBDocument?, CIBLineage)
+    case scheduleDone(ScheduleID, SchedulerInput)
+    case agentDone(AgentRun, AgentTask, ending: AgentOutcome.Ending, powerCycle: UInt32)
+    /// The result of an agent that completed while its daemon was suspended.
+    case agentReported(AgentRun, AgentOutcome)
+}
+
+extension SimulatedCluster {
+    var hasManagers: Bool { options.scope == .cluster }
+
+    func name(_ node: Int) -> String { "n\(nodes[node].id)" }
+
+    func startManager(_ node: Int) {
+        let member = GroupMember(node: nodes[node].id, processID: nextProcessID)
+        nextProcessID += 1
+        var settings = ManagerSettings(
+            member: member, nodeName: name(node),
+            nodes: nodes.indices.map { .init(id: nodes[$0].id, name: name($0)) }, clusterName: "simulated",
+            seed: options.seed &+ UInt64(member.processID))
+        configureProtocol(&settings.replication, node: node)
+        settings.watchdog = watchdogLimits
+        nodes[node].lastMember = member
+        nodes[node].manager = SimulatedManager(core: ResourceManagerNode(settings: settings), member: member)
+        feed(node, .clientConnected(processID: member.processID))
+        feedManager(
+            node,
+            .started(
+                document: nodes[node].storedDocument, lineage: nodes[node].storedLineage,
+                incarnation: UInt64(member.processID)))
+    }
+
+    /// Schedules an event for the node's current daemon. Events that are due at the same time keep their order.
+    func scheduleForManager(_ node: Int, _ event: ManagerEvent, after delay: Duration = .zero) {
+        schedule(.manager(node: node, life: nodes[node].life, event), after: delay)
+    }
+
+    func handleManagerEvent(_ node: Int, _ life: UInt32, _ event: ManagerEvent) {
+        let isAlive = nodes[node].life == life && nodes[node].manager != nil
+        switch event {
+        case .agentDone(let run, let task, let ending, let powerCycle):
+            let outcome = finish(task, on: node, life: life, powerCycle: powerCycle, ending: ending)
+            if isAwake(node) {
+                handleManagerEvent(node, life, .agentReported(run, outcome))
+            } else {
+                scheduleForManager(node, .agentReported(run, outcome))
+            }
+        case .agentReported(let run, let outcome):
+            if isAlive, nodes[node].manager?.openRuns.remove(run) != nil {
+                feedManager(node, .agentFinished(run, outcome))
+            }
+        case .documentStored(let id, let document, let lineage):
+            guard isAlive else { return }
+            if let document, options.selfTest != .forgetDocuments { nodes[node].storedDocument = document }
+            nodes[node].storedLineage = lineage
+            feedManager(node, .documentStored(id))
+        case .input(let input): if isAlive { feedManager(node, input) }
+        case .sendingIsDue:
+            guard isAlive, let member = nodes[node].manager?.member, let unsent = nodes[node].manager?.unsent else {
+                return
+            }
+            let time = nodes[node].localTime(now)
+            nodes[node].manager?.unsent = []
+            nodes[node].manager?.pace.sent(at: time)
+            request(unsent, by: member, on: node)
+        case .timerExpires(let timer, let generation):
+            if isAlive, let end = hangEnd(node) { return scheduleForManager(node, event, after: end - now) }
+            guard isAlive, nodes[node].manager?.timers[timer] == generation else { return }
+            nodes[node].manager?.timers[timer] = nil
+            feedManager(node, .timerFired(timer))
+        case .scheduleDone(let id, let input):
+            guard isAlive, nodes[node].manager?.wantedSchedule == id else { return }
+            feedManager(node, .scheduleComputed(id, compute(input)))
+        }
+    }
+
+    private func compute(_ input: SchedulerInput) -> ScheduleOutcome {
+        outcome.scheduleCount += 1
+        let output = Scheduler.schedule(input)
+        return .computed(
+            ComputedSchedule(graph: output.graph, recheckAt: output.recheckAt, summary: output.summary.lines))
+    }
+
+    var wallTime: WallTime {
+        WallTime(
+            seconds: 1_800_000_000 + now.nanoseconds / 1_000_000_000,
+            nanoseconds: Int32(now.nanoseconds % 1_000_000_000))
+    }
+
+    func feedManager(_ node: Int, _ event: ResourceManagerNode.Event) {
+        guard nodes[node].manager != nil else { return }
+        if let end = hangEnd(node) { return scheduleForManager(node, .input(event), after: end - now) }
+        if options.trace != nil { traceManager(node, event) }
+        if case .messaging(.groupChanged(let group)) = event {
+            for member in group.members { nodes[node].manager?.met[member.node] = member }
+        }
+        var effects: [ResourceManagerNode.Effect] = []
+        let time = nodes[node].localTime(now)
+        nodes[node].manager?.core.receive(event, at: time, wallTime: wallTime, into: &effects)
+        for effect in effects { perform(effect, forManagerOf: node) }
+    }
+
+    private func perform(_ effect: ResourceManagerNode.Effect, forManagerOf node: Int) {
+        switch effect {
+        case .messaging(let request): send(request, on: node)
+        case .arm(let timer, let duration):
+            let generation = nextGeneration()
+            nodes[node].manager?.timers[timer] = generation
+            scheduleForManager(
+                node, .timerExpires(timer, generation: generation), after: nodes[node].worldDuration(duration))
+        case .cancel(let timer): nodes[node].manager?.timers[timer] = nil
+        case .store(let id, let document, let lineage):
+            let delay = generator.duration(in: .microseconds(200)...(.milliseconds(10)))
+            scheduleForManager(node, .documentStored(id, document, lineage), after: delay)
+        case .runAgent(let run, let invocation): runAgent(run, invocation, on: node)
+        case .terminateAgent(let run):
+            if nodes[node].manager?.openRuns.remove(run) != nil {
+                scheduleForManager(node, .input(.agentFinished(run, AgentOutcome(.terminated))))
+            }
+        case .computeSchedule(let id, let snapshot, let time):
+            nodes[node].manager?.wantedSchedule = id
+            scheduleForManager(
+                node, .scheduleDone(id, SchedulerInput(cib: snapshot, now: time)),
+                after: generator.duration(in: .milliseconds(1)...(.milliseconds(10))))
+        case .storeSecret, .readSecrets, .changeFiles: break  // Secrets and node list changes are not simulated.
+        case .remoteLine(.open(let line, let address)):
+            scheduleForManager(
+                node, .input(.remoteLineChanged(.closed(line, reason: "no simulated host at \(address)"))))
+        case .remoteLine, .remoteClientMessage, .remoteClientsDisconnected: break
+        case .respond(let id, let response): answered(id, response, by: node)
+        case .publish(let event):
+            trace(node, "timeline \(event.name) \(event.fields.map { "\($0.name)=\($0.value)" })")
+            watchFencing(event, on: node)
+            if case .nodeJoined(let joined) = event.kind, let other = nodes.indices.first(where: { name($0) == joined })
+            {
+                activityChecker.met(nodes[other].id, running: nodes[other].machine.active)
+            }
+        case .report(let level, let text): trace(node, "manager logs \(level): \(text)")
+        case .exit(let reason):
+            trace(node, "daemon exits: \(reason)")
+            exitDaemon(node, reason)
+        }
+    }
+
+    private func send(_ request: MessagingRequest, on node: Int) {
+        checkSize(of: request, on: node)
+        let time = nodes[node].localTime(now)
+        if nodes[node].manager?.unsent.isEmpty == true, let turn = nodes[node].manager?.pace.next(at: time) {
+            scheduleForManager(node, .sendingIsDue, after: turn - time)
+        }
+        nodes[node].manager?.unsent.append(request)
+    }
+
+    private func exitDaemon(_ node: Int, _ reason: ExitReason) {
+        if reason != .shutDown || !nodes[node].isAskedToStop, !protocolFaults.explains(reason, of: node) {
+            violations.append(.init(.noEndByItself, at: now, "the daemon on \(nodes[node].id) exited: \(reason)"))
+        }
+        if faultProfile.isPresent { feed(node, .leaveRequested) }
+        if reason == .shutDown { operateWatchdog(.disarm, on: node) }
+        stopDaemon(node)
+        let usual = Duration.milliseconds(500 + generator.below(1500))
+        let absence = isBreaking ? nodes[node].absence ?? usual : usual
+        if isBreaking, nodes[node].isolation > .zero { isolate(node, absence + nodes[node].isolation) }
+        (nodes[node].absence, nodes[node].isolation) = (nil, .zero)
+        schedule(.machineStarts(node: node), after: absence)
+    }
+
+    private func traceManager(_ node: Int, _ event: ResourceManagerNode.Event) {
+        switch event {
+        case .messaging(.messageDelivered(let message)):
+            trace(node, "manager receives \(message.payload.count) bytes from \(message.sender)")
+        case .messaging(.groupChanged(let configuration)): trace(node, "manager's group is \(configuration.members)")
+        case .messaging(.quorumChanged(let view)):
+            trace(node, "manager's quorum is \(view.isQuorate) in \(view.members)")
+        case .agentFinished(let run, let outcome): trace(node, "\(run) ended: \(outcome.ending)")
+        case .started, .messaging, .documentStored, .storeFailed, .scheduleComputed, .clientRequested, .secretsRead,
+            .filesChanged,
+            .remoteLineChanged, .remoteClientReply, .loadMeasured, .watchdogConfigured:
+            break
+        case .timerFired(let timer): trace(node, "manager's timer \(timer)")
+        case .nodesConfigured(let nodes): trace(node, "the node list is \(nodes.map(\.name))")
+        case .shutdownRequested: trace(node, "shutdown requested")
+        }
+    }
+}

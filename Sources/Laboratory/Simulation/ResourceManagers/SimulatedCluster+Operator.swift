@@ -1,0 +1,165 @@
+internal import APIMessages
+internal import CIB
+internal import ClusterTypes
+internal import ResourceManager
+internal import XMLTree
+
+extension SimulatedCluster {
+    /// Returns the CIB that every node starts with.
+    func initialDocument(resourceCount: Int) -> CIBDocument? {
+        let primitives = (1...max(1, resourceCount)).map { number in
+            """
+            <primitive id="r\(number)" class="ocf" provider="heartbeat" type="Dummy"><operations>\
+            <op id="r\(number)-monitor" name="monitor" interval="3s" timeout="10s"/></operations></primitive>
+            """
+        }
+        let hosts = nodes.indices.map { name($0) }.joined(separator: " ")
+        let members = nodes.indices.map { "<node id=\"\(nodes[$0].id)\" uname=\"\(name($0))\"/>" }
+        let device = """
+            <primitive id="fence" class="stonith" type="fence_sim"><instance_attributes id="fence-attributes">\
+            <nvpair id="fence-hosts" name="pcmk_host_list" value="\(hosts)"/></instance_attributes></primitive>
+            """
+        let watchdog = #"<nvpair id="watchdog" name="stonith-watchdog-timeout" value="-1"/>"#
+        let text = """
+            <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0">\
+            <configuration><crm_config><cluster_property_set id="cib-bootstrap-options">\
+            <nvpair id="stonith" name="stonith-enabled" value="true"/>\(options.hasWatchdogs ? watchdog : "")\
+            </cluster_property_set></crm_config><nodes>\(members.joined())</nodes>\
+            <resources>\(options.hasWatchdogs ? "" : device)\
+            \(primitives.joined())</resources><constraints/></configuration><status/></cib>
+            """
+        return try? CIBDocument(parsing: Array(text.utf8))
+    }
+
+    func scheduleOperator() {
+        schedule(.operatorActs, after: generator.duration(in: .milliseconds(300)...(.milliseconds(1500))))
+    }
+
+    /// Simulates an operator who changes the configuration on a random node.
+    func actAsOperator() {
+        guard isSending, changeCount < 20 else { return }
+        defer { scheduleOperator() }
+        askForChange(generator.below(nodes.count))
+    }
+
+    /// Simulates one of two operators who make frequent changes on different nodes.
+    func actAsBusyOperator(_ number: Int) {
+        guard isSending, changeCount < 80 else { return }
+        schedule(
+            .busyOperatorActs(number: number), after: adversary.duration(in: .milliseconds(20)...(.milliseconds(700))))
+        askForChange((number + (adversary.chance(0.1) ? 1 : 0)) % nodes.count)
+    }
+
+    func askForChange(_ node: Int) {
+        guard nodes[node].manager != nil, isAwake(node) else { return }
+        changeCount += 1
+        let id = "change-\(changeCount)"
+        // A tag is the cheapest change for the cluster: it changes no option and needs no lookup.
+        let tag = XMLElement("tag", ["id": id], children: [XMLElement("obj_ref", ["id": "r1"])])
+        let operation = CIBOperation.create(tag, in: .section(.tags))
+        trace(node, "operator requests \(id)")
+        feedManager(
+            node,
+            .clientRequested(
+                RequestID(UInt64(changeCount)), .changeCIB([operation], expectedVersion: nil),
+                by: ClientIdentity(user: "root", client: "simulator")))
+    }
+
+    func answered(_ request: RequestID, _ response: ClientResponse, by node: Int) {
+        switch response {
+        case .changed(let version, let isLasting, let diskFailures):
+            frozenDisk?.answers[request] = diskFailures.map(\.node)
+            trace(node, "acknowledges change-\(request) as \(version)\(isLasting ? "" : ", which may be lost")")
+            if isLasting {
+                // Without `wait_for_all`, either node of a two-node cluster can run alone, unaware of the other's
+                // changes.
+                if nodes.count > 2 || (waitsForAll && !options.isMild) || arbiter != nil {
+                    cibChecker.changeAcknowledged("change-\(request)", at: now)
+                }
+            } else if diskFailures.isEmpty, mustBeDurable(by: node) {
+                violations.append(
+                    .init(
+                        .honestAnswers, at: now,
+                        "\(nodes[node].id) reports change-\(request) as not durable, although its ring has long been stable and quorate"
+                    ))
+            }
+        case .refused(let failure): trace(node, "rejects change-\(request): \(failure)")
+        case .status, .fencingHistory, .elements, .document, .done, .groupsRequired: break
+        }
+    }
+
+    /// Returns whether a change must be reported as durable, because the node has been in a stable majority for a
+    /// while.
+    private func mustBeDurable(by node: Int) -> Bool {
+        guard let view = quorumChecker.view(of: nodes[node].id), view.isQuorate else { return false }
+        // A response does not wait long for a hung disk.
+        guard nodes.allSatisfy({ $0.diskHangsUntil < now + .seconds(-2) }) else { return false }
+        // A node with a new disk counts only if all nodes are present.
+        let remembering = nodes.count { view.members.contains($0.id) && $0.storedLineage.isRemembered }
+        let isMajority = view.members.count == nodes.count || remembering * 2 > nodes.count
+        return isMajority && quorumChecker.ringAge(of: nodes[node].id, at: now) > .seconds(2)
+            && view.members.allSatisfy { member in groundTruth.lastTrouble(member) < now + .seconds(-2) }
+    }
+
+    /// Whether every resource is running on exactly one node and all CIB replicas have the same version.
+    var isSettled: Bool {
+        guard nodes.allSatisfy({ $0.manager != nil }) else { return false }
+        let active = nodes.flatMap(\.machine.active)
+        guard active.count == resourceCount, Set(active).count == resourceCount else { return false }
+        guard let first = nodes[0].manager?.core.document else { return false }
+        return nodes.allSatisfy { $0.manager?.core.document.version == first.version }
+    }
+
+    var unsettled: String {
+        nodes.indices.map { index in
+            guard let manager = nodes[index].manager else { return "\(name(index)) is down" }
+            return "\(name(index)) runs \(nodes[index].machine.active), CIB \(manager.core.document.version)"
+        }.joined(separator: "; ")
+    }
+
+    /// After the ring has formed, checks that the cluster becomes stable within the time limit and stays stable. Then
+    /// stops the clients and checks again.
+    func settle() {
+        let start = now
+        guard let settled = waitUntilSettled(for: .seconds(2)) else { return }
+        outcome.settlingTime = settled - start
+        guard surviveFrozenDisk() else { return }
+        if let outage = faultProfile.outage, !options.hasWatchdogs, !outlast(outage) { return }
+        guard outlastBadMembers() else { return }
+        isSending = false
+        // A slow fence device may still fence a node.
+        guard waitUntilSettled(for: .seconds(1)) != nil else { return }
+        let documents = nodes.compactMap { node in node.manager.map { (node: node.id, document: $0.core.document) } }
+        violations += cibChecker.violations(documents, at: now)
+    }
+
+    /// Powers off a node while the fence device is broken. The cluster must recover fully once the device works again.
+    private func outlast(_ outage: FaultProfile.Outage) -> Bool {
+        let repairTime = now + outage.duration
+        deviceIsBrokenUntil = repairTime
+        let victim = adversary.below(nodes.count)
+        powerOff(victim)
+        while now < repairTime {
+            advance(to: min(repairTime, now + .milliseconds(300)))
+            if outage.isBusy { askForChange((victim + 1) % nodes.count) }
+        }
+        traceWorld("the fence device works again")
+        return waitUntilSettled(for: .seconds(1), or: .fencingGoesOn) != nil
+    }
+
+    /// Waits until the cluster has been stable for `duration` and returns when it became stable. On timeout, reports a
+    /// violation and returns `nil`.
+    func waitUntilSettled(for duration: Duration, or promise: Violation.Promise = .convergence) -> Instant? {
+        let start = now
+        let bound = Duration.seconds(30)
+        var settledSince: Instant?
+        while now - start < bound {
+            advance(to: now + .milliseconds(100))
+            if !isSettled { settledSince = nil }
+            if isSettled, settledSince == nil { settledSince = now }
+            if let settledSince, now - settledSince >= duration { return settledSince }
+        }
+        violations.append(.init(promise, at: now, "not stable \(bound) after all faults were repaired: \(unsettled)"))
+        return nil
+    }
+}

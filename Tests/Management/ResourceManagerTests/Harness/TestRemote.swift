@@ -1,0 +1,119 @@
+import ClusterTypes
+import Executor
+import Fencing
+import PacemakerServices
+import RemoteExecution
+import ResourceManager
+import XMLTree
+
+/// A simulated host running the Pacemaker Remote daemon, as seen from the cluster.
+struct TestRemote {
+    struct Line: Hashable {
+        var member: Int
+        var id: RemoteSocketID
+    }
+
+    var isUp = true
+    /// What runs there.
+    var active: Set<String> = []
+    /// Oldest first.
+    var lines: [Line] = []
+    var lastCall = 0
+    /// What programs there were told.
+    var told: [XMLElement] = []
+}
+
+extension TestCluster {
+    func remoteLine(_ request: RemoteSocketRequest, _ member: Int) {
+        switch request {
+        case .open(let id, let address):
+            guard remotes[address.host]?.isUp == true else {
+                schedule(.milliseconds(1), member, .remoteLineChanged(.closed(id, reason: "Connection refused")))
+                return
+            }
+            tell(XMLElement("lrmd_notify", ["lrmd_op": "lrmd_rsc_new_client"]), address.host)
+            remotes[address.host]?.lines.append(TestRemote.Line(member: member, id: id))
+            schedule(.milliseconds(1), member, .remoteLineChanged(.opened(id)))
+        case .send(let id, let message):
+            let line = TestRemote.Line(member: member, id: id)
+            guard let host = remotes.first(where: { $0.value.lines.contains(line) })?.key else { return }
+            take(message, host, line)
+        case .close(let id):
+            for host in remotes.keys { remotes[host]?.lines.removeAll { $0.id == id && $0.member == member } }
+        }
+    }
+
+    /// To all who are connected.
+    func tell(_ message: XMLElement, _ host: String) {
+        for line in remotes[host]?.lines ?? [] {
+            schedule(.milliseconds(1), line.member, .remoteLineChanged(.received(line.id, message)))
+        }
+    }
+
+    /// The machine dies, or with `machine: false` its daemon alone.
+    func crashRemote(_ host: String, machine: Bool = true) {
+        for line in remotes[host]?.lines ?? [] {
+            schedule(.milliseconds(1), line.member, .remoteLineChanged(.closed(line.id, reason: "reset by peer")))
+        }
+        remotes[host]?.lines = []
+        remotes[host]?.isUp = false
+        if machine { remotes[host]?.active = [] }
+    }
+
+    private func take(_ message: XMLElement, _ host: String, _ line: TestRemote.Line) {
+        if message.name == "lrmd_ipc_proxy" { remotes[host]?.told.append(message) }
+        remotes[host]?.lastCall += 1
+        let call = remotes[host]?.lastCall ?? 0
+        var reply = XMLElement(
+            "lrmd_reply", ["lrmd_rc": "0", "lrmd_remote_msg_id": message["lrmd_remote_msg_id"]])
+        if message["lrmd_op"] == "register" { reply["lrmd_clientid"] = "client\(call)" }
+        if message["lrmd_op"] == "lrmd_rsc_exec" { reply["lrmd_rc"] = String(call) }
+        schedule(.milliseconds(1), line.member, .remoteLineChanged(.received(line.id, reply)))
+        guard message["lrmd_op"] == "lrmd_rsc_exec", let wanted = message.child("lrmd_calldata")?.child("lrmd_rsc"),
+            let resource = wanted["lrmd_rsc_id"], let operation = wanted["lrmd_rsc_action"]
+        else { return }
+        let (code, duration) = execute(resource, operation, host, line.id.node)
+        let notice = XMLElement(
+            "lrmd_notify",
+            [
+                "lrmd_op": "lrmd_rsc_exec", "lrmd_exec_rc": String(code), "lrmd_exec_op_status": "0",
+                "lrmd_rsc_userdata_str": wanted["lrmd_rsc_userdata_str"],
+            ])
+        schedule(duration, line.member, .remoteLineChanged(.received(line.id, notice)))
+    }
+
+    private func execute(
+        _ resource: String, _ operation: String, _ host: String, _ name: String
+    ) -> (code: Int32, duration: Duration) {
+        if operation == "meta-data" { return (1, .milliseconds(1)) }
+        operations.append("\(name) \(resource) \(operation)")
+        let isActive = remotes[host]?.active.contains(resource) ?? false
+        let ordinary: (Int32, Duration) = (operation == "monitor" && !isActive ? 7 : 0, .milliseconds(10))
+        let (code, duration) = behaviour(name, resource, operation) ?? ordinary
+        if code == 0, operation == "start" { remotes[host]?.active.insert(resource) }
+        if code == 0, operation == "stop" { remotes[host]?.active.remove(resource) }
+        return (code, duration)
+    }
+}
+
+extension TestCluster {
+    /// Programs on remote nodes, answered for by a member.
+    func hearPrograms(_ event: PacemakerDaemons.Event, _ member: Int) {
+        var effects: [PacemakerDaemons.Effect] = []
+        let name = "n\(member)"
+        let fresh = PacemakerDaemons(executor: ExecutorSettings(nodeName: name), fencer: FencerSettings(nodeName: name))
+        daemons[member, default: fresh].receive(
+            event, at: .origin, wallTime: WallTime(seconds: 0), into: &effects)
+        for effect in effects {
+            switch effect {
+            case .ask(let id, let request, let identity):
+                schedule(.zero, member, .clientRequested(id, request, by: identity))
+            case .tellRemote(let message, let name): schedule(.zero, member, .remoteClientReply(message, of: name))
+            case .respond, .tell, .disconnect, .work, .readOn: break  // There are no others.
+            }
+        }
+    }
+
+    /// A member dies, and with it its connection.
+    func crashRemoteLines(of member: Int, _ host: String) { remotes[host]?.lines.removeAll { $0.member == member } }
+}

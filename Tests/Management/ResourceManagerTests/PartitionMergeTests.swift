@@ -1,0 +1,118 @@
+import APIMessages
+import CIB
+import ClusterTypes
+import Testing
+import XMLTree
+
+@testable import ResourceManager
+
+/// When partitions merge, the cluster continues with one side's CIB, so the nodes must exchange what they did while
+/// apart.
+@Suite struct PartitionMergeTests {
+    /// Three nodes that go on without quorum, with `web` on the first, which is cut off then.
+    private func parted() throws -> TestCluster {
+        let cluster = TestCluster(3)
+        for number in 1...3 { cluster.start(number) }
+        cluster.run(.milliseconds(100))
+        try cluster.addWeb()
+        try cluster.configure(
+            1,
+            """
+            <cluster_property_set id="q"><nvpair id="q-q" name="no-quorum-policy" value="ignore"/></cluster_property_set>
+            """, in: .clusterOptions)
+        cluster.request(
+            1, .setAttribute(NodeAttributeChange(node: "n1", name: "pingd", value: "5", lifetime: .reboot)))
+        cluster.run(.seconds(1))
+        #expect(cluster.nodes[0].active == ["web"])
+        cluster.cut(1)
+        cluster.run(.seconds(2))
+        return cluster
+    }
+
+    /// Three nodes of which the second is controller, with `web` configured for the first.
+    private func ledByTheSecond() throws -> TestCluster {
+        let cluster = TestCluster(3)
+        for number in [2, 3, 1] {
+            cluster.start(number)
+            cluster.run(.milliseconds(100))
+        }
+        try cluster.addWeb()
+        return cluster
+    }
+
+    /// The second node dies when the members know that the first is back, and before it has written that down.
+    private func loseControllerAsTheFirstJoins(_ cluster: TestCluster) {
+        cluster.nodes[2].events = []
+        cluster.run { cluster.nodes[2].events.contains { $0.kind == .nodeJoined(node: "n1") } }
+        cluster.crash(2)
+        cluster.run(.seconds(3))
+    }
+
+    @Test func whatWasRemovedMeanwhileIsStopped() throws {
+        let cluster = try parted()
+        cluster.request(
+            2,
+            .changeCIB(
+                [.deleteMatching(xpath: "//rsc_location"), .deleteMatching(xpath: "//primitive")], expectedVersion: nil)
+        )
+        cluster.run(.seconds(2))
+        #expect(cluster.nodes.map(\.active) == [["web"], [], []])
+        cluster.mend()
+        cluster.run(.seconds(3))
+        #expect(cluster.nodes.allSatisfy { $0.active.isEmpty })
+        #expect(cluster[1].document == cluster[2].document)
+    }
+
+    @Test func attributesStay() throws {
+        let cluster = try parted()
+        #expect(cluster[2].document.transientAttribute("pingd", of: NodeID(1)) == nil)
+        cluster.mend()
+        cluster.run(.seconds(3))
+        #expect(cluster[2].document.transientAttribute("pingd", of: NodeID(1)) == "5")
+    }
+
+    /// Found by the simulator: the service stayed down, and the document said that it ran.
+    @Test func whoIsBackAtOnceIsProbedAlthoughTheControllerGoesBeforeItWrites() throws {
+        let cluster = try ledByTheSecond()
+        cluster.request(
+            3, .setAttribute(NodeAttributeChange(node: "n3", name: "pingd", value: "5", lifetime: .reboot)))
+        cluster.run(.seconds(1))
+        #expect(cluster.nodes[0].active == ["web"])
+        cluster.crash(1)
+        cluster.start(1)
+        loseControllerAsTheFirstJoins(cluster)
+        #expect(cluster.nodes[0].active == ["web"])
+        #expect(cluster[3].document.transientAttribute("pingd", of: NodeID(3)) == "5")
+    }
+
+    /// The document that the node has by then says that `web` runs on it.
+    @Test func whatWasStoppedMeanwhileIsToldToASecondControllerToo() throws {
+        let cluster = try ledByTheSecond()
+        cluster.run(.seconds(1))
+        cluster.cut(1)
+        cluster.run(.seconds(2))
+        #expect(cluster.nodes[0].active.isEmpty)
+        cluster.mend()
+        loseControllerAsTheFirstJoins(cluster)
+        #expect(cluster.nodes[0].active == ["web"])
+    }
+
+    @Test func whatEndsBetweenIsRecordedAgain() {
+        var history = LocalHistory()
+        history.settled(history.note([.bump], of: "a"))
+        #expect(history.markRecorded().isEmpty)
+        #expect(history.tell(from: CIBDocument(), node: NodeID(1)).isEmpty)
+        history.settled(history.note([.bump], of: "a"))
+        #expect(history.markRecorded() == [.bump])
+        #expect(history.markRecorded().isEmpty)
+    }
+
+    /// A start that had just begun when the nodes met was forgotten, and the service started on another node too.
+    @Test func whatIsUnderWayAtTheMeetingIsRecordedAgain() {
+        var history = LocalHistory()
+        let number = history.note([.bump], of: "a")
+        #expect(history.tell(from: CIBDocument(), node: NodeID(1)).isEmpty)
+        history.settled(number)
+        #expect(history.markRecorded() == [.bump])
+    }
+}
