@@ -5,18 +5,15 @@ import os
 import shutil
 import threading
 import time
-from dataclasses import dataclass
 
 from harness import run
 
 
-@dataclass(eq=False)
 class Cut:
     """Drops a percentage of the packets for each (sender, receiver) pair on the given links."""
-    pairs: list
-    percent: int
-    links: list
-    passes_arp: bool
+
+    def __init__(self, pairs, percent, links, passes_arp):
+        self.pairs, self.percent, self.links, self.passes_arp = pairs, percent, links, passes_arp
 
 
 class Network:
@@ -74,6 +71,8 @@ class Network:
         run("ip", "-n", namespace, "-batch", "-", input="\n".join(inside))
 
     def detach(self, node):
+        if not os.path.exists(self.namespace_path(node)):
+            return
         # The kernel removes a namespace's interfaces asynchronously, so delete them first to make their names reusable at once.
         for link in range(self.links):
             run("ip", "link", "delete", self.port(node, link), check=False)

@@ -76,12 +76,17 @@ class Container(Node):
 
     def _boot(self, words, ready_file):
         self.network.attach(self.name)
-        self.spawn(["unshare", "--mount", "--uts", "--ipc", "--pid", "--fork", "--kill-child", *words], self.log)
-        if not wait_until(60, lambda: os.path.exists(f"/proc/{self.find_init()}/root/{ready_file}")):
+        outer = self.spawn(["unshare", "--mount", "--uts", "--ipc", "--pid", "--fork", "--kill-child", *words], self.log).pid
+
+        def init():
+            return int(read_file(f"/proc/{outer}/task/{outer}/children") or 0)
+
+        if not wait_until(60, lambda: os.path.exists(f"/proc/{init()}/root/{ready_file}")):
             raise RuntimeError(f"{self.name} did not boot: {self.log_tail()}")
-        self.pid = self.find_init()
+        self.pid = init()
 
     def find_init(self):
+        """Returns the init process of a container that another program booted, or None."""
         return next((pid for pid in self.pids() if re.search(r"(?m)^NSpid:\t.*\t1$", read_file(f"/proc/{pid}/status"))), None)
 
     def is_up(self):
