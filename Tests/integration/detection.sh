@@ -26,12 +26,7 @@ time_of() {
     echo $((($(date +%s%N) - begin) / 1000000))
 }
 
-kill_daemon() {
-    local pid
-    for pid in $(processes_of "$scratch/n2"); do
-        if [ "$(cat "/proc/$pid/comm" 2>/dev/null)" = lockstepd ]; then kill -9 "$pid"; fi
-    done
-}
+kill_daemon() { kill -9 "$(daemon_of n2)"; }
 pull_cable() { ip link set "lst$$v2" down; }
 
 joined=0

@@ -20,28 +20,10 @@ on n1 configure load update "$scratch/start.crm"
 
 # How many of the nodes run the service's process.
 copies() {
-    local node count=0
-    for node in n1 n2; do
-        local pid
-        for pid in $(processes_of "$scratch/$node"); do
-            if tr '\0' ' ' 2>/dev/null <"/proc/$pid/cmdline" | grep -q '^sleep 100000'; then
-                count=$((count + 1))
-                break
-            fi
-        done
-    done
-    echo "$count"
+    local pid
+    for pid in $(pgrep -f '^sleep 100000'); do grep -sz "^LOCKSTEP_ROOT=$scratch/" "/proc/$pid/environ" || true; done | sort -zu | tr -cd '\0' | wc -c
 }
 one_copy() { [ "$(copies)" = 1 ]; }
-daemon_of() {
-    local pid
-    for pid in $(processes_of "$scratch/$1"); do
-        if [ "$(cat "/proc/$pid/comm" 2>/dev/null)" = lockstepd ]; then
-            echo "$pid"
-            return
-        fi
-    done
-}
 
 wait_for 20 "the service to run" one_copy
 acknowledged=0
@@ -60,11 +42,11 @@ for number in $(seq 1 "$kills"); do
     ) &
     writer=$!
     sleep "0.$((RANDOM % 900 + 100))"
-    pids=$(daemon_of $victim)
+    pids=$(daemon_of $victim || true)
     # shellcheck disable=SC2086
     [ -z "$pids" ] || kill -9 $pids 2>/dev/null || true
     wait $writer || true
-    for _ in $(seq 1 40); do
+    for _ in $(seq 1 60); do
         [ "$(copies)" -le 1 ] || fail "kill $number: the service runs on both nodes"
         sleep 0.05
     done
