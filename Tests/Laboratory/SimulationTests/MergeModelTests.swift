@@ -2,7 +2,7 @@ import Testing
 
 @testable import Simulation
 
-/// Every order of cuts, changes, deaths, fencing and returns: docs/acknowledged.md says what is shown.
+/// Every order of cuts, changes, deaths, fencing and returns: docs/cib-durability.md says what is shown.
 @Suite struct MergeModelTests {
     /// All states of a pair. Those of three nodes are millions: `make simulate` visits them.
     @Test func whatAPairAcknowledgedAsLastingIsNeverLost() {

@@ -21,7 +21,7 @@ package enum CIBOutcome: Sendable, Equatable {
     /// the replica's `diskFailures`.
     ///
     /// `isLasting` is true if there are no disk failures and the change was made in the primary membership, so that no
-    /// copy without it can win a merge (docs/acknowledged.md). Otherwise the change is lost if the cluster later
+    /// copy without it can win a merge (docs/cib-durability.md). Otherwise the change is lost if the cluster later
     /// continues from the copy of nodes that are now unreachable.
     case done(CIBChangeSummary, isLasting: Bool)
     case refused(CIBFailure)

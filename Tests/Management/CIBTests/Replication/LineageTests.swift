@@ -5,7 +5,7 @@ import XMLTree
 
 @testable import CIB
 
-/// What outweighs what when copies meet, and what may be promised: docs/acknowledged.md.
+/// What outweighs what when copies meet, and what may be promised: docs/cib-durability.md.
 @Suite struct LineageTests {
     /// The third node makes these changes while it is alone; when the others are back, all have theirs.
     private func overruleWhatTheThirdDoesAlone(in world: inout ReplicaWorld, _ changes: ClosedRange<UInt64>) {
