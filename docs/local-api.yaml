@@ -3,20 +3,23 @@ info:
   title: Lockstep local API
   version: "1"
   description: |
-    HTTP/1.1 on the Unix socket `lockstep.sock` in the run directory of a node (`/run/lockstep`, or `run` below `--root`):
+    The API is HTTP/1.1 on the Unix socket `lockstep.sock` in the node's run directory. That directory is `/run/lockstep`, or
+    `run` under the directory given with `--root`.
 
         curl --unix-socket /run/lockstep/lockstep.sock http://localhost/v1/status
 
-    Root, the daemon's own user and the members of group `haclient` may use it; everyone else is answered with 403. With the
-    cluster option `enable-acl`, members get what access rules permit them (docs/access.md), and 403 for all else. Root and
-    `hacluster` may ask with the rights of another user: header `Lockstep-User: NAME`.
-    A request must be complete, and an answer read, within a minute. The limits of its size and work are in docs/access.md.
+    Root, the daemon's own user and members of the group `haclient` can use the API. All other users get status 403. If the
+    cluster option `enable-acl` is true, members of `haclient` get 403 for anything that their ACLs do not allow (see
+    docs/access.md). Root and `hacluster` can act with another user's permissions by sending the header `Lockstep-User: NAME`.
+
+    A client has one minute to finish sending a request, and one minute to read the response. docs/access.md lists the limits
+    on the size and cost of a request.
 servers:
   - url: http://localhost
 paths:
   /v1/status:
     get:
-      summary: What the node knows of the cluster's doings right now, beyond the CIB
+      summary: Get the node's view of current cluster activity that is not recorded in the CIB
       responses:
         "200":
           description: The status
@@ -26,10 +29,10 @@ paths:
         default: { $ref: "#/components/responses/Error" }
   /v1/fencing:
     get:
-      summary: How the fencing of nodes ended, oldest first, as far as the node knows since it came
+      summary: List the fencing results that this node has learned of since it joined, oldest first
       responses:
         "200":
-          description: The history
+          description: The fencing history
           content:
             application/json:
               schema:
@@ -37,37 +40,37 @@ paths:
                 items:
                   type: object
                   properties:
-                    target: { type: string, description: The node }
+                    target: { type: string, description: The node that was to be fenced }
                     action: { type: string, enum: [reboot, "off", "on"] }
                     succeeded: { type: boolean }
-                    reason: { type: string, description: Why it failed }
-                    by: { type: string, description: The node that ran the last agent; absent when none ran }
-                    client: { type: string, description: What asked for it }
-                    origin: { type: string, description: The node where it was asked for }
-                    completed: { type: integer, description: Seconds since 1970 }
-                    was_gone: { type: boolean, description: Whether the node was no member any more when the device had answered }
+                    reason: { type: string, description: Why fencing failed }
+                    by: { type: string, description: The node that ran the last fence agent; absent if no agent ran }
+                    client: { type: string, description: The client that requested fencing }
+                    origin: { type: string, description: The node on which fencing was requested }
+                    completed: { type: integer, description: The completion time in seconds since 1970 }
+                    was_gone: { type: boolean, description: Whether the target had left the cluster by the time the device responded }
         default: { $ref: "#/components/responses/Error" }
   /v1/fencing/forget:
     post:
-      summary: Have all nodes forget these fencings
+      summary: Clear the fencing history on all nodes
       parameters:
         - name: node
           in: query
-          description: Only those of this node
+          description: Clear only the entries for this target node
           schema: { type: string }
       responses: { default: { $ref: "#/components/responses/DoneOrError" } }
   /v1/fencing/configuration:
     get:
-      summary: The CIB, in whose configuration also stands what was registered for fencing
+      summary: Get the CIB, with registered fence devices and levels merged into its configuration
       responses:
         "200":
-          description: An element `elements` with the element `cib`
+          description: An `elements` element that contains the `cib` element
           content:
             application/xml: {}
         default: { $ref: "#/components/responses/Error" }
   /v1/fencing/register:
     post:
-      summary: Have all nodes know a fence device or a level that the CIB does not have, until the last of them stops; for root and hacluster
+      summary: Register a fence device or level outside the CIB (root and `hacluster` only). All nodes keep it until the last one stops.
       requestBody:
         content:
           application/json:
@@ -77,32 +80,35 @@ paths:
               properties:
                 xml:
                   type: string
-                  description: A `primitive` or a `fencing-level`, as the CIB would have it; without agent or devices it is forgotten
+                  description: A `primitive` or `fencing-level` element in CIB syntax. To unregister it, omit its agent or devices.
       responses: { default: { $ref: "#/components/responses/DoneOrError" } }
   /v1/cib:
     get:
-      summary: The CIB, or parts of it
+      summary: Get the CIB, or parts of it
       parameters:
         - name: xpath
           in: query
-          description: An XPath 1.0 expression that selects elements; without it the whole document is the answer
+          description: An XPath 1.0 expression that selects elements. If it is omitted, the whole CIB is returned.
           schema: { type: string }
       responses:
         "200":
-          description: The element `cib`; with `xpath`, an element `elements` around what is selected (perhaps nothing)
+          description: The `cib` element. With `xpath`, an `elements` element that contains the matches, if any.
           content:
             application/xml: {}
         default: { $ref: "#/components/responses/Error" }
   /v1/cib/changes:
     post:
-      summary: Make edits of the CIB, all or none
+      summary: Apply a list of CIB edits atomically
       description: |
-        The answer comes when the change is in effect on every member; a change of the configuration is then also on the
-        disk of every member. `quorate` says whether it lasts: whether no node without it can act for the cluster, since the
-        members are a quorate majority, or all others are known to be off. When it is false, the change is lost if the
-        cluster goes on from the CIB of nodes that are cut off now (docs/acknowledged.md). A member that cannot write the change,
-        or takes more than 5 s, is listed in `disk_failures`; the request still succeeds, with `quorate` false. Setting a
-        permanent node attribute is answered in this form too when there are such members.
+        The response is sent once every member has applied the change. For a configuration change, every member has also
+        written it to disk by then.
+
+        `quorate` reports whether the change is durable. It is true if no node that lacks the change can act for the cluster,
+        because the members form a quorate majority or all other nodes are known to be down. If it is false, the change is lost
+        if the cluster later continues with the CIB of nodes that are unreachable now (see docs/cib-durability.md).
+
+        A member that cannot write the change, or needs more than 5 s, is listed in `disk_failures`. The request still succeeds,
+        but `quorate` is false. A request that sets a permanent node attribute also gets this response if there are such members.
       requestBody:
         required: true
         content:
@@ -110,7 +116,7 @@ paths:
             schema: { $ref: "#/components/schemas/Change" }
       responses:
         "200":
-          description: Done
+          description: The change was applied
           content:
             application/json:
               schema:
@@ -125,62 +131,62 @@ paths:
         default: { $ref: "#/components/responses/Error" }
   /v1/resources/cleanup:
     post:
-      summary: Forget the failures of all resources
+      summary: Clear the failures of all resources
       parameters: [{ $ref: "#/components/parameters/OnNode" }]
       responses: { default: { $ref: "#/components/responses/DoneOrError" } }
   /v1/resources/refresh:
     post:
-      summary: Forget all history of all resources, so that everything is probed again
+      summary: Clear the history of all resources, so that they are probed again
       parameters: [{ $ref: "#/components/parameters/OnNode" }]
       responses: { default: { $ref: "#/components/responses/DoneOrError" } }
   /v1/resources/{id}/cleanup:
     post:
-      summary: Forget the failures of a resource
+      summary: Clear the failures of a resource
       parameters: [{ $ref: "#/components/parameters/Resource" }, { $ref: "#/components/parameters/OnNode" }]
       responses: { default: { $ref: "#/components/responses/DoneOrError" } }
   /v1/resources/{id}/refresh:
     post:
-      summary: Forget all history of a resource, so that it is probed again
+      summary: Clear the history of a resource, so that it is probed again
       parameters: [{ $ref: "#/components/parameters/Resource" }, { $ref: "#/components/parameters/OnNode" }]
       responses: { default: { $ref: "#/components/responses/DoneOrError" } }
   /v1/resources/{id}/fail:
     post:
-      summary: Have the cluster deal with a failure of the resource on a node, though it may be well
+      summary: Make the cluster treat a resource as failed on a node, even if it is healthy
       parameters:
         - $ref: "#/components/parameters/Resource"
         - { name: node, in: query, required: true, schema: { type: string } }
       responses: { default: { $ref: "#/components/responses/DoneOrError" } }
   /v1/nodes/{name}/fence:
     post:
-      summary: Fence a node, and wait for the outcome
+      summary: Fence a node and wait for the result
       parameters:
         - $ref: "#/components/parameters/Node"
         - name: action
           in: query
           schema: { enum: [reboot, "off", "on"], default: reboot }
-        - { name: timeout, in: query, description: Seconds in the place of stonith-timeout, schema: { type: integer } }
-        - { name: delay, in: query, description: Seconds added to the device's own delay; -1 switches all delays off, schema: { type: integer } }
+        - { name: timeout, in: query, description: A timeout in seconds that overrides stonith-timeout, schema: { type: integer } }
+        - { name: delay, in: query, description: Seconds to add to the device's own delay; -1 disables all delays, schema: { type: integer } }
         - name: trial
           in: query
-          description: Whether the cluster remembers that the node's devices work, when they do
+          description: Whether this is a fencing test. If it succeeds, the cluster records that the node's devices work.
           schema: { type: boolean, default: false }
       responses: { default: { $ref: "#/components/responses/DoneOrError" } }
   /v1/nodes/{name}/check-device:
     post:
-      summary: Have a member ask a fence device how the node stands; changes nothing, and is refused with what is wrong
+      summary: Query a node's power status through a fence device. This changes nothing, and returns an error that describes any problem.
       parameters:
         - { $ref: "#/components/parameters/Node" }
         - { name: device, in: query, required: true, schema: { type: string } }
-        - { name: from, in: query, required: true, description: The member that asks, schema: { type: string } }
+        - { name: from, in: query, required: true, description: The member that queries the device, schema: { type: string } }
       responses: { default: { $ref: "#/components/responses/DoneOrError" } }
   /v1/nodes/{name}/confirm-fenced:
     post:
-      summary: Vouch that a node is down
+      summary: Confirm manually that a node is down
       parameters: [{ $ref: "#/components/parameters/Node" }]
       responses: { default: { $ref: "#/components/responses/DoneOrError" } }
   /v1/nodes/{name}/attributes:
     post:
-      summary: Set or remove an attribute of a node
+      summary: Set or delete a node attribute
       parameters: [{ $ref: "#/components/parameters/Node" }]
       requestBody:
         required: true
@@ -193,48 +199,48 @@ paths:
                 name: { type: string }
                 value:
                   type: [string, integer, boolean, "null"]
-                  description: "`null` removes the attribute"
+                  description: "`null` deletes the attribute"
                 lifetime:
                   enum: [forever, reboot]
                   default: forever
-                  description: "`reboot`: kept in the status section until the node leaves"
+                  description: "`reboot` makes the attribute transient: it is kept in the status section until the node leaves"
                 part:
                   enum: [value, delay, both, refresh]
                   default: value
-                  description: What of the attribute changes; `refresh` ends the wait for its delay. This and the rest is for the lifetime `reboot`
+                  description: Which part of the attribute to change. `refresh` writes a dampened value without waiting for its delay. This and the following properties apply only to the lifetime `reboot`.
                 delay_ms:
                   type: integer
                   description: |
-                    The CIB tells of a change once nobody has changed the attribute for so long; a change of the value alone sets it
-                    only for a new attribute
+                    The dampening delay. A new value is written to the CIB once the attribute has been unchanged for this long. If
+                    `part` is `value`, the delay is set only for a new attribute.
                 private:
                   type: boolean
                   default: false
-                  description: A new attribute never enters the CIB
+                  description: If the attribute is new, it is never written to the CIB
                 set:
                   type: string
-                  description: The id of the set that holds a new attribute in the CIB
+                  description: If the attribute is new, the ID of the CIB attribute set that will contain it
                 stranger:
                   type: boolean
                   default: false
-                  description: The node may be one that nobody knows yet; it has the attribute once it joins
+                  description: Allows a node that the cluster does not know yet. The node gets the attribute when it joins.
                 utilization:
                   type: boolean
                   default: false
-                  description: It says how much the node can bear; the CIB tells of it at once
+                  description: Makes this a utilization attribute, which describes the node's capacity and is written to the CIB immediately
       responses: { default: { $ref: "#/components/responses/DoneOrError" } }
   /v1/attributes:
     get:
-      summary: The attributes that nodes have until they leave, those included that the CIB does not, or not yet, tell of
+      summary: List all transient node attributes, including private and dampened ones that are not in the CIB
       responses:
         "200":
-          description: An element `elements` with a `node_state` for each node; an attribute that was removed may be there with an empty value
+          description: An `elements` element with one `node_state` per node. A deleted attribute may appear with an empty value.
           content:
             application/xml: {}
         default: { $ref: "#/components/responses/Error" }
   /v1/nodes/{name}/add:
     post:
-      summary: Have every member take a node into its corosync.conf, or none; for root and `hacluster`, as the next four
+      summary: Add a node to corosync.conf on all members atomically (root and `hacluster` only)
       parameters: [{ $ref: "#/components/parameters/Node" }]
       requestBody:
         required: true
@@ -245,12 +251,12 @@ paths:
               required: [id, basis, addresses]
               properties:
                 basis: { $ref: "#/components/schemas/NodeListDigest" }
-                id: { type: integer, description: Its nodeid }
-                addresses: { type: array, items: { type: string }, description: One for each link }
+                id: { type: integer, description: The node's nodeid }
+                addresses: { type: array, items: { type: string }, description: One address per link }
       responses: { default: { $ref: "#/components/responses/DoneOrError" } }
   /v1/nodes/{name}/remove:
     post:
-      summary: Have every member take a node out of its corosync.conf, or none
+      summary: Remove a node from corosync.conf on all members atomically (root and `hacluster` only)
       parameters: [{ $ref: "#/components/parameters/Node" }]
       requestBody:
         required: true
@@ -261,11 +267,11 @@ paths:
               required: [id, basis]
               properties:
                 basis: { $ref: "#/components/schemas/NodeListDigest" }
-                id: { type: integer, description: Its nodeid }
+                id: { type: integer, description: The node's nodeid }
       responses: { default: { $ref: "#/components/responses/DoneOrError" } }
   /v1/nodes/{name}/addresses:
     post:
-      summary: Have every member change the addresses of a node, or none
+      summary: Change a node's addresses on all members atomically (root and `hacluster` only)
       parameters: [{ $ref: "#/components/parameters/Node" }]
       requestBody:
         required: true
@@ -276,12 +282,12 @@ paths:
               required: [id, basis, addresses]
               properties:
                 basis: { $ref: "#/components/schemas/NodeListDigest" }
-                id: { type: integer, description: Its nodeid }
-                addresses: { type: array, items: { type: string }, description: One for each link }
+                id: { type: integer, description: The node's nodeid }
+                addresses: { type: array, items: { type: string }, description: One address per link }
       responses: { default: { $ref: "#/components/responses/DoneOrError" } }
   /v1/cluster/name:
     post:
-      summary: Have every member change `cluster_name`, or none
+      summary: Change `cluster_name` on all members atomically (root and `hacluster` only)
       requestBody:
         required: true
         content:
@@ -295,7 +301,7 @@ paths:
       responses: { default: { $ref: "#/components/responses/DoneOrError" } }
   /v1/cluster/key:
     post:
-      summary: Have every member take another key, or none
+      summary: Replace the cluster key on all members atomically (root and `hacluster` only)
       requestBody:
         required: true
         content:
@@ -305,11 +311,11 @@ paths:
               required: [basis, key]
               properties:
                 basis: { $ref: "#/components/schemas/NodeListDigest" }
-                key: { type: string, description: 128 to 4096 bytes in hexadecimal digits }
+                key: { type: string, description: 128 to 4096 bytes in hexadecimal }
       responses: { default: { $ref: "#/components/responses/DoneOrError" } }
   /v1/secrets:
     post:
-      summary: Have every node keep the value of a parameter beside the CIB, where `lrm://` stands for it; for root and `hacluster`
+      summary: Store a parameter value as a secret on all nodes; the CIB refers to it as `lrm://` (root and `hacluster` only)
       requestBody:
         required: true
         content:
@@ -320,25 +326,25 @@ paths:
               properties:
                 resource: { type: string }
                 parameter: { type: string }
-                value: { type: [string, "null"], description: "`null` forgets it" }
+                value: { type: [string, "null"], description: "`null` deletes the secret" }
       responses: { default: { $ref: "#/components/responses/DoneOrError" } }
   /v1/secrets/share:
     post:
-      summary: Have the other members take over this node's secrets where theirs are older
+      summary: Send this node's secrets to the other members, which replace any older values
       responses: { default: { $ref: "#/components/responses/DoneOrError" } }
   /v1/shutdown:
     post:
-      summary: Stop this node cleanly; the answer comes when the shutdown has begun
+      summary: Shut down this node cleanly. The response is sent when the shutdown has begun.
       responses: { default: { $ref: "#/components/responses/DoneOrError" } }
   /v1/events:
     get:
-      summary: The cluster's timeline from now on
+      summary: Stream cluster events as they occur
       description: |
-        A line of JSON an event, without end. A reader that does not read is disconnected after 4096 events, and one that access
-        rules no longer permit to read the section `status` after the change of the configuration.
+        The response is an endless stream with one JSON object per line. A client is disconnected if it falls 4096 events
+        behind, or if a configuration change removes its permission to read the `status` section.
       responses:
         "200":
-          description: The stream
+          description: The event stream
           content:
             application/x-ndjson:
               schema: { $ref: "#/components/schemas/Event" }
@@ -350,15 +356,22 @@ components:
     OnNode:
       name: node
       in: query
-      description: Only on this node; on all without it
+      description: Limits the request to this node. The default is all nodes.
       schema: { type: string }
   responses:
     Error:
       description: |
-        Refused or failed: 400 not HTTP, or the target cannot be read (417, 431, 501 and 505 are special cases); 403 the user may not; 404 no such place, resource,
-        node or element; 405 another method is needed; 409 the CIB is at another version; 413 the body is too large; 422 the
-        request makes no sense, or its result would break the schema; 500 tried and failed; 503 the node is not in the
-        cluster yet, or leaves it.
+        The request was refused or failed. The status code gives the reason:
+
+        - 400: The request is not valid HTTP, or its target cannot be parsed. 417, 431, 501 and 505 are special cases of this.
+        - 403: The user does not have permission.
+        - 404: The path, resource, node or element does not exist.
+        - 405: The path requires a different method.
+        - 409: The CIB does not have the expected version.
+        - 413: The request body is too large.
+        - 422: The request is invalid, or its result would violate the schema.
+        - 500: The operation was attempted and failed.
+        - 503: The node has not joined the cluster yet, or is leaving it.
       content:
         application/json:
           schema:
@@ -370,13 +383,13 @@ components:
                 required: [code, message]
                 properties:
                   code: { enum: [forbidden, invalid, exists, version-conflict, not-found, unavailable, failed] }
-                  message: { type: string, description: "What, where (line, element id), and what was expected" }
+                  message: { type: string, description: "What went wrong, where (line or element ID), and what was expected" }
     DoneOrError:
-      description: 200 with an empty object when done, else an error
+      description: Status 200 with an empty object on success, otherwise an error
   schemas:
     NodeListDigest:
       type: string
-      description: What the node list was when the change was thought of, as `nodeListDigest` in the sources computes it; another one is refused
+      description: A digest of the node list that the change is based on, as computed by `nodeListDigest` in the source code. The request is refused if the current node list differs.
     Version: { type: string, pattern: '^\d+\.\d+\.\d+$', description: admin_epoch.epoch.num_updates }
     Member:
       type: object
@@ -386,7 +399,7 @@ components:
         name: { type: string }
     DiskFailures:
       type: array
-      description: Members that cannot write the CIB to disk at present. Absent when there are none.
+      description: The members that currently cannot write the CIB to disk. Absent if there are none.
       items:
         type: object
         required: [node, reason]
@@ -401,24 +414,24 @@ components:
         phase: { enum: [joining, member, leaving] }
         members: { type: array, items: { $ref: "#/components/schemas/Member" } }
         quorate: { type: boolean }
-        waits_for_all: { type: boolean, description: Whether it has no quorum because it has yet to see all nodes at once }
-        lacks_device_votes: { type: boolean, description: Whether there is a quorum device whose votes this partition has not }
+        waits_for_all: { type: boolean, description: Whether the partition has no quorum because it has not yet seen all nodes at the same time (wait_for_all) }
+        lacks_device_votes: { type: boolean, description: Whether a quorum device is configured but is not voting for this partition }
         disk_failures: { $ref: "#/components/schemas/DiskFailures" }
-        unreadable: { type: array, items: { type: string }, description: Nodes that send with another key }
+        unreadable: { type: array, items: { type: string }, description: The nodes that are using a different cluster key }
         pacemaker_nodes:
           type: array
           items: { type: string }
-          description: Nodes that are running Pacemaker. While there are any, no node is fenced and no resource is started
+          description: The nodes that are running Pacemaker. While there are any, no node is fenced and no resource is started.
         excluded:
           type: object
           additionalProperties: { type: string }
-          description: By node, why a reachable node was excluded from the cluster and what to do about it
+          description: For each reachable node that was excluded from the cluster, the reason and the remedy
         protocol: { type: integer, description: The protocol version that the members use; absent while they negotiate }
         clocks:
           type: object
           additionalProperties: { type: integer }
-          description: By member, how many seconds its clock is ahead of this node's, where that is more than ten
-        controller: { type: [string, "null"], description: The name of the designated controller }
+          description: For each member whose clock differs from this node's by more than ten seconds, how many seconds it is ahead
+        controller: { type: [string, "null"], description: The name of the DC (Designated Controller) }
         activity:
           type: object
           required: [state]
@@ -436,7 +449,7 @@ components:
               operation: { type: string, examples: [web_start_0] }
               node: { type: string }
         fencing:
-          description: Nodes that are being fenced, or could not be fenced yet; the same on every member
+          description: The nodes that are being fenced or could not be fenced yet. The list is the same on every member.
           type: array
           items:
             type: object
@@ -444,11 +457,11 @@ components:
             properties:
               target: { type: string }
               action: { enum: [reboot, "off", "on"] }
-              device: { type: string, description: The device that is called }
-              by: { type: string, description: The node that calls it }
-              seconds: { type: integer, description: Since the fencing began, or the last attempt failed }
-              next_attempt_in: { type: integer, description: Seconds; absent while an attempt is under way }
-              failures: { type: integer, description: Failed attempts in a row }
+              device: { type: string, description: The fence device in use }
+              by: { type: string, description: The node that runs the fence agent }
+              seconds: { type: integer, description: Seconds since fencing began or since the last attempt failed }
+              next_attempt_in: { type: integer, description: Seconds until the next attempt; absent while an attempt is in progress }
+              failures: { type: integer, description: The number of consecutive failed attempts }
               last_failure: { type: string }
         cib: { $ref: "#/components/schemas/Version" }
     Change:
@@ -456,7 +469,7 @@ components:
       required: [operations]
       properties:
         expected_version:
-          description: When given, the edits are made only if the CIB is at this version
+          description: If present, the edits are applied only if the CIB has this version
           $ref: "#/components/schemas/Version"
         operations:
           type: array
@@ -466,16 +479,17 @@ components:
       type: object
       required: [op]
       description: |
-        As cibadmin(8) makes them. `create`, `modify`, `replace` and `delete` take `xml`, and either `section`, `xpath` or
-        neither; `delete` may instead take `xpath` alone, with `all`. `patch` takes what crm_diff(8) writes as `xml`.
+        The operations work as in cibadmin(8). `create`, `modify`, `replace` and `delete` take `xml`, and optionally either
+        `section` or `xpath`. `delete` can instead take only `xpath`, optionally with `all`. For `patch`, `xml` is the output of
+        crm_diff(8).
       properties:
         op: { enum: [create, modify, replace, delete, patch, erase, bump, upgrade] }
         xml: { type: string }
         section: { type: string, examples: [resources] }
         xpath: { type: string }
-        allow_create: { type: boolean, default: false, description: "For `modify` and `replace`: create what is not there" }
-        all: { type: boolean, default: false, description: Delete all that `xpath` selects instead of the first }
-        schema: { type: string, description: "For `upgrade`: the schema to state, the newest without it" }
+        allow_create: { type: boolean, default: false, description: "For `modify` and `replace`: create the element if it does not exist" }
+        all: { type: boolean, default: false, description: Delete all elements that `xpath` selects instead of only the first }
+        schema: { type: string, description: "For `upgrade`: the target schema. The default is the newest." }
     Event:
       type: object
       required: [time, event]
