@@ -1,4 +1,4 @@
-// The interface between the messaging layer and the resource manager (design decision 4). The built-in messaging layer,
+// The interface between the messaging layer and the resource manager. The built-in messaging layer,
 // the simulator and Corosync each implement it. It is the resource manager's only view of the network.
 
 /// An event from the messaging layer to the resource manager, delivered in the agreed order.

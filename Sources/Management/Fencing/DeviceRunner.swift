@@ -155,8 +155,6 @@ struct DeviceRunner: Sendable {
         startedDevices = startedDevices.filter { world.configuration.device($0) != nil }
     }
 
-    func owns(_ run: AgentRunID) -> Bool { tasks.contains { $0.run == run } }
-
     // MARK: - Host checks and delays
 
     /// Continues with a task once its agent's metadata is available.

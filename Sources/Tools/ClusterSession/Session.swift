@@ -20,7 +20,7 @@ package final class Session {
     /// Whether configuration changes are held until `commit`.
     package var isBatch = false
     /// The CIB selected by `cib use` for later commands.
-    package var chosenPlace: CIBSource?
+    package var selectedCIBSource: CIBSource?
     /// The command line of a Pacemaker-compatible tool, which its XML output includes. Empty for other commands.
     package var commandLine: [String] = []
     /// Whether commands are being read from a script or the interactive shell.
@@ -56,7 +56,7 @@ package final class Session {
     }
 
     /// The CIB that commands use.
-    package var place: CIBSource { options.place ?? chosenPlace ?? CIBSource { environment[$0] } }
+    package var place: CIBSource { options.place ?? selectedCIBSource ?? CIBSource { environment[$0] } }
 
     /// Returns the connection to the cluster or CIB file, opening it on first use.
     package func connection() throws(CommandFailure) -> any ClusterConnection { try connection(to: place) }
@@ -131,11 +131,11 @@ extension Session {
     /// Returns the current configuration, including the uncommitted changes of a batch.
     package func currentDraft() throws(CommandFailure) -> ConfigurationDraft {
         if let draft { return draft }
-        return try presentDraft()
+        return try committedDraft()
     }
 
     /// Returns the current configuration, without the uncommitted changes of a batch.
-    private func presentDraft() throws(CommandFailure) -> ConfigurationDraft {
+    private func committedDraft() throws(CommandFailure) -> ConfigurationDraft {
         if let document { return ConfigurationDraft(document) }
         let read = try connection().document()
         document = read
@@ -159,7 +159,7 @@ extension Session {
             return
         }
         for attempt in 1... {
-            var edited = try presentDraft()
+            var edited = try committedDraft()
             try change(&edited)
             do {
                 try commit(edited, checks: checks, consequences: consequences)
@@ -196,16 +196,16 @@ extension Session {
     }
 
     /// Applies a raw CIB operation. Settings that have no effect are stored anyway, with a warning if
-    /// `namesWithoutEffect` is true.
+    /// `warnsAboutIneffectiveSettings` is true.
     package func store(
-        _ operation: CIBOperation, consequences: ImpactNotice = .asked, namesWithoutEffect: Bool = true
+        _ operation: CIBOperation, consequences: ImpactNotice = .asked, warnsAboutIneffectiveSettings: Bool = true
     ) throws(CommandFailure) {
         // A user who can read only part of the CIB cannot predict the effects.
         if commandLine.isEmpty, let present = try? connection().document() {
             try announce([operation], insteadOf: present, consequences)
         }
         try changeWithRollback([operation], expecting: nil)
-        if namesWithoutEffect, let document = try? connection().document() {
+        if warnsAboutIneffectiveSettings, let document = try? connection().document() {
             warn(of: CIBProblem.withoutEffect(of: operation, in: document))
         }
         try settle()

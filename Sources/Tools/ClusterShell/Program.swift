@@ -29,7 +29,7 @@ package func runProgram(
     let console = standardConsole(environment, arguments, streams)
     let session = Session(
         programName: name, console: console, environment: environment,
-        facilities: machineFacilities(programName: name, environment, console, streams), dispatcher: CommandTable(),
+        facilities: systemServices(programName: name, environment, console, streams), dispatcher: CommandTable(),
         hosted: hosted)
     if let program = pacemakerTools.first(where: { $0.name == name }) {
         return runPacemakerTool(program, Array(arguments.dropFirst()), session)
@@ -51,7 +51,7 @@ private func standardConsole(
         default: break
         }
     }
-    let lines = TerminalLines(history: CommandHistory(environment)) { streams.write($0, to: STDOUT_FILENO) }
+    let lines = ShellLineReader(history: CommandHistory(environment)) { streams.write($0, to: STDOUT_FILENO) }
     // Prompt on standard error, because standard output may be redirected.
     let readHidden = { (prompt: String) in readHiddenLine(prompt: prompt) { streams.write($0, to: STDERR_FILENO) } }
     let canEdit = isTerminal && isatty(STDIN_FILENO) == 1 && environment["TERM"].map { $0 != "dumb" } == true
@@ -64,7 +64,7 @@ private func standardConsole(
         sink: { stream, text in streams.write(text, to: stream == .output ? STDOUT_FILENO : STDERR_FILENO) })
 }
 
-private func machineFacilities(
+private func systemServices(
     programName: String, _ environment: [String: String], _ console: Console, _ streams: StandardStreams
 ) -> SessionServices {
     SessionServices(
@@ -90,7 +90,7 @@ private func machineFacilities(
         hostName: localHostName(),
         observeMessaging: { root throws(CommandFailure) in try observeMessaging(root: root) },
         endWaiting: { root throws(CommandFailure) in try endWaitingForAll(root: root) },
-        supervise: { order in superviseOnThisMachine(order, environment) }, interruptions: .ofThisProcess(streams),
+        supervise: { order in superviseLocally(order, environment) }, interruptions: .ofThisProcess(streams),
         fencingHardware: { .ofLocalHost() })
 }
 

@@ -7,16 +7,16 @@ internal import ToolReports
 package final class StandardStreams {
     /// While held, the milliseconds that a terminal or pipe may block before it is treated as closed.
     private let patience: Int32
-    private var mustGoOn = false
+    private var isCleaningUp = false
     private var isGone = false
 
     package init(patience: Int32 = 1000) { self.patience = patience }
 
     /// Starts dropping output that cannot be written, so that a hung terminal does not block the program.
-    package func hold() { (mustGoOn, isGone) = (true, false) }
+    package func hold() { (isCleaningUp, isGone) = (true, false) }
 
     /// Restores normal handling of write errors.
-    package func release() { mustGoOn = false }
+    package func release() { isCleaningUp = false }
 
     /// Writes the whole text.
     package func write(_ text: String, to descriptor: Int32) {
@@ -24,14 +24,14 @@ package final class StandardStreams {
         text.withUTF8 { bytes in
             var sent = 0
             while sent < bytes.count {
-                guard !mustGoOn || hasRoom(descriptor) else { return }
+                guard !isCleaningUp || hasRoom(descriptor) else { return }
                 // Write small chunks, which cannot block once the descriptor is writable.
-                let length = mustGoOn ? min(256, bytes.count - sent) : bytes.count - sent
+                let length = isCleaningUp ? min(256, bytes.count - sent) : bytes.count - sent
                 let count = Glibc.write(descriptor, bytes.baseAddress.map { $0 + sent }, length)
                 if count < 0 && errno == EINTR { continue }
                 if count > 0 {
                     sent += count
-                } else if mustGoOn {
+                } else if isCleaningUp {
                     return
                 } else {
                     exit(errno == EPIPE ? 0 : ExitCode.ioError.rawValue)

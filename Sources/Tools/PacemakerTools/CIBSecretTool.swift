@@ -32,5 +32,5 @@ let cibsecretProgram = Command(
     let usesCIB = words.first != "-C"
     if !usesCIB { words.removeFirst() }
     if words == ["sync"] { return try session.connection().perform(.shareSecrets) }
-    try workOnSecret(words, usesCIB: usesCIB, session)
+    try runSecretCommand(words, usesCIB: usesCIB, session)
 }

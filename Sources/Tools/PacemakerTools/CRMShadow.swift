@@ -60,7 +60,7 @@ let crmShadowProgram = Command(
     case "reset":
         _ = try session.shadows.file(of: name)
         try session.makeShadow(name, replacing: true)
-    case "commit": try session.putShadow(name, withStatus: arguments.has("all"))
+    case "commit": try session.replaceWithShadow(name, withStatus: arguments.has("all"))
     case "delete": try session.shadows.delete(name)
     default: _ = try session.shadows.file(of: name)
     }

@@ -79,7 +79,7 @@ struct WebAction {
         }
         let after = try stage.document()
         if after.configuration != before.configuration || after.status != before.status {
-            plan.phrases += try session.consequences(of: after, insteadOf: before, namesStarts: true).phrases
+            plan.phrases += try session.consequences(of: after, insteadOf: before, includesStarts: true).phrases
         }
         return plan
     }

@@ -202,14 +202,14 @@ private func both(_ sequence: UInt64) -> GroupConfiguration {
 
 @Suite struct SimulatorArgumentsTests {
     @Test func optionsAreRead() throws {
-        let arguments = try SimulatorArguments(["--seeds", "5..9", "--jobs", "2", "--sabotage", "swap-deliveries"])
+        let arguments = try SimulatorArguments(["--seeds", "5..9", "--jobs", "2", "--self-test", "swap-deliveries"])
         #expect(arguments.seeds == 5...9)
         #expect(arguments.jobCount == 2)
         #expect(arguments.selfTest == .swapDeliveries)
     }
 
     @Test(arguments: [
-        ["--seed"], ["--seed", "x"], ["--seeds", "9..5"], ["--jobs", "0"], ["--sabotage", "none"], ["-x"],
+        ["--seed"], ["--seed", "x"], ["--seeds", "9..5"], ["--jobs", "0"], ["--self-test", "none"], ["-x"],
     ])
     func nonsenseIsRefused(arguments: [String]) {
         #expect(throws: SimulatorArguments.Failure.self) { try SimulatorArguments(arguments) }

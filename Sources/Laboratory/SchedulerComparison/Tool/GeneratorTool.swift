@@ -5,12 +5,12 @@ internal import XMLTree
 package enum GeneratorTool {
     private static let usage = """
         usage: lockstep-cib-generator generate SEED
-               lockstep-cib-generator compare [--seeds A..B] [--incumbent PROGRAM] [--steps N] [--keep DIRECTORY] [--known FILE]
+               lockstep-cib-generator compare [--seeds A..B] [--reference PROGRAM] [--steps N] [--keep DIRECTORY] [--known FILE]
                                               [--attributes | --text] [FILE ...]
                lockstep-cib-generator fuzz [--seeds A..B] [--jobs N] [--limit SECONDS] [--keep DIRECTORY] [FILE ...]
                lockstep-cib-generator upgraded [--seeds A..B] [--keep DIRECTORY] [FILE ...]
                lockstep-cib-generator follow FILE [--steps N] [--keep DIRECTORY]
-               lockstep-cib-generator reduce FILE [--incumbent PROGRAM | --invariants] [--attributes | --text] [--output FILE]
+               lockstep-cib-generator reduce FILE [--reference PROGRAM | --invariants] [--attributes | --text] [--output FILE]
         """
 
     /// - Returns: the exit code, which is 0 if there were no differences or failures.
@@ -89,7 +89,7 @@ struct ToolOptions {
             case "--text": deepest = .text
             case "--invariants": reducesInvariantViolation = true
             case "--summary": deepest = .summary
-            case "--seeds", "--incumbent", "--steps", "--keep", "--output", "--jobs", "--limit", "--known":
+            case "--seeds", "--reference", "--steps", "--keep", "--output", "--jobs", "--limit", "--known":
                 guard let value = arguments.popFirst(), set(argument, value) else { return false }
             default:
                 if argument.hasPrefix("-") { return false }
@@ -117,7 +117,7 @@ struct ToolOptions {
         case "--known":
             guard let cases = KnownCases(file: value) else { return false }
             known = cases
-        case "--incumbent": program = value
+        case "--reference": program = value
         case "--keep": keep = value
         default: output = value
         }

@@ -42,7 +42,7 @@ package struct Violation: Sendable, Equatable, CustomStringConvertible {
         /// A node is fenced only once for the same cause.
         case oneFencing = "one fencing"
         /// Failed fencing is retried until it succeeds, and the cluster then recovers fully.
-        case fencingGoesOn = "fencing goes on"
+        case fencingIsRetried = "fencing is retried"
         /// A frozen disk does not block fencing, resource recovery or responses to configuration changes.
         case recoveryWithoutDisk = "recovery without disk"
         /// A daemon exits only when it is shut down or killed.
@@ -73,7 +73,7 @@ package struct Violation: Sendable, Equatable, CustomStringConvertible {
 
         /// The checks that apply only to hard runs.
         package static let ofHardRuns: [Promise] = [
-            .noNeedlessFencing, .oneFencing, .fencingGoesOn, .noEndByItself, .failuresRemembered, .honestAnswers,
+            .noNeedlessFencing, .oneFencing, .fencingIsRetried, .noEndByItself, .failuresRemembered, .honestAnswers,
         ]
     }
 

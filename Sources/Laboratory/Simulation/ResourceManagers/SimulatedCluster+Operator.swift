@@ -144,7 +144,7 @@ extension SimulatedCluster {
             if outage.isBusy { askForChange((victim + 1) % nodes.count) }
         }
         traceWorld("the fence device works again")
-        return waitUntilSettled(for: .seconds(1), or: .fencingGoesOn) != nil
+        return waitUntilSettled(for: .seconds(1), or: .fencingIsRetried) != nil
     }
 
     /// Waits until the cluster has been stable for `duration` and returns when it became stable. On timeout, reports a

@@ -63,7 +63,7 @@ package struct SimulatorArguments: Sendable, Equatable {
           --hard              cluster scope: also inject badly timed failures and
                               administrator actions
           --no-hostile-users  with --hard: omit the attacks by unprivileged users
-          --sabotage DEFECT   introduce a defect to verify that the checkers detect it;
+          --self-test DEFECT  introduce a defect to verify that the checkers detect it;
                               DEFECT is one of: \(
             CheckerSelfTest.allCases.map(\.rawValue).joined(separator: ", "))
           --help              print this help
@@ -96,7 +96,7 @@ package struct SimulatorArguments: Sendable, Equatable {
             case "--watchdog": hasWatchdogs = true
             case "--loss": lossPercent = Int(try Self.number(option, &rest, in: 0...90))
             case "--scope": scope = try Self.choice(option, &rest)
-            case "--sabotage": selfTest = try Self.choice(option, &rest)
+            case "--self-test": selfTest = try Self.choice(option, &rest)
             case "--stop-at": stopAtCheck = try Self.choice(option, &rest)
             case "--no-hostile-users": allowsHostileUsers = false
             case "--mild": isMild = true

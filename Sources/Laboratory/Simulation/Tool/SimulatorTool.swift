@@ -122,7 +122,7 @@ package enum SimulatorTool {
         if let counts = options.resourceCounts { command += " --resources \(counts.lowerBound)..\(counts.upperBound)" }
         if options.hasQuorumDevice { command += " --quorum-device" }
         if options.hasWatchdogs { command += " --watchdog" }
-        if let lie = options.selfTest { command += " --sabotage \(lie.rawValue)" }
+        if let lie = options.selfTest { command += " --self-test \(lie.rawValue)" }
         if !options.allowsHostileUsers { command += " --no-hostile-users" }
         if options.scope == .cluster { command += options.isMild ? " --mild" : " --hard" }
         lines.append("seed \(outcome.seed): replay with: \(command) --trace")

@@ -22,8 +22,6 @@ struct LayeredGraph {
         settleLate(order)
     }
 
-    var layerCount: Int { (layer.max() ?? -1) + 1 }
-
     /// Sorts the vertices topologically. Cycles are broken at the lowest-numbered remaining vertex.
     private static func topologicalOrder(_ inputs: [[Int]]) -> [Int] {
         let count = inputs.count

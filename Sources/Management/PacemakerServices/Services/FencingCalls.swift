@@ -13,7 +13,6 @@ enum FencingCalls {
         static let confirmation = Options(rawValue: 0x8)
         /// The target is given as a node ID.
         static let nodeID = Options(rawValue: 0x200)
-        static let synchronous = Options(rawValue: 0x1000)
         static let cleanup = Options(rawValue: 0x80000)
     }
 

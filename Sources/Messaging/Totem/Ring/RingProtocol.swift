@@ -159,8 +159,6 @@ package struct RingProtocol: Sendable {
             payloadCapacity: payloadCapacity)
     }
 
-    package static let framePrefixSize = RingMessage.headerSize
-
     /// The maximum payload size, which leaves room for the message header and for its encapsulation during recovery.
     package var framePayloadLimit: Int {
         max(1000, min(settings.packetSizeLimit, WireLimits.packetSize)) - 2 * RingMessage.headerSize

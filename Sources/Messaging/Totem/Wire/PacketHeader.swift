@@ -17,7 +17,6 @@ package struct PacketHeader: Sendable, Equatable {
     package static let size = 13
     static let magic: UInt16 = 0xC070
     static let version: UInt8 = 3
-    static let targetOffset = 9
 
     /// Distinguishes the messages of an old ring from those of the new ring during recovery.
     package enum Encapsulation: UInt8, Sendable {

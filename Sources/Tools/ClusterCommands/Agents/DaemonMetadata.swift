@@ -19,7 +19,7 @@ package struct DaemonOptions: Sendable {
     package var document: XMLElement {
         // For fence device options, the current names are the same as in 2.1.5.
         optionDocument(
-            name: tool.rawValue, title: "Options of " + subject, options(), usesPresentNames: tool == .pacemakerFenced)
+            name: tool.rawValue, title: "Options of " + subject, options(), usesCurrentNames: tool == .pacemakerFenced)
     }
 }
 
@@ -53,11 +53,11 @@ package enum OptionList: String, CaseIterable {
         case .primitive:
             optionDocument(
                 name: "primitive-meta", title: "Resource meta-attributes", OptionTable.resourceMeta.options,
-                usesPresentNames: true)
+                usesCurrentNames: true)
         case .fencing:
             optionDocument(
                 name: "fence-attributes", title: "Options common to all fence devices", OptionTable.fenceDevice.options,
-                usesPresentNames: true)
+                usesCurrentNames: true)
         }
     }
 
@@ -88,7 +88,7 @@ package enum OptionList: String, CaseIterable {
 private let namesSetByCluster: Set<String> = ["cluster-infrastructure", "dc-version", "have-watchdog"]
 
 private func optionDocument(
-    name: String, title: String, _ options: [ConfigurationOption], usesPresentNames: Bool = false
+    name: String, title: String, _ options: [ConfigurationOption], usesCurrentNames: Bool = false
 ) -> XMLElement {
     XMLElement(
         "resource-agent", ["name": name, "version": compatiblePacemakerVersion],
@@ -98,7 +98,7 @@ private func optionDocument(
             XMLElement(
                 "parameters",
                 children: options.map { option in
-                    parameter(option, name: usesPresentNames ? option.name : option.formerNames.last ?? option.name)
+                    parameter(option, name: usesCurrentNames ? option.name : option.formerNames.last ?? option.name)
                 }),
         ])
 }

@@ -171,5 +171,5 @@ private func patchCIB(_ session: Session, _ arguments: Arguments) throws {
     let patch: CIBPatch
     do { patch = try CIBPatch(element) } catch { throw CommandFailure(error) }
     // A patch on standard input comes from a front end, which has already shown its own warnings.
-    try session.store(.patch(patch), namesWithoutEffect: arguments.value("xml-file") != "-")
+    try session.store(.patch(patch), warnsAboutIneffectiveSettings: arguments.value("xml-file") != "-")
 }

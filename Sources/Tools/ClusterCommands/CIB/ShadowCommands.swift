@@ -79,11 +79,11 @@ private func use(_ name: String, _ session: Session) throws(CommandFailure) {
     }
     session.draft = nil
     guard name != "live" else {
-        session.chosenPlace = .cluster
+        session.selectedCIBSource = .cluster
         return
     }
     _ = try session.shadows.file(of: name)
-    session.chosenPlace = .shadow(name)
+    session.selectedCIBSource = .shadow(name)
     if !session.isShell {
         session.console.note("to use it in later commands, run: CIB_shadow=\(name); export CIB_shadow")
     }

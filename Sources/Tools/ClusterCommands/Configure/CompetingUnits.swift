@@ -51,13 +51,13 @@ extension Session {
         runShellLine("[ \"$(systemctl is-enabled \"$1\" 2>/dev/null)\" = enabled ]", unit)
     }
 
-    /// Disables units on this host, and also stops them if `endsThem` is true.
+    /// Disables units on this host, and also stops them if `alsoStop` is true.
     ///
     /// - Returns: The units that were enabled.
-    @discardableResult package func disableUnits(_ units: [String], endsThem: Bool) -> [String] {
+    @discardableResult package func disableUnits(_ units: [String], alsoStop: Bool) -> [String] {
         let found = units.filter(isEnabledAtBoot)
         for unit in found {
-            guard runShellLine("systemctl disable --quiet \(endsThem ? "--now " : "")\"$1\" 2>/dev/null", unit) else {
+            guard runShellLine("systemctl disable --quiet \(alsoStop ? "--now " : "")\"$1\" 2>/dev/null", unit) else {
                 console.warning("\(unit) still starts at boot. To disable it, run: systemctl disable --now \(unit)")
                 continue
             }

@@ -70,7 +70,7 @@ package let configureLevel = CommandLevel(
                 """, words: [.object, .anything], takesRawWords: true, run: setConfiguredValue),
         Command(
             "default-timeouts", ["default_timeouts"], "Set operation timeouts to the agent's advised values",
-            usage: ["RESOURCE …"], words: [.resource], run: takeDefaultTimeouts),
+            usage: ["RESOURCE …"], words: [.resource], run: applyDefaultTimeouts),
         Command(
             "validate-all", ["validate_all"], "Validate a resource's parameters with its agent", usage: ["RESOURCE"],
             words: [.resource], run: validateParameters),

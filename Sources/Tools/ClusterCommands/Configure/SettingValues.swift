@@ -75,7 +75,7 @@ extension ConfigurationDraft {
     }
 
     /// Sets operation timeouts to the agent's advised values, adding start and stop operations if they are missing.
-    fileprivate mutating func takeTimeouts(of metadata: AgentMetadata, for id: String) throws(CommandFailure) {
+    fileprivate mutating func applyTimeouts(of metadata: AgentMetadata, for id: String) throws(CommandFailure) {
         _ = try requirePrimitive(id)
         var identifiers = IDGenerator(configuration)
         configuration.withChild("resources") { resources in
@@ -100,7 +100,7 @@ extension ConfigurationDraft {
 }
 
 /// `configure default-timeouts ID …`.
-func takeDefaultTimeouts(_ session: Session, _ arguments: Arguments) throws {
+func applyDefaultTimeouts(_ session: Session, _ arguments: Arguments) throws {
     guard !arguments.words.isEmpty else {
         throw CommandFailure.usage("configure default-timeouts: no resources specified")
     }
@@ -114,7 +114,7 @@ func takeDefaultTimeouts(_ session: Session, _ arguments: Arguments) throws {
         return known
     }
     try session.edit(consequences: .told) { draft throws(CommandFailure) in
-        for (id, metadata) in zip(arguments.words, metadata) { try draft.takeTimeouts(of: metadata, for: id) }
+        for (id, metadata) in zip(arguments.words, metadata) { try draft.applyTimeouts(of: metadata, for: id) }
     }
 }
 

@@ -52,12 +52,12 @@ func undoChange(_ session: Session, _ arguments: Arguments) throws {
             .noSuchObject, "no such configuration change was found",
             advice: "To list the changes, run: crm history changes")
     }
-    try takeBack(change, session)
+    try revertChange(change, session)
     session.console.note(
         "reverted change \(change.number). To review the result, run: \(session.programName) history changes")
 }
 
-func takeBack(_ change: ConfigurationChange, _ session: Session) throws(CommandFailure) {
+func revertChange(_ change: ConfigurationChange, _ session: Session) throws(CommandFailure) {
     var former = change.new.root
     former.withChild("configuration") { $0 = change.old.configuration }
     var patch: CIBPatch

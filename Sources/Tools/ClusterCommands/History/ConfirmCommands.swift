@@ -41,7 +41,7 @@ package let rollbackCommand = Command(
             guard let change = changes.last(where: { $0.new.version.sameConfiguration(as: version) }) else {
                 throw CommandFailure(.noSuchObject, "the change is no longer in this node's history")
             }
-            try takeBack(change, session)
+            try revertChange(change, session)
             return logToSystem("rolled back configuration change \(version) because it was not confirmed in time")
         } catch {
             guard attempt < 60, trials.isOpen(version) else {

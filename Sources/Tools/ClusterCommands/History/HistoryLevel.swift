@@ -91,7 +91,7 @@ private func showOutages(_ session: Session, _ arguments: Arguments) throws {
     var reader = OutageReader()
     let events = try SavedTimeline(root: session.root).events.filter { $0.seconds <= period.end }
     for event in events { reader.note(event) }
-    defer { tellAbsences(events, since: period.begin, session.console) }
+    defer { noteDowntime(events, since: period.begin, session.console) }
     // Omit ongoing outages of deleted resources. Without a running daemon, assume that all resources still exist.
     let resources = try? session.connection().document().configuration.child("resources")
     func isMissed(_ name: String) -> Bool {
@@ -108,7 +108,7 @@ private func showOutages(_ session: Session, _ arguments: Arguments) throws {
 }
 
 /// Notes the periods when this node was down and so recorded no events.
-private func tellAbsences(_ events: [TimelineEvent], since begin: Double, _ console: Console) {
+private func noteDowntime(_ events: [TimelineEvent], since begin: Double, _ console: Console) {
     let absences = zip(events, events.dropFirst()).filter { $1.name == "daemon-started" && $1.seconds >= begin }
     guard let (last, start) = absences.last else { return }
     let times = [last, start].map { TimeText.local.local(Int64($0.seconds)) }

@@ -56,7 +56,7 @@ package let messagingCommand = Command(
 
 /// Queries the messaging layer of the node with this root directory (`nil` for the system paths).
 package func observeMessaging(root: String?) throws(CommandFailure) -> MessagingSnapshot {
-    var observation = MessagingObservation(root: root)
+    var observation = MessagingSnapshotReader(root: root)
     do { return try observation.snapshot() } catch { throw CommandFailure(messaging: error, root: root) }
 }
 

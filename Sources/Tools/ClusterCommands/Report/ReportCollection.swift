@@ -105,7 +105,7 @@ final class ReportCollection {
     private func take(_ program: String, _ words: [String], as file: String) {
         let output = runProgram(
             program, words, environment: session.environment.map { "\($0)=\($1)" }, limit: .seconds(20),
-            takesErrors: true)
+            includesStandardError: true)
         guard let output else {
             return missing.append("\(file): \(words.joined(separator: " ")) timed out or produced too much output")
         }
@@ -116,7 +116,7 @@ final class ReportCollection {
 
     private func takeLogs() {
         copy(directory.timeline, as: "timeline", hiding: redaction.conceal)
-        var logs = order.furtherLogs
+        var logs = order.additionalLogs
         if order.takesOwnLog { logs.insert(session.logFile, at: 0) }
         var analysis = ""
         for path in logs {
@@ -126,14 +126,14 @@ final class ReportCollection {
             }
             let end = redaction.text(String(decoding: bytes.suffix(Self.logLimit), as: UTF8.self))
             write(String(path.split(separator: "/").last ?? "log"), end)
-            for line in end.split(separator: "\n") where isRemarkable(line) {
+            for line in end.split(separator: "\n") where belongsInAnalysis(line) {
                 analysis += line + "\n"
             }
         }
         write("analysis.txt", analysis)
     }
 
-    private func isRemarkable(_ line: Substring) -> Bool {
+    private func belongsInAnalysis(_ line: Substring) -> Bool {
         if line.contains("error") || line.contains("warning") { return true }
         return sought?.captures(in: String(line)) != nil
     }

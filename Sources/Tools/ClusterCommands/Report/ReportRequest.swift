@@ -20,7 +20,7 @@ struct ReportRequest {
     var hidden: String?
     /// A regular expression for additional log lines to include in `analysis.txt`.
     var sought: String?
-    var furtherLogs: [String]
+    var additionalLogs: [String]
     var takesOwnLog: Bool
     /// The options that are forwarded to the other nodes.
     private var commonOptions: [String] = []
@@ -47,7 +47,7 @@ struct ReportRequest {
         user = arguments.value("user") ?? "root"
         hidden = arguments.has("hide") ? "^(\(try Self.expression(arguments.all("hide"))))$" : nil
         sought = arguments.has("find") ? try Self.expression(arguments.all("find")) : nil
-        furtherLogs = arguments.all("logfile")
+        additionalLogs = arguments.all("logfile")
         takesOwnLog = !arguments.has("no-logs")
         for option in ["hide", "find", "logfile"] {
             commonOptions += arguments.all(option).flatMap { ["--\(option)", $0] }

@@ -117,7 +117,7 @@ package let resourceLevel = CommandLevel(
             }
             words.swapAt(0, 1)
             if words[0] == "show" { words[0] = "get" }
-            try workOnSecret(words, session)
+            try runSecretCommand(words, session)
         },
         Command(
             "constraints", "Show the constraints on a resource", usage: ["RESOURCE"], words: [.resource],
@@ -178,7 +178,7 @@ private func setMeta(_ name: String, _ value: String, _ session: Session, _ ids:
     guard !ids.isEmpty else { throw CommandFailure.usage("no resource specified") }
     let resources = try session.currentDraft().resolveTargets(ids)
     // The effect of `target-role` on the targets is obvious, but managing a resource again can have any effect.
-    let consequences: ImpactNotice = name == "target-role" ? .toldOfOthers(resources) : .told
+    let consequences: ImpactNotice = name == "target-role" ? .toldIfOthersAffected(resources) : .told
     try session.edit(checks: false, consequences: consequences) { draft throws(CommandFailure) in
         for id in resources {
             try draft.setValue(name, value, in: "meta_attributes", ofResource: id)

@@ -33,21 +33,21 @@ func locateResources(_ session: Session, _ arguments: Arguments) throws {
 }
 
 extension ClusterStatus {
-    package struct OccupiedPlace: Hashable {
+    package struct ActiveLocation: Hashable {
         package var node: String
         package var isPromoted: Bool
     }
 
     /// Returns the nodes where a resource or its children are active. For a bundle, these are the nodes that host its
     /// containers.
-    package func places(of name: String) -> [OccupiedPlace] {
-        var places: [OccupiedPlace] = []
+    package func places(of name: String) -> [ActiveLocation] {
+        var places: [ActiveLocation] = []
         for resource in resources(named: name) {
             var instances = resource.instances
             if case .bundle(let bundle) = resource.kind { instances = bundle.replicas.map(\.container) }
             for instance in instances {
                 let isPromoted = instance.role == .promoted
-                places += instance.places.map { OccupiedPlace(node: $0.node, isPromoted: isPromoted) }
+                places += instance.places.map { ActiveLocation(node: $0.node, isPromoted: isPromoted) }
             }
         }
         return places.uniqued

@@ -10,7 +10,7 @@ internal import XMLTree
 
 /// Runs a `cibsecret` command. `words` holds the command, the resource, the parameter and, for `set`, an optional
 /// value.
-package func workOnSecret(_ words: [String], usesCIB: Bool = true, _ session: Session) throws {
+package func runSecretCommand(_ words: [String], usesCIB: Bool = true, _ session: Session) throws {
     guard let verb = words.first, words.count == 3 || words.count == 4 && verb == "set" else {
         throw CommandFailure.usage(
             "expected set, get, check, stash, unstash or delete with RESOURCE PARAMETER, or sync")

@@ -31,11 +31,11 @@ package struct Monitoring {
         }
         isDaemon = arguments.has("daemonize")
         pidFile = arguments.value("pid-file") ?? "/tmp/ClusterMon.pid"
-        let isForPrograms = request.format == .xml || request.format == .json || request.format == .none
+        let isMachineReadable = request.format == .xml || request.format == .json || request.format == .none
         // Only a terminal, an HTML file or an external agent needs repeated updates.
         let isAwaited = agent != nil || (file == nil ? session.console.isTerminal : request.format == .html)
         let isLive = try session.connection().isLive
-        isOnce = arguments.has("one-shot") || !isLive || (!isDaemon && (isForPrograms || !isAwaited))
+        isOnce = arguments.has("one-shot") || !isLive || (!isDaemon && (isMachineReadable || !isAwaited))
         if isDaemon, file == nil, agent == nil {
             throw .usage("--daemonize requires at least one of --output-to and --external-agent")
         }

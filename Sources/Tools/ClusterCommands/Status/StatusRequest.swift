@@ -46,14 +46,14 @@ package struct StatusRequest {
             of: document, withDetails: format == .json || view.sections.needsDetails || asksForTags)
         let status = present.status
         let activity = try session.connection().activity()
-        let speaksPlainly = format == .text && view.wording == .exact
+        let showsWarnings = format == .text && view.wording == .exact
         var obstacles: [String] = []
-        if speaksPlainly || format == .json, let activity {
+        if showsWarnings || format == .json, let activity {
             obstacles = try StatusWarnings(session).attention(present, activity)
         }
         if format == .json { return json(status, activity, obstacles, now.seconds) }
         // Structured formats already have these as fields.
-        if speaksPlainly, let activity, !activity.isJoining(status.nodes) {
+        if showsWarnings, let activity, !activity.isJoining(status.nodes) {
             obstacles = activity.fencing.map(\.text) + obstacles + StatusWarnings(session).failureLines(status)
         }
         let form: ToolOutput.Form =
@@ -66,7 +66,7 @@ package struct StatusRequest {
         var output = ToolOutput(form, request: requestText(commandLine), root: root)
         if namesDaemon, activity != nil { output.add(daemonElement(at: now.seconds)) }
         var view = resolvingTags(status)
-        if speaksPlainly, !obstacles.isEmpty {
+        if showsWarnings, !obstacles.isEmpty {
             output.begin(view.emphasis("Attention", .bad), .init("obstacles"))
             for obstacle in obstacles { output.item(obstacle) }
             output.end()
@@ -79,7 +79,7 @@ package struct StatusRequest {
         let fencing = view.sections.isDisjoint(with: .fencing) ? [] : try session.connection().fencing()
         output.report(status, view, fencing: fencing, now: now.seconds, clock: .local)
         // Pending fencing is already shown in the "Attention" section.
-        if format == .text, let activity, !activity.isSettled, activity.fencing.isEmpty || !speaksPlainly {
+        if format == .text, let activity, !activity.isSettled, activity.fencing.isEmpty || !showsWarnings {
             output.spacer()
             output.begin(view.emphasis("In progress", .busy), .init("activity"))
             output.item(activity.progressText)

@@ -214,7 +214,7 @@ extension NodeStatus {
 
     /// Returns whether the responding node is still joining, or the DC has not yet recorded it as online in the CIB.
     func isJoining(_ nodes: [NodeCondition]) -> Bool {
-        let isWrittenDown = nodes.contains { $0.name == node && $0.isOnline }
-        return phase == .joining || nodes.isEmpty || phase == .member && activity == .computing && !isWrittenDown
+        let isRecordedOnline = nodes.contains { $0.name == node && $0.isOnline }
+        return phase == .joining || nodes.isEmpty || phase == .member && activity == .computing && !isRecordedOnline
     }
 }

@@ -49,7 +49,7 @@ package let superviseCommand = Command(
     throw ProgramExit(status: session.facilities.supervise(order))
 }
 
-package func superviseOnThisMachine(_ order: SupervisionRequest, _ environment: [String: String]) -> Int32 {
+package func superviseLocally(_ order: SupervisionRequest, _ environment: [String: String]) -> Int32 {
     ProcessSupervisor.run(
         order.command, order.settings, environment: environment,
         place: order.root.map { .directory(NodeDirectory(root: $0).run) } ?? .machine,

@@ -111,7 +111,7 @@ package final class InstalledAgents: AgentSource {
         let lines = options.map { "\($0.name)=\($0.value)\n" }.joined()
         return runProgram(
             path, [], environment: environment(agent, action), input: Array(lines.utf8), limit: .seconds(60),
-            takesErrors: true)
+            includesStandardError: true)
     }
 
     package func operate(
@@ -132,7 +132,7 @@ package final class InstalledAgents: AgentSource {
         }
         return runProgram(
             command.path, command.words, environment: environment(agent, operation) + values,
-            limit: .milliseconds(timeout ?? 20_000), takesErrors: true)
+            limit: .milliseconds(timeout ?? 20_000), includesStandardError: true)
     }
 
     package func writesTraces(_ agent: AgentReference) -> Bool? {
@@ -180,13 +180,13 @@ private func directoriesAboveProgram() -> [String] {
 ///
 /// - Parameters:
 ///   - input: The program's standard input.
-///   - takesErrors: Whether to include standard error in the output.
+///   - includesStandardError: Whether to include standard error in the output.
 package func runProgram(
     _ path: String, _ arguments: [String], environment: [String], input: [UInt8] = [], limit: Duration,
-    takesErrors: Bool = false
+    includesStandardError: Bool = false
 ) -> ProgramOutput? {
     var child = Subprocess(path, arguments, environment: environment)
     (child.input, child.errorOutput) = (input.isEmpty ? .null : .bytes(input), .null)
-    let result = try? child.capture(includingErrors: takesErrors, timeout: limit, limit: 1 << 20)
+    let result = try? child.capture(includingErrors: includesStandardError, timeout: limit, limit: 1 << 20)
     return result.map { ProgramOutput(status: $0.termination.shellStatus, text: $0.output) }
 }

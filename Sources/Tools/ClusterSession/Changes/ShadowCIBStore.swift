@@ -84,11 +84,11 @@ extension Session {
 
     /// Returns the live CIB, even if a shadow CIB or a file is selected.
     package func clusterDocument() throws(CommandFailure) -> CIBDocument {
-        try connection(to: originalPlace).document()
+        try connection(to: shadowOriginSource).document()
     }
 
     /// The source of shadow CIBs: the cluster, or `CIB_file` for the Pacemaker-compatible tools.
-    private var originalPlace: CIBSource {
+    private var shadowOriginSource: CIBSource {
         guard !commandLine.isEmpty, let path = environment["CIB_file"], !path.isEmpty else { return .cluster }
         return .file(path)
     }
@@ -110,10 +110,10 @@ extension Session {
     /// Replaces the live CIB or its configuration with a shadow CIB, overwriting any changes made in the meantime.
     ///
     /// - Parameter withStatus: Whether to replace the whole CIB, which must then not be older than the live one.
-    package func putShadow(_ name: String, withStatus: Bool) throws(CommandFailure) {
+    package func replaceWithShadow(_ name: String, withStatus: Bool) throws(CommandFailure) {
         let document = try shadows.read(name)
         let element = withStatus ? document.root : document.configuration
-        options.place = originalPlace
+        options.place = shadowOriginSource
         try store(.replace(element, in: .document))
         try shadows.remember(clusterDocument(), of: name)
     }

@@ -13,10 +13,10 @@ package struct ChangeImpact: Equatable {
     /// - Parameters:
     ///   - new: The cluster with the change.
     ///   - old: The cluster as it is now.
-    ///   - isHeldUp: Whether missing fencing currently blocks all actions, so that none is in progress.
-    ///   - namesStarts: Whether to also report resources that only start.
+    ///   - isBlockedByFencing: Whether missing fencing currently blocks all actions, so that none is in progress.
+    ///   - includesStarts: Whether to also report resources that only start.
     package init(
-        of new: SchedulerInput, insteadOf old: SchedulerInput, isHeldUp: Bool = false, namesStarts: Bool = false
+        of new: SchedulerInput, insteadOf old: SchedulerInput, isBlockedByFencing: Bool = false, includesStarts: Bool = false
     ) {
         let before = schedule(old).summary.elements
         let after = schedule(new).summary.elements
@@ -31,19 +31,19 @@ package struct ChangeImpact: Equatable {
         let known = Set(planned)
         let groups = ResourceGroups(in: old.cib)
         let disturbed = coming.filter { effect in
-            (effect.verb != nil || namesStarts && effect.action == "start") && !known.contains(effect)
+            (effect.verb != nil || includesStarts && effect.action == "start") && !known.contains(effect)
         }
         for effect in disturbed where effect.action == "stop" {
             if let node = effect.from { stops[effect.resource, default: []].insert(node) }
         }
         phrases += Self.phrases(disturbed, groups) { $0.phrase($1) }
-        if isHeldUp, let last = phrases.popLast() {
+        if isBlockedByFencing, let last = phrases.popLast() {
             phrases.append(last + " as soon as a fence device is configured or stonith-enabled is set to false")
         }
         // The change may also cancel a start or move that is already pending.
         let kept = Set(coming)
         let ended = planned.filter { effect in
-            !isHeldUp && effect.isJourney && !kept.contains(effect)
+            !isBlockedByFencing && effect.changesNode && !kept.contains(effect)
                 && !coming.contains { $0.verb != nil && $0.resource == effect.resource }
         }
         concerned.formUnion((disturbed + ended).map(\.resource))
@@ -125,7 +125,7 @@ private struct Effect: Hashable {
     }
 
     /// Whether the action brings the resource to a node where it is not yet running.
-    var isJourney: Bool { action == "start" || (to != nil && to != from) }
+    var changesNode: Bool { action == "start" || (to != nil && to != from) }
 
     func phrase(_ names: String) -> String {
         let isAtOnePlace = from == nil || to == nil || to == from

@@ -14,7 +14,7 @@ package enum ImpactNotice: Equatable {
     case told
     /// Report the effects only if they go beyond these resources and their children, which the user targeted
     /// deliberately.
-    case toldOfOthers([String])
+    case toldIfOthersAffected([String])
     /// Report the effects and, on a terminal, ask for confirmation unless forced.
     case asked
 }
@@ -35,7 +35,7 @@ extension Session {
         guard announcement != .none, foretells, commandLine.isEmpty, try connection().isLive else { return }
         let consequences = try consequences(of: new, insteadOf: old)
         guard !consequences.phrases.isEmpty else { return }
-        if case .toldOfOthers(let ids) = announcement {
+        if case .toldIfOthersAffected(let ids) = announcement {
             var expected = Set(ids)
             for id in ids {
                 ConfigurationDraft(old).resource(id)?.forEachDescendant {
@@ -52,16 +52,16 @@ extension Session {
         guard console.confirms("Continue?") else { throw CommandFailure(.failure, "nothing was changed") }
     }
 
-    /// - Parameter namesStarts: Whether to also report resources that only start.
+    /// - Parameter includesStarts: Whether to also report resources that only start.
     package func consequences(
-        of new: CIBDocument, insteadOf old: CIBDocument, namesStarts: Bool = false
+        of new: CIBDocument, insteadOf old: CIBDocument, includesStarts: Bool = false
     ) throws(CommandFailure) -> ChangeImpact {
         var consequences =
             try waitsForFencing(new)
             ? ChangeImpact(
-                of: schedulerInput(withoutFencing(new)), insteadOf: schedulerInput(withoutFencing(old)), isHeldUp: true,
-                namesStarts: namesStarts)
-            : ChangeImpact(of: schedulerInput(new), insteadOf: schedulerInput(old), namesStarts: namesStarts)
+                of: schedulerInput(withoutFencing(new)), insteadOf: schedulerInput(withoutFencing(old)), isBlockedByFencing: true,
+                includesStarts: includesStarts)
+            : ChangeImpact(of: schedulerInput(new), insteadOf: schedulerInput(old), includesStarts: includesStarts)
         try consequences.add(abandoned: runningOnly(in: old, notIn: new))
         return consequences
     }

@@ -96,7 +96,7 @@ private func join(
                 do throws(CommandFailure) {
                     try establish(prepared, on: machine, session)
                     try? line.send(.object(["done": .bool(true)]))
-                    if hasServiceManager(session) { session.disableUnits(units, endsThem: true) }
+                    if hasServiceManager(session) { session.disableUnits(units, alsoStop: true) }
                     return try begin(session, request.name, isQuiet: arguments.has("quiet"))
                 } catch {
                     let remedy =

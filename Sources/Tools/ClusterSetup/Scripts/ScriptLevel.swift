@@ -101,7 +101,7 @@ extension Session {
     func leaveToCluster(_ units: [String]) throws(CommandFailure) {
         guard !units.isEmpty, hasServiceManager(self), let activity = try connection().activity() else { return }
         // Leave a local service running; the cluster will find it by probing.
-        let ours = disableUnits(units, endsThem: false)
+        let ours = disableUnits(units, alsoStop: false)
         for member in activity.members where member != activity.node {
             for unit in ours {
                 let order = "systemctl disable --now \(unit)"

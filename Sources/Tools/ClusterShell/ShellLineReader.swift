@@ -1,7 +1,7 @@
 internal import LineEditing
 
 /// Reads command lines for the interactive shell, with line editing and history.
-final class TerminalLines {
+final class ShellLineReader {
     private var history: CommandHistory?
     private let write: (String) -> Void
     /// The remaining lines of a multi-line paste.

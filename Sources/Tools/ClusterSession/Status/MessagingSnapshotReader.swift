@@ -4,7 +4,7 @@ internal import CorosyncIPC
 package import LocalServices
 
 /// Collects a `MessagingSnapshot` from a running lockstepd or corosync through the Corosync client APIs.
-package struct MessagingObservation {
+package struct MessagingSnapshotReader {
     private let place: ServiceSocketLocation
     private var map: [String: MapValue] = [:]
     private var statistics: [String: MapValue] = [:]
