@@ -2,7 +2,7 @@ import Simulation
 import Testing
 
 /// Verifies the checkers themselves: each deliberate defect must be reported by the check that it violates.
-@Suite struct CheckerSelfTestTests {
+@Suite struct CheckerSelfTests {
     @Test(arguments: [
         (CheckerSelfTest.swapDeliveries, Violation.Promise.agreedOrder), (.loseDelivery, .virtualSynchrony),
         (.repeatDelivery, .integrity), (.forgetRingSequence, .uniqueRings), (.miscountVotes, .oneQuorum),
