@@ -118,7 +118,7 @@ let package = Package(
                     "LibknetTransport",
                     [
                         "CKronosnet", "CLinux", "ClusterConfiguration", "ClusterTypes", "EventLoop",
-                        "KronosnetTransport",
+                        "KronosnetTransport", "SystemAccess",
                     ]),
                 tests("LibknetTransport"),
                 library("CorosyncMessaging", ["CCorosync", "ClusterTypes", "EventLoop", "SystemAccess"]),
@@ -318,13 +318,13 @@ let package = Package(
                     [
                         "Agents", "APIMessages", "CIB", "CLinux", "ClusterCommands", "ClusterConfiguration",
                         "ClusterSession", "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage", "Fencing",
-                        "JSONText", "LocalServices", "NetworkAddresses", "PacemakerTools", "Scheduler", "SystemAccess",
-                        "TLSSessions", "ToolReports", "XMLTree",
+                        "JSONText", "NetworkAddresses", "PacemakerTools", "Scheduler", "SystemAccess", "TLSSessions",
+                        "ToolReports", "XMLTree",
                     ]),
                 library(
                     "WebConsole",
                     [
-                        "Accounts", "Agents", "APIMessages", "CIB", "CLinux", "ClusterClient", "ClusterCommands",
+                        "Accounts", "APIMessages", "CIB", "CLinux", "ClusterClient", "ClusterCommands",
                         "ClusterConfiguration", "ClusterSession", "ClusterSetup", "ClusterTypes", "CommandLineSupport",
                         "ConfigurationLanguage", "Explanation", "JSONText", "LocalIPC", "NetworkAddresses",
                         "PasswordChecking", "Scheduler", "SystemAccess", "TLSSessions", "ToolReports", "WebServer",

@@ -1,7 +1,6 @@
 package import Agents
 internal import CLinux
 package import EventLoop
-internal import Glibc
 
 /// Runs agents as child processes and watches them on an event loop.
 ///

@@ -1,6 +1,5 @@
 internal import APIMessages
 import CIB
-import ClusterTypes
 import ResourceManager
 import XMLTree
 

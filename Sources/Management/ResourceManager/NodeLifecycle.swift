@@ -1,6 +1,6 @@
 import CIB
 import ClusterTypes
-import Executor
+internal import Executor
 
 /// Tracks this node from startup to exit, and drives a clean shutdown.
 ///

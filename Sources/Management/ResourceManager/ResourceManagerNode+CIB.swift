@@ -2,7 +2,7 @@ internal import APIMessages
 import CIB
 import ClusterTypes
 import Fencing
-import Replication
+internal import Replication
 import Scheduler
 import XMLTree
 

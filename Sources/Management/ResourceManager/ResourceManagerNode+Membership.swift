@@ -1,4 +1,3 @@
-internal import APIMessages
 import CIB
 import ClusterTypes
 import Fencing

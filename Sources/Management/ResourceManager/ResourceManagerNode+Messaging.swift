@@ -1,8 +1,8 @@
 internal import APIMessages
-import Agents
+internal import Agents
 import CIB
 import ClusterTypes
-import Executor
+internal import Executor
 import Fencing
 import Replication
 

@@ -1,9 +1,9 @@
 package import APIMessages
 import CIB
 import ClusterTypes
-import Executor
+internal import Executor
 import Fencing
-import Replication
+internal import Replication
 
 // Collects the node's status from its components.
 extension ResourceManagerNode {

@@ -1,6 +1,5 @@
 internal import Agents
 internal import ClusterConfiguration
-internal import ClusterStore
 internal import ClusterTypes
 internal import Executor
 internal import Fencing

@@ -14,7 +14,6 @@ internal import LocalAPI
 internal import LocalServices
 internal import Messaging
 internal import PacemakerIPC
-internal import RemoteTransport
 internal import ResourceManager
 internal import SystemAccess
 internal import TLSSessions

@@ -1,6 +1,5 @@
 internal import ClusterCommands
 internal import CommandLineSupport
-internal import Glibc
 
 /// The interactive shell's history file, with the same location and format as in crmsh.
 struct CommandHistory {

@@ -1,7 +1,6 @@
 internal import ClusterConfiguration
 internal import Glibc
 internal import SystemAccess
-internal import ToolReports
 internal import VoteSimulation
 
 /// Runs `corosync-vqsim`, which simulates votes, splits and joins for the nodes of a corosync.conf(5).

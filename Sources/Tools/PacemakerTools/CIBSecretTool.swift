@@ -1,12 +1,7 @@
 internal import APIMessages
-internal import Agents
 internal import ClusterCommands
-internal import ClusterConfiguration
 internal import ClusterSession
-internal import ClusterStore
 internal import CommandLineSupport
-internal import ToolReports
-internal import XMLTree
 
 /// `cibsecret`: manages parameters whose values are stored in files on the nodes instead of in the CIB.
 ///

@@ -3,7 +3,6 @@ internal import ClusterCommands
 internal import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
-internal import Scheduler
 internal import ToolReports
 internal import XMLTree
 

@@ -1,9 +1,7 @@
-internal import Agents
 internal import ClusterCommands
 internal import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
-internal import ToolReports
 internal import XMLTree
 
 /// Stand-ins for Pacemaker's daemons, which front ends run to list cluster options, as in `pacemaker-schedulerd

@@ -2,7 +2,6 @@ internal import APIMessages
 internal import ClusterSession
 internal import CommandLineSupport
 internal import Fencing
-internal import ToolReports
 internal import XMLTree
 
 /// Registers or unregisters a fence device or level outside the CIB. Returns `false` if no such option is given.

@@ -1,6 +1,5 @@
 internal import ClusterTypes
 internal import Glibc
-internal import Scheduler
 internal import SystemAccess
 package import ToolReports
 internal import XMLTree

@@ -1,4 +1,3 @@
-internal import Agents
 internal import ClusterCommands
 internal import ClusterTypes
 internal import JSONText

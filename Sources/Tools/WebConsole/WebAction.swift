@@ -5,7 +5,6 @@ internal import ClusterSession
 internal import CommandLineSupport
 internal import ConfigurationLanguage
 internal import JSONText
-internal import ToolReports
 
 /// The action behind a button in the web UI, which maps to one `crm` command.
 struct WebAction {

@@ -1,5 +1,4 @@
 internal import ClusterConfiguration
-internal import ClusterSetup
 internal import CommandLineSupport
 internal import Glibc
 internal import JSONText

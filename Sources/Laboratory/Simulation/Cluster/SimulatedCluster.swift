@@ -167,7 +167,7 @@ final class SimulatedCluster {
             // One partition may then have the device's vote before another has noticed losing it.
             outcome.violations.removeAll { $0.promise == .oneQuorum }
         }
-        if options.isMild || options.hasWatchdogs {
+        if options.isMild {
             outcome.violations.removeAll { Violation.Promise.ofHardRuns.contains($0.promise) }
         }
         if faultInjection.forgesPackets { outcome.violations.removeAll { $0.promise != .convergence } }

@@ -1,4 +1,4 @@
-import Agents
+internal import Agents
 import ClusterTypes
 import Executor
 import XMLTree

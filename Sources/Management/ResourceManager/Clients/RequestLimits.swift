@@ -1,5 +1,4 @@
 internal import APIMessages
-import Agents
 import CIB
 import XMLTree
 

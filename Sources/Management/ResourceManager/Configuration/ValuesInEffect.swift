@@ -1,4 +1,4 @@
-import ClusterTypes
+internal import ClusterTypes
 import Scheduler
 import XMLTree
 

@@ -1,4 +1,4 @@
-import Agents
+internal import Agents
 import CIB
 import ClusterTypes
 import Executor

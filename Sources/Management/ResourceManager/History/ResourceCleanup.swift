@@ -2,7 +2,6 @@ internal import APIMessages
 import Agents
 import CIB
 import ClusterTypes
-import Executor
 import Scheduler
 import TransitionGraph
 import XMLTree

@@ -1,5 +1,5 @@
 import ClusterTypes
-import Fencing
+internal import Fencing
 import XMLTree
 
 /// The nodes of the ring that run Pacemaker, for example during a node-by-node migration.

@@ -1,5 +1,4 @@
-internal import APIMessages
-import Agents
+internal import Agents
 import CIB
 import ClusterTypes
 import Executor

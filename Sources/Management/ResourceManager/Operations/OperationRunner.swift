@@ -3,7 +3,7 @@ import CIB
 import ClusterTypes
 import Executor
 import Fencing
-import RemoteExecution
+internal import RemoteExecution
 
 /// Runs this node's resource operations. It records their results in the CIB and reports them to all members, and does
 /// the same for the remote nodes that this node is connected to.

@@ -1,5 +1,4 @@
 import CIB
-import ClusterTypes
 import TransitionGraph
 import XMLTree
 

@@ -1,7 +1,6 @@
 internal import ClusterConfiguration
 internal import CorosyncClient
 internal import EventLoop
-internal import LocalServices
 
 /// Watches the local Corosync's configuration map to detect a reload (`corosync-cfgtool -R`).
 ///

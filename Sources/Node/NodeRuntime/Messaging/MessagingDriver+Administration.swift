@@ -1,7 +1,6 @@
 internal import ClusterConfiguration
 internal import ClusterTypes
 internal import EventLoop
-internal import Glibc
 internal import KronosnetTransport
 internal import LocalServices
 internal import Messaging

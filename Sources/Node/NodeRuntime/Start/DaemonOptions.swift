@@ -68,20 +68,20 @@ package struct DaemonOptions: Sendable, Equatable {
 
         Runs one cluster node: messaging, membership, resource management and fencing.
 
-          -r, --root DIR     Keep all of this node's files under DIR: etc/corosync.conf,
+          -r, --root DIR     Keep this node's files under DIR: etc/corosync.conf,
                              etc/authkey, var/lib/lockstep, var/log/lockstep.log and
                              run/lockstep.sock. The default is the system directories
                              (/etc/corosync, /var/lib/lockstep, /var/log/lockstep,
                              /run/lockstep).
-          -n, --node NAME    Run as this node of the configuration. By default, the node
-                             is identified by the host's addresses or name.
+          -n, --node NAME    Run as this node of the configuration. By default, the
+                             node is identified by the host's addresses or name.
           -c, --config FILE  Read this corosync.conf(5) instead of the default.
           --corosync-ipc     Serve Corosync clients (libcpg, libquorum, libcmap) and
-                             Pacemaker clients (crm_mon, cibadmin, libcib). Disable this
-                             with --no-corosync-ipc. The sockets belong to the network
-                             namespace, not to DIR, so --root turns this off by default.
-                             Lockstep's own corosync-* tools can still reach the node
-                             if you set LOCKSTEP_ROOT=DIR.
+                             Pacemaker clients (crm_mon, cibadmin, libcib). Disable
+                             this with --no-corosync-ipc. The sockets belong to the
+                             network namespace, not to DIR, so --root turns this off
+                             by default. Lockstep's own corosync-* tools can still
+                             reach the node if you set LOCKSTEP_ROOT=DIR.
           -f, --foreground   Ignored: lockstepd always runs in the foreground.
           -t, --check        Check the configuration, key and node name, report any
                              problems, and exit.

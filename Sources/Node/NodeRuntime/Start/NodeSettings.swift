@@ -1,7 +1,6 @@
 package import ClusterConfiguration
 internal import ClusterTypes
 package import CorosyncIPC
-internal import EventLoop
 internal import Glibc
 package import KronosnetTransport
 internal import SystemAccess

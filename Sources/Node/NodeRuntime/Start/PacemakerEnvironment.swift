@@ -1,5 +1,4 @@
 internal import ClusterConfiguration
-internal import Glibc
 internal import SystemAccess
 
 /// Pacemaker's `PCMK_` environment variables. They are set in /etc/default/pacemaker or /etc/sysconfig/pacemaker, which

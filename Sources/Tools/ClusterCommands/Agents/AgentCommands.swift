@@ -114,13 +114,6 @@ private func show(_ metadata: AgentMetadata, of name: String, _ console: Console
     }
 }
 
-extension String {
-    /// Returns the string padded with trailing spaces to `width`.
-    func padded(to width: Int) -> String {
-        count >= width ? self : self + String(repeating: " ", count: width - count)
-    }
-}
-
 /// Prints names in columns on a terminal, and one per line otherwise.
 package func printColumns(_ names: [String], _ console: Console) {
     let width = (names.map(\.count).max() ?? 0) + 2

@@ -2,7 +2,6 @@ internal import ClusterConfiguration
 internal import ClusterSession
 internal import ClusterTypes
 internal import CorosyncClient
-internal import CorosyncIPC
 
 extension Session {
     /// Returns one loss for each link in corosync.conf, or none if the file is unreadable or there is only one member.

@@ -6,7 +6,6 @@ internal import Explanation
 internal import Fencing
 internal import Scheduler
 internal import SimulateCommand
-internal import ToolReports
 internal import XMLTree
 
 /// The predicted effect of a failure on the resources that are running now.

@@ -3,7 +3,6 @@ internal import ClusterClient
 internal import ClusterSession
 internal import CommandLineSupport
 internal import ConfigurationLanguage
-internal import ToolReports
 internal import XMLTree
 
 // A service that the cluster manages must not also be started by systemd, or it would run on the wrong nodes.

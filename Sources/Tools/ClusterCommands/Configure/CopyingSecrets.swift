@@ -5,8 +5,6 @@ internal import ClusterSession
 internal import ClusterStore
 internal import CommandLineSupport
 internal import ConfigurationLanguage
-internal import ToolReports
-internal import XMLTree
 
 extension Session {
     /// Copies a renamed resource's secrets to its new ID on all nodes. The secrets under the old ID are kept, so that

@@ -3,11 +3,9 @@ internal import CIB
 internal import ClusterClient
 internal import ClusterConfiguration
 internal import ClusterSession
-internal import ClusterStore
 internal import ClusterTypes
 internal import CommandLineSupport
 internal import ConfigurationLanguage
-internal import Glibc
 internal import JSONText
 internal import Scheduler
 internal import SystemAccess

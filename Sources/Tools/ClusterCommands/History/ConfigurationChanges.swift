@@ -2,7 +2,6 @@ internal import CIB
 internal import ClusterClient
 internal import ClusterConfiguration
 internal import ClusterSession
-internal import ClusterStore
 internal import CommandLineSupport
 internal import ConfigurationLanguage
 internal import ToolReports

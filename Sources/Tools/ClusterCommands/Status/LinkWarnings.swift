@@ -1,7 +1,6 @@
 internal import APIMessages
 internal import ClusterConfiguration
 internal import ClusterSession
-internal import ClusterStore
 internal import ClusterTypes
 internal import CommandLineSupport
 internal import CorosyncClient

@@ -3,7 +3,6 @@ internal import Agents
 internal import ClusterClient
 internal import ClusterConfiguration
 package import ClusterSession
-internal import ClusterStore
 internal import ClusterTypes
 package import CommandLineSupport
 package import Fencing

@@ -1,5 +1,4 @@
 package import CIB
-internal import ClusterClient
 internal import ClusterConfiguration
 internal import ClusterStore
 package import CommandLineSupport

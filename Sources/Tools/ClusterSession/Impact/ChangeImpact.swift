@@ -16,7 +16,8 @@ package struct ChangeImpact: Equatable {
     ///   - isBlockedByFencing: Whether missing fencing currently blocks all actions, so that none is in progress.
     ///   - includesStarts: Whether to also report resources that only start.
     package init(
-        of new: SchedulerInput, insteadOf old: SchedulerInput, isBlockedByFencing: Bool = false, includesStarts: Bool = false
+        of new: SchedulerInput, insteadOf old: SchedulerInput, isBlockedByFencing: Bool = false,
+        includesStarts: Bool = false
     ) {
         let before = schedule(old).summary.elements
         let after = schedule(new).summary.elements

@@ -59,7 +59,8 @@ extension Session {
         var consequences =
             try waitsForFencing(new)
             ? ChangeImpact(
-                of: schedulerInput(withoutFencing(new)), insteadOf: schedulerInput(withoutFencing(old)), isBlockedByFencing: true,
+                of: schedulerInput(withoutFencing(new)), insteadOf: schedulerInput(withoutFencing(old)),
+                isBlockedByFencing: true,
                 includesStarts: includesStarts)
             : ChangeImpact(of: schedulerInput(new), insteadOf: schedulerInput(old), includesStarts: includesStarts)
         try consequences.add(abandoned: runningOnly(in: old, notIn: new))

@@ -2,8 +2,6 @@ internal import APIMessages
 internal import ClusterConfiguration
 internal import ClusterSession
 internal import CommandLineSupport
-internal import Glibc
-internal import LocalServices
 
 /// The corosync.conf settings that must be identical on all nodes, by key: `totem.token`, `nodelist.alpha.ring0_addr`.
 struct SharedConfiguration: Equatable {

@@ -1,12 +1,7 @@
-internal import CIB
 internal import ClusterCommands
 package import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
-internal import Fencing
-internal import Scheduler
-internal import ToolReports
-internal import XMLTree
 
 /// `fencing …`: sets up, tests and shows fencing.
 package let fencingLevel = CommandLevel(

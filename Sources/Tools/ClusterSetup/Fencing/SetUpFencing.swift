@@ -7,7 +7,6 @@ internal import ClusterTypes
 internal import CommandLineSupport
 internal import ConfigurationLanguage
 internal import Fencing
-internal import Scheduler
 internal import ToolReports
 
 /// `fencing setup`: detects a fencing method, prompts for missing parameters, checks and configures a device for each

@@ -8,7 +8,6 @@ internal import Glibc
 internal import JSONText
 internal import NetworkAddresses
 internal import SystemAccess
-internal import TLSSessions
 internal import ToolReports
 
 /// `cluster invite`: allows another host to join the cluster.

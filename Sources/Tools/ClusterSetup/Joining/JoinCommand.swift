@@ -7,7 +7,6 @@ internal import Glibc
 internal import JSONText
 internal import NetworkAddresses
 internal import SystemAccess
-internal import TLSSessions
 internal import ToolReports
 
 /// `cluster join`: adds this host to a running cluster.

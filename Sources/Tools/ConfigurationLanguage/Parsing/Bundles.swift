@@ -1,6 +1,5 @@
 internal import CIB
 internal import CommandLineSupport
-internal import ToolReports
 internal import XMLTree
 
 private let containers = ["docker", "podman", "rkt"]

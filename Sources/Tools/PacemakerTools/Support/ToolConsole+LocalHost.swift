@@ -1,6 +1,5 @@
 internal import Glibc
 internal import SystemAccess
-internal import ToolReports
 
 extension ToolConsole {
     /// Returns a console that uses this host's terminal, files and clock.

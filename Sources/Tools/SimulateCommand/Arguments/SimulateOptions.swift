@@ -1,5 +1,3 @@
-internal import ToolReports
-
 /// The parsed options of `crm_simulate`.
 package struct SimulateOptions: Sendable, Equatable {
     package enum Source: Sendable, Equatable {

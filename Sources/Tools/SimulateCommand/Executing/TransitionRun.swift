@@ -1,5 +1,4 @@
 internal import ClusterTypes
-internal import Scheduler
 internal import ToolReports
 internal import TransitionGraph
 internal import XMLTree
@@ -105,7 +104,7 @@ struct TransitionRun {
         let shownInterval = needsHistory ? interval : 0
         say(
             &output,
-            "Resource action: \(name.padded(to: 15)) \(action.operation)"
+            "Resource action: \(name.padded(toBytes: 15)) \(action.operation)"
                 + (shownInterval > 0 ? "=\(shownInterval)" : "") + " on \(node)",
             XMLElement(
                 "rsc_action",

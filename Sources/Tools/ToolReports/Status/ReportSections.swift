@@ -1,4 +1,4 @@
-import Agents
+internal import Agents
 import ClusterTypes
 package import Scheduler
 import XMLTree
@@ -132,7 +132,7 @@ extension ToolOutput {
     }
 
     private func line(_ attribute: NodeCondition.Attribute) -> String {
-        let line = attribute.name.padded(to: 32) + "\t: " + attribute.value.padded(to: 10)
+        let line = attribute.name.padded(toBytes: 32) + "\t: " + attribute.value.padded(toBytes: 10)
         guard let expected = attribute.expected else { return line }
         let value = Int(attribute.value) ?? -1
         if value <= 0 { return line + "\t: Connectivity is lost" }
@@ -188,7 +188,7 @@ extension ToolOutput {
 
 extension String {
     /// Returns the text padded with trailing spaces to at least `width` bytes.
-    package func padded(to width: Int) -> String {
+    package func padded(toBytes width: Int) -> String {
         self + String(repeating: " ", count: Swift.max(0, width - utf8.count))
     }
 }

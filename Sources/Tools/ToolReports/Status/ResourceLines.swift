@@ -1,4 +1,3 @@
-import Agents
 import Scheduler
 
 /// Formats resources as text.

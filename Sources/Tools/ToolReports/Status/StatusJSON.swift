@@ -1,4 +1,4 @@
-import Agents
+internal import Agents
 import ClusterTypes
 package import JSONText
 package import Scheduler

@@ -99,6 +99,12 @@
       <trigger>
         <pseudo_event id="25" operation="promote" operation_key="data_promote_0"/>
       </trigger>
+      <trigger>
+        <rsc_op id="2" operation="monitor" operation_key="db:1_monitor_0" on_node="alpha" on_node_uuid="1"/>
+      </trigger>
+      <trigger>
+        <rsc_op id="5" operation="monitor" operation_key="db:0_monitor_0" on_node="beta" on_node_uuid="2"/>
+      </trigger>
     </inputs>
   </synapse>
   <synapse id="8">
