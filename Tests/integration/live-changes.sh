@@ -104,7 +104,7 @@ for _ in 1 2 3; do
     chmod 600 "$scratch/key" && head -c 256 /dev/urandom >"$scratch/key" && chmod 400 "$scratch/key"
     changes=$((${changes:-0} + 1))
     in_node n1 corosync-cfgtool -R >/dev/null || fail "the reload with a new key was refused"
-    done_with_keys() { [ "$(grep -c "the old keys are forgotten" "$scratch/$1/daemon.log")" = "$changes" ]; }
+    done_with_keys() { [ "$(grep -c "the old keys were discarded" "$scratch/$1/daemon.log")" = "$changes" ]; }
     for node in n1 n2; do wait_for 10 "the new key to be the only one of $node" done_with_keys $node; done
 done
 wait $sender || fail "the traffic ended: $(cat "$scratch/throughput")"

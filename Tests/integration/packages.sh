@@ -193,7 +193,7 @@ inside corosync-keygen >/dev/null
 inside systemctl enable --now pacemaker 2>"$scratch/errors" || fail "not started: $(cat "$scratch/errors"; inside journalctl -u lockstepd)"
 [ "$(inside systemctl is-active lockstepd)" = active ] || fail "pacemaker is not lockstepd"
 inside systemctl show -P StatusText lockstepd | grep -q '^Ring' || fail "its status does not tell the ring"
-[ "$(inside journalctl -u lockstepd | grep -c 'starts as node')" = 1 ] || fail "the journal has lines twice: $(inside journalctl -u lockstepd)"
+[ "$(inside journalctl -u lockstepd | grep -c 'starting as node')" = 1 ] || fail "the journal has lines twice: $(inside journalctl -u lockstepd)"
 # The connection to a remote node needs no package of Pacemaker's.
 inside crm configure primitive r1 ocf:pacemaker:remote params server=192.0.2.9 meta target-role=Stopped || fail "no remote nodes here"
 inside crm configure delete r1

@@ -196,7 +196,7 @@ unset LD_PRELOAD
 wait_for 10 "the map of n1" is_up n1
 has_asked() { [ "$(grep -c ping "$WATCHDOG_RECORD")" -ge 3 ]; }
 wait_for 10 "three pings of a device that keeps its 4 s" has_asked
-grep -q 'watchdog.*(a test) resets this machine' "$scratch/n1/daemon.log" || fail "the device is not named"
+grep -q 'watchdog.*(a test) will reset this host' "$scratch/n1/daemon.log" || fail "the device is not named"
 grep -q 'does not support a timeout of 60 s: using 4 s' "$scratch/n1/daemon.log" || fail "the refused timeout is not named"
 [ "$(uniq "$WATCHDOG_RECORD" | tr '\n' ' ')" = "identify set timeout get timeout enable ping " ] || fail "asked: $(cat "$WATCHDOG_RECORD")"
 stop

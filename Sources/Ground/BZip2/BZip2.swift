@@ -5,7 +5,7 @@ package enum BZip2Failure: Error, Sendable, Equatable, CustomStringConvertible {
     case notCompressed
     case damaged
     case truncated
-    /// The output would exceed this many bytes.
+    /// The decompressed data would exceed the size limit, given in bytes.
     case tooLong(Int)
     case noMemory
 

@@ -8,6 +8,8 @@ package enum CombiningMarks {
     package static let limit = 30
     package static let complaint = "a string has more than the limit of \(limit) combining marks in a row"
 
+    /// Returns whether the text contains more than `limit` combining marks in a row.
+    ///
     /// - Complexity: linear in the length of the text.
     package static func areExcessive(in text: String) -> Bool {
         if text.utf8.count <= 2 * limit || text.utf8Span.isKnownASCII { return false }

@@ -46,7 +46,8 @@ package enum CompatibleTool: String, CaseIterable, Sendable {
         case users = "bin"
         /// Commands that query or change a node.
         case administrators = "sbin"
-        /// The daemons, which cluster shells run to get their option metadata.
+        /// The names of Pacemaker's daemons. Cluster shells run these commands to get the metadata of the cluster
+        /// options.
         case daemons = "lib/pacemaker"
     }
 

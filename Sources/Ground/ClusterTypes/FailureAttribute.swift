@@ -6,10 +6,10 @@ package enum FailureAttribute: String, Sendable, CaseIterable {
     case count = "fail-count-"
     case lastFailure = "last-failure-"
 
-    /// The start of the names of all attributes of this kind.
+    /// The prefix of every attribute name of this kind, such as `fail-count-`.
     package var prefix: String { rawValue }
 
-    /// Returns the start of the names of a resource's attributes, up to and including the `#`.
+    /// Returns the prefix of a resource's attribute names, such as `fail-count-web#`.
     package func prefix(resource: String) -> String { "\(prefix)\(resource)#" }
 
     package func name(resource: String, operation: String, milliseconds: some BinaryInteger) -> String {

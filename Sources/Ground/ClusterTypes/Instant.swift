@@ -18,7 +18,7 @@ package struct Instant: Hashable, Sendable, Comparable, CustomStringConvertible 
         .nanoseconds(later.nanoseconds &- earlier.nanoseconds)
     }
 
-    /// Milliseconds since the origin, as traces print them.
+    /// The instant in milliseconds since the origin, with three decimal places.
     package var description: String {
         let microseconds = nanoseconds / 1000
         let fraction = String(abs(microseconds % 1000))

@@ -6,14 +6,15 @@ package enum MessagingEvent: Sendable, Equatable {
     case groupChanged(GroupConfiguration)
     case quorumChanged(QuorumView)
     case messageDelivered(GroupMessage)
-    /// True while the send queue is full. The messaging layer still accepts multicasts, but the resource manager should
-    /// hold back.
+    /// The send queue has become full (`isBlocked`) or has room again. While it is full, the messaging layer still
+    /// accepts multicasts, but the resource manager should stop sending.
     case flowControlChanged(isBlocked: Bool)
     /// Packets from a cluster node cannot be decrypted because it uses a different key. Repeated once a minute while
     /// this lasts.
     case packetsUnreadable(from: NodeID)
-    /// The nodes of the ring that have a process in one of the `GroupName.pacemaker` groups, in ascending order. When a
-    /// new ring includes such a node, this event precedes the ring's quorum event.
+    /// The set of ring members that run Pacemaker has changed. These are the nodes with a process in one of the
+    /// `GroupName.pacemaker` groups, in ascending order. When a new ring includes such a node, this event precedes the
+    /// ring's `quorumChanged`.
     case pacemakerNodesChanged([NodeID])
 }
 
@@ -21,7 +22,8 @@ package enum MessagingEvent: Sendable, Equatable {
 package enum MessagingRequest: Sendable, Equatable {
     case join(GroupName)
     case leave(GroupName)
-    /// Sends to all members in agreed order, the sender included. At most `MessageLimits.payload` bytes.
+    /// Sends a message of at most `MessageLimits.payload` bytes to all members of a process group, including the
+    /// sender. All members receive it in the same order.
     case multicast(GroupName, [UInt8])
 }
 
@@ -35,7 +37,7 @@ package enum MessageLimits {
 package struct GroupConfiguration: Sendable, Equatable {
     package var group: GroupName
     package var ring: RingID
-    /// All members now, in ascending order.
+    /// All members of the group after the change, in ascending order.
     package var members: [GroupMember]
     package var joined: [GroupMembershipChange]
     package var left: [GroupMembershipChange]

@@ -1,11 +1,11 @@
-/// The name of a process group, 0 to 128 bytes long.
+/// The name of a closed process group (CPG), 0 to 128 bytes long.
 ///
 /// - Source: `struct cpg_name` in cpg_join(3).
 package struct GroupName: Hashable, Sendable, CustomStringConvertible {
     package static let lengthLimit = 128
     package let bytes: [UInt8]
 
-    /// `nil` when the name is longer than 128 bytes.
+    /// Creates a group name. Returns `nil` if it is longer than 128 bytes.
     package init?(_ bytes: [UInt8]) {
         guard bytes.count <= Self.lengthLimit else { return nil }
         self.bytes = bytes
@@ -19,7 +19,8 @@ package struct GroupName: Hashable, Sendable, CustomStringConvertible {
         return name
     }()
 
-    /// The groups of Pacemaker's controller, CIB manager, attribute manager and fencer. Pacemaker includes the terminating NUL.
+    /// The process groups of Pacemaker's controller, CIB manager, attribute manager and fencer. Pacemaker includes the
+    /// terminating NUL in each name.
     package static let pacemaker = ["crmd", "cib", "attrd", "stonith-ng"].compactMap { GroupName($0 + "\0") }
 
     package var description: String { String(decoding: bytes, as: UTF8.self) }

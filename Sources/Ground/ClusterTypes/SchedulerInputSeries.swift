@@ -1,5 +1,5 @@
-/// A series of saved scheduler inputs, chosen by the most severe message of the run. The raw values appear in file and
-/// option names.
+/// The series that a scheduler input is saved in: `pe-error`, `pe-warn` or `pe-input`. The most severe message of the
+/// scheduler run determines it. The raw values appear in file and option names.
 package enum SchedulerInputSeries: String, Sendable, CaseIterable {
     case error
     case warning = "warn"

@@ -9,7 +9,7 @@ package struct Score: Hashable, Sendable, Comparable, CustomStringConvertible {
 
     package let value: Int32
 
-    /// Clamps `value` to the valid range.
+    /// Creates a score, clamping `value` to the range from `-INFINITY` to `INFINITY`.
     package init(_ value: some BinaryInteger) {
         self.value = Int32(clamping: max(-1_000_000, min(1_000_000, Int64(clamping: value))))
     }

@@ -35,9 +35,9 @@ private func editDistance(_ left: [Unicode.Scalar], _ right: [Unicode.Scalar], u
     }
 }
 
-/// Suggests up to three known words for a misspelled one. These are the closest words by case-insensitive edit
-/// distance, provided that the distance is small for the word's length. Otherwise they are the words that start with
-/// it.
+/// Suggests up to three known words for a misspelled `word`. These are the closest ones by case-insensitive edit
+/// distance, provided that the distance is small for the length of `word`. If none is close enough, they are the known
+/// words that start with `word`.
 package func nearest(to word: String, among known: [String]) -> [String] {
     var limit = max(1, min(3, word.count / 3))
     let letters = Array(word.lowercased().unicodeScalars.prefix(64))

@@ -3,7 +3,7 @@
 /// The state machines receive it as data. Only the I/O layer reads the clock.
 package struct WallTime: Hashable, Sendable, Comparable {
     package let seconds: Int64
-    /// 0 to 999,999,999.
+    /// The fraction of the second, from 0 to 999,999,999 nanoseconds.
     package let nanoseconds: Int32
 
     package init(seconds: Int64, nanoseconds: Int32 = 0) {

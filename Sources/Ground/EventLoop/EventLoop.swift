@@ -29,7 +29,7 @@ package final class EventLoop {
     private var hasPostedWork = false
     private var events = [epoll_event](repeating: epoll_event(), count: 64)
 
-    /// Throws when the process is out of file descriptors or memory.
+    /// Creates an event loop. Throws if the process is out of file descriptors or memory.
     package init() throws(SystemCallFailure) {
         inbox = try LoopInbox()
         poller = epoll_create1(Int32(EPOLL_CLOEXEC))

@@ -3,7 +3,8 @@ package import ClusterTypes
 /// Lets each log message through once a minute, because unauthenticated peers can trigger any number of them.
 package struct LogRateLimiter {
     private static let interval: Duration = .seconds(60)
-    /// The number of distinct messages tracked. Further ones are suppressed until an entry expires.
+    /// The maximum number of distinct messages that are tracked. Further messages are suppressed until an entry
+    /// expires.
     private static let limit = 32
 
     private var lastPassed: [String: Instant] = [:]

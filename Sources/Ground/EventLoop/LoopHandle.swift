@@ -13,7 +13,7 @@ package struct LoopHandle: Sendable {
     /// Runs `work` on the loop's thread, soon. Never blocks; does nothing once the loop has ended.
     package func post(_ work: @escaping @Sendable (EventLoop) -> Void) { inbox.append(work) }
 
-    /// Makes `run` return once the work that is already posted has been done.
+    /// Stops the event loop once the work that is already posted has been done.
     package func stop() { post { $0.stop() } }
 }
 

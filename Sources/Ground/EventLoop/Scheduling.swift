@@ -34,10 +34,11 @@ package enum Scheduling {
         return .ordinary
     }
 
-    /// Locks the process's memory, so that no page fault delays the token.
+    /// Locks the process's memory, so that no page fault delays the Totem token.
     ///
     /// Pages are locked on first use. Otherwise each thread's whole 8 MB stack would be resident.
-    /// - Returns: false if that is not permitted (RLIMIT_MEMLOCK without CAP_IPC_LOCK).
+    ///
+    /// - Returns: false if locking is not permitted (RLIMIT_MEMLOCK without CAP_IPC_LOCK).
     package static func lockMemory() -> Bool {
         let lockWhenTouched: Int32 = 4  // MCL_ONFAULT of mlockall(2), which the headers of Swift's overlay leave out.
         if mlockall(Int32(MCL_CURRENT) | Int32(MCL_FUTURE) | lockWhenTouched) != 0 { return false }

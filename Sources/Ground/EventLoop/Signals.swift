@@ -9,7 +9,7 @@ package struct ReceivedSignal: Sendable, Equatable {
     /// terminal, which signals its whole foreground process group.
     package let isFromKernel: Bool
 
-    /// - Parameter code: `si_code` of sigaction(2).
+    /// Creates a signal from its number and its `si_code` (see sigaction(2)).
     fileprivate init(number: Int32, code: Int32) {
         self.number = number
         isFromKernel = code == 0x80  // SI_KERNEL, which the headers of Swift's overlay leave out.

@@ -12,6 +12,8 @@ package final class WorkQueue: Sendable {
     private let limit: Int
     private let unfinished = Backlog()
 
+    /// Creates a queue and starts its thread.
+    ///
     /// - Parameters:
     ///   - name: the thread name, truncated to 15 bytes.
     ///   - limit: the maximum number of unfinished jobs. It bounds memory use while a job is stuck.
@@ -28,8 +30,10 @@ package final class WorkQueue: Sendable {
     /// How many jobs are waiting or running.
     package var backlog: Int { unfinished.count.load(ordering: .acquiring) }
 
-    /// - Parameter isEssential: whether the job is accepted even beyond the limit.
-    /// - Returns: `false` when the queue is full and the job was dropped.
+    /// Adds a job to the queue without waiting.
+    ///
+    /// - Parameter isEssential: whether the job is accepted even if the queue is full.
+    /// - Returns: `false` if the queue is full and the job was dropped.
     @discardableResult
     package func submit(isEssential: Bool = false, _ job: @escaping @Sendable () -> Void) -> Bool {
         guard isEssential || backlog < limit else { return false }
@@ -41,7 +45,7 @@ package final class WorkQueue: Sendable {
         return true
     }
 
-    /// Blocks until all jobs are done, or `patience` has passed.
+    /// Blocks until all jobs are done, but for no longer than the given time.
     package func drain(within patience: Duration) {
         let deadline = ContinuousClock.now + patience
         while backlog > 0, ContinuousClock.now < deadline { usleep(1000) }

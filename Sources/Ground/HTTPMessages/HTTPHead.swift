@@ -3,7 +3,7 @@ internal import ClusterTypes
 /// The start line and header fields of an HTTP message.
 package struct HTTPHead<Start: StartLine>: Sendable, Equatable {
     private struct Field: Sendable, Equatable {
-        /// In lower case.
+        /// The field name, in lower case.
         var name: String
         var value: String
     }
@@ -18,11 +18,11 @@ package struct HTTPHead<Start: StartLine>: Sendable, Equatable {
     /// - Parameter name: in lower case.
     package func values(_ name: String) -> [String] { fields.filter { $0.name == name }.map(\.value) }
 
-    /// Returns whether a list-valued field, such as `Connection`, contains a token.
+    /// Returns whether a header field with a comma-separated value, such as `Connection`, contains a token.
     ///
     /// - Parameters:
-    ///   - name: in lower case.
-    ///   - word: in lower case. The comparison ignores case.
+    ///   - word: the token, in lower case. The comparison ignores case.
+    ///   - name: the field name, in lower case.
     package func lists(_ word: String, in name: String) -> Bool {
         values(name).contains { value in
             value.utf8.split(separator: UInt8(ascii: ",")).contains { member in

@@ -16,7 +16,7 @@ package struct HTTPReader<Start: StartLine>: Sendable {
     private enum Stage {
         case startLine
         case fields
-        /// `rest` is the number of body bytes still expected.
+        /// Reading a body of known length, of which `rest` bytes are still expected.
         case body(rest: Int)
         case untilClosed
         case chunkSize
@@ -30,7 +30,7 @@ package struct HTTPReader<Start: StartLine>: Sendable {
     private let headLimit: Int
     private let bodyLimit: Int
     private var stage = Stage.startLine
-    /// The head of the message that is being read.
+    /// The start line and header fields of the message that is being read.
     private var head: HTTPHead<Start>?
     /// The received bytes. Those before `position` are consumed, and the unconsumed ones before `searched` contain no
     /// line ending.
@@ -41,9 +41,11 @@ package struct HTTPReader<Start: StartLine>: Sendable {
     private var lineBytes = 0
     private var chunkBytes = 0
 
+    /// Creates a reader that rejects oversized messages.
+    ///
     /// - Parameters:
-    ///   - headLimit: the largest head, in bytes.
-    ///   - bodyLimit: the largest body, in bytes.
+    ///   - headLimit: the maximum size of the start line and header fields, in bytes.
+    ///   - bodyLimit: the maximum size of the body, in bytes.
     package init(headLimit: Int = 128 << 10, bodyLimit: Int = .max) {
         self.headLimit = headLimit
         self.bodyLimit = bodyLimit

@@ -1,6 +1,8 @@
 /// The first line of an HTTP request or response.
 package protocol StartLine: Sendable, Equatable {
-    /// - Parameter line: the line without its ending. It contains no control characters except tabs.
+    /// Parses a start line.
+    ///
+    /// - Parameter line: the line without its CR LF. It contains no control characters except tabs.
     init(_ line: ArraySlice<UInt8>) throws(HTTPFailure)
 
     /// How the body is delimited if no header field specifies that.
@@ -56,7 +58,7 @@ package struct RequestLine: StartLine {
 
 /// The first line of a response, as in `HTTP/1.1 200 OK`.
 package struct StatusLine: StartLine {
-    /// 100 to 599.
+    /// The HTTP status code, from 100 to 599.
     package let status: Int
 
     package var allowsChunks: Bool { true }

@@ -18,6 +18,8 @@ package final class LineEditor {
     private var isAbandoned = false
     private var last = ""
 
+    /// Loads and configures Readline.
+    ///
     /// - Parameter name: the program name that `$if` tests in an inputrc file.
     package init(name: String) throws(Unavailable) {
         if let reason = lockstep_load_readline() {

@@ -1,6 +1,6 @@
 internal import Glibc
 
-/// Ctrl-C.
+/// The byte that Ctrl-C produces.
 let interruptKey: UInt8 = 3
 
 /// Sets the terminal so that Ctrl-C ends the current line instead of the program, and so that Enter always produces a

@@ -7,15 +7,15 @@ internal import SystemAccess
 struct ClientBudget: Sendable, Equatable {
     /// Descriptors reserved for the daemon's own files, links and agents.
     static let reservedDescriptors = 256
-    /// Mappings reserved for the daemon. It normally has a few hundred; each large allocation and each damaged ring
-    /// takes one more.
+    /// The memory mappings reserved for the daemon itself. It normally has a few hundred; each large allocation and
+    /// each damaged ring buffer takes one more.
     static let reservedMappings = 5000
-    /// The daemon does not raise its descriptor limit beyond this.
+    /// The value that the daemon raises its file descriptor limit to, if the hard limit allows it.
     static let descriptorsWanted = 65536
 
     /// The soft `RLIMIT_NOFILE`.
     var descriptorLimit: Int
-    /// `vm.max_map_count`, see proc(5).
+    /// The maximum number of memory mappings per process: `vm.max_map_count` in proc(5).
     var mappingLimit: Int
 
     /// The maximum number of clients, each with its ring buffers.

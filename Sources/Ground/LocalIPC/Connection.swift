@@ -18,22 +18,23 @@ final class Connection {
     let descriptor: Int32
     private let rings: SharedRings
     let chunkLimit: Int
-    /// The number of requests that were announced but not yet read.
+    /// The number of requests that the client has announced on the socket, but that have not been read from the ring
+    /// buffer yet.
     private(set) var announcedRequests = 0
     private var waitingEvents: [[UInt8]] = []
     private var firstWaiting = 0
     private(set) var waitingBytes = 0
-    /// The number of events in the ring that are not yet announced.
+    /// The number of events in the ring buffer that have not been announced on the socket yet.
     private var unannouncedEvents = 0
-    /// False once the host has dropped the connection.
+    /// Whether the connection is in use. It is false once `ServiceHost` has dropped it.
     var isOpen = true
-    /// Whether a flush is due.
+    /// Whether the connection has events that the next `ServiceHost.flush` must deliver or announce.
     var isDirty = false
-    /// Whether the host lists this connection as having had recent requests.
+    /// Whether the client has sent requests since the last `ServiceHost.takeRequests`.
     var isBusy = false
-    /// Whether the host will serve announced requests in the next loop iteration.
+    /// Whether `ServiceHost` has scheduled this client's remaining requests for the next loop iteration.
     var isServedLater = false
-    /// The conditions that the host is currently watching the socket for.
+    /// The conditions that the event loop is currently watching the socket for.
     var watched: Readiness = []
     var isHeld = false {
         didSet { if isHeld != oldValue { rings.request.setHold(isHeld) } }
@@ -41,7 +42,7 @@ final class Connection {
 
     /// A client is disconnected if more than this many bytes of events are queued outside its ring.
     static let eventLimit = 64 << 20
-    /// While more than this many bytes of events are queued, the client's own requests are held back.
+    /// The backlog of queued events, in bytes, above which the daemon stops reading this client's requests.
     static let patience = 4 << 20
 
     init(_ client: IPCClient, descriptor: Int32, rings: SharedRings, chunkLimit: Int) {
@@ -63,7 +64,7 @@ final class Connection {
 
     // MARK: Requests
 
-    /// Reads announcements from the socket.
+    /// Reads the client's notification bytes from the socket. Each announces one request in the ring buffer.
     func takeAnnouncements() throws(Failure) {
         let count = withUnsafeTemporaryAllocation(byteCount: Self.announcementLimit, alignment: 1) {
             recv(descriptor, $0.baseAddress, $0.count, Int32(MSG_DONTWAIT))
@@ -97,10 +98,10 @@ final class Connection {
         do {
             if try rings.response.write(bytes, rest) { return }
         } catch { throw .broken("its response ring buffer is damaged (\(error))") }
-        throw .broken("it does not read the responses to its requests")
+        throw .broken("it is not reading the responses to its requests")
     }
 
-    /// Puts an event, given in one or two parts, into the ring, or queues it until there is room.
+    /// Writes an event, consisting of `event` followed by `rest`, to the ring buffer, or queues it until there is room.
     func send(_ event: [UInt8], _ rest: ArraySlice<UInt8> = []) throws(Failure) {
         let count = event.count + rest.count
         guard count <= chunkLimit else {
@@ -108,7 +109,7 @@ final class Connection {
         }
         if !hasWaitingEvents, try put(event, rest) { return }
         guard waitingBytes + count <= Self.eventLimit else {
-            throw .broken("it does not read its events: \(waitingBytes) bytes are queued")
+            throw .broken("it is not reading its events: \(waitingBytes) bytes are queued")
         }
         waitingEvents.append(rest.isEmpty ? event : event + rest)
         waitingBytes += count
@@ -155,6 +156,6 @@ final class Connection {
     }
 
     private static let announcement = [UInt8](repeating: 0, count: 4096)
-    /// The maximum number of announcements read in one call.
+    /// The maximum number of notification bytes that one call to `takeAnnouncements` reads.
     private static let announcementLimit = 512
 }

@@ -5,12 +5,14 @@ package struct ConnectionQuota: Sendable {
     package enum Rank: Sendable {
         /// Root and the daemon's own user, who may use every slot.
         case administrator
-        /// `hacluster`, which the web UI and alert agents run as. It may use all but the last eighth of the slots.
+        /// The `hacluster` user, which the web UI and alert agents run as. It may connect while less than seven eighths
+        /// of all slots are in use.
         case cluster
-        /// Any other authorized user. Each may use a quarter of the slots, and all together three quarters. A user
-        /// never takes more slots than it leaves for the others, so a few accounts cannot take them all.
+        /// Any other authorized user. One such user may hold a quarter of all slots, and all of them together three
+        /// quarters. No user may take more of that share than it leaves free, so a few accounts cannot exhaust it.
         case member
-        /// A user who may not connect. These users share `refusalLimit` slots, which do not count towards the limit.
+        /// A user who may not connect. These users share `refusalLimit` extra slots, which do not count towards
+        /// `limit`.
         case unauthorized
     }
 

@@ -6,9 +6,9 @@ package enum Handshake {
     static let requestSize = 24
     package static let responseSize = 24 + 16 + 3 * pathSize
     private static let pathSize = 4096
-    /// `QB_IPC_MSG_AUTHENTICATE`.
+    /// libqb's message ID for a connection request, `QB_IPC_MSG_AUTHENTICATE`.
     private static let authenticate: Int32 = -1
-    /// `QB_IPC_SHM`: rings in shared memory.
+    /// libqb's connection type for ring buffers in shared memory, `QB_IPC_SHM`.
     private static let sharedMemory: UInt32 = 1
 
     /// Returns the largest message size that the client wants, in bytes, or `nil` if this is not a connection request.
@@ -27,7 +27,7 @@ package enum Handshake {
         response(0, messageLimit: messageLimit, connection: connection, [names.request, names.response, names.event])
     }
 
-    /// - Parameter code: an error number; see errno(3).
+    /// Builds the response that refuses a client with an error number (see errno(3)).
     static func refused(_ code: Int32) -> [UInt8] { response(-code, messageLimit: 0, connection: 0, []) }
 
     private static func response(
@@ -66,14 +66,14 @@ extension Handshake {
 
     /// The daemon's response.
     package struct Agreement: Sendable, Equatable {
-        /// 0, or an error number; see errno(3).
+        /// 0 if the connection was accepted; otherwise an error number (see errno(3)).
         package var error: Int32
         package var isSharedMemory: Bool
         package var messageLimit: UInt32
         /// The names of the request, response and event rings.
         package var names: [String]
 
-        /// Returns `nil` if the response is too short.
+        /// Parses the daemon's response. Returns `nil` if it is too short.
         package init?(_ bytes: [UInt8]) {
             guard bytes.count >= responseSize else { return nil }
             error = 0 &- Int32(bitPattern: number(bytes, at: 16))

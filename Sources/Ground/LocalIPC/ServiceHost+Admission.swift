@@ -56,7 +56,7 @@ extension ServiceHost {
             "\(service.name): refusing new clients because \(quota.count) are connected: \(reason)")
     }
 
-    /// Returns the ring directory, creating it for the first client.
+    /// Returns the directory for the clients' ring buffers, creating it on first use.
     private func ringDirectory() throws(SystemCallFailure) -> RingBufferDirectory {
         if let directory { return directory }
         let made = try RingBufferDirectory()
@@ -106,7 +106,8 @@ extension ServiceHost {
         welcome(descriptor, newcomer, asking: asked)
     }
 
-    /// Returns the error number for a client that requests this message size, or `nil` if the client is admitted.
+    /// Returns the error number with which to refuse a client that requests this maximum message size, or `nil` to
+    /// admit it.
     private func refusal(of newcomer: Newcomer, asking size: Int) -> Int32? {
         if newcomer.place.rank == .unauthorized { return EACCES }
         if size > limits.message { return EMSGSIZE }

@@ -34,7 +34,7 @@ package final class ServiceHost {
     /// Clients that have not completed the handshake, by descriptor.
     var newcomers: [Int32: Newcomer] = [:]
     var connections: [UInt64: Connection] = [:]
-    /// The services whose requests are being held back.
+    /// The numbers of the services whose clients' requests are currently not being read (flow control).
     private var held: Set<UInt32> = []
     private var dirty: [Connection] = []
     /// The connections that had requests since the last `takeRequests`.
@@ -47,15 +47,15 @@ package final class ServiceHost {
     /// The quota slot of each connection.
     var places: [UInt64: ConnectionQuota.Place] = [:]
     private var complaints = LogRateLimiter()
-    /// Retry timers for socket names that unprivileged processes hold.
+    /// The timers that retry binding a socket name that an unprivileged process has taken, by socket name.
     private var openTimers: [String: TimerID] = [:]
 
     /// Limits on clients.
     package struct Limits: Sendable {
-        /// A client that requests a larger message size, in bytes, is refused. Corosync's libraries request 1 MiB.
+        /// The largest message size that a client may request, in bytes. Corosync's libraries request 1 MiB.
         package var message = 4 << 20
-        /// The maximum number of clients, for when several hosts share the process. `nil` means as many as the process
-        /// can serve.
+        /// The maximum number of clients, for when several servers share the process. `nil` means as many as the
+        /// process can serve.
         package var clients: Int?
 
         package init(message: Int = 4 << 20, clients: Int? = nil) {
@@ -66,7 +66,7 @@ package final class ServiceHost {
 
     struct Listener {
         var service: IPCService
-        /// The minimum message size in bytes, which applies even if a client requests less.
+        /// Returns the service's minimum message size in bytes, which applies even if a client requests less.
         var minimumMessageSize: () -> Int
     }
 
@@ -89,17 +89,19 @@ package final class ServiceHost {
     /// The byte limit is three frames, which spreads the cost of an iteration even when messages are fragmented.
     private static let requestsInOneRound = 128
     private static let bytesInOneRound = 186 << 10
-    /// The delay before retrying events that did not fit into a ring.
+    /// The delay before retrying events that did not fit into a client's ring buffer.
     private static let retryInterval: Duration = .milliseconds(1)
-    /// How many connections beyond the limit are accepted, so that they can be sent a refusal.
+    /// How many connections beyond the client limit are accepted, only so that they can be sent a refusal.
     static let waitingRoom = 64
-    /// How often to retry a socket name that an unprivileged process holds.
+    /// The interval between attempts to bind a socket name that an unprivileged process has taken.
     private static let openInterval: Duration = .seconds(1)
 
+    /// Creates a server without any sockets; `open` adds them.
+    ///
     /// - Parameters:
-    ///   - clusterUser: the ID of `hacluster`, for which connections are reserved; see ``ConnectionQuota``.
+    ///   - clusterUser: the user ID of `hacluster`, for which connections are reserved; see ``ConnectionQuota``.
     ///   - access: returns whether a user or group may connect. Root and the daemon's own user always may.
-    ///   - handler: runs on the loop's thread.
+    ///   - handler: receives the server's events, on the loop's thread.
     package init(
         loop: EventLoop, limits: Limits = Limits(), clusterUser: UInt32? = nil,
         access: @escaping (_ user: UInt32, _ group: UInt32) -> Bool,
@@ -198,20 +200,21 @@ package final class ServiceHost {
     /// Returns the largest message size agreed with a client, in bytes, or `nil` if it has disconnected.
     package func messageLimit(of client: UInt64) -> Int? { connections[client]?.chunkLimit }
 
-    /// Sends the response that a client is waiting for, given in one or two parts.
+    /// Sends the response that a client is waiting for. It consists of `bytes` followed by `rest`.
     package func respond(_ bytes: [UInt8], _ rest: ArraySlice<UInt8> = [], to client: UInt64) {
         guard let connection = connections[client] else { return }
         attempt(connection) { (connection) throws(Connection.Failure) in try connection.respond(bytes, rest) }
     }
 
-    /// Sends an event, given in one or two parts. The client is notified by the next `flush` at the latest.
+    /// Sends an event that consists of `event` followed by `rest`. The client is notified by the next `flush` at the
+    /// latest.
     package func send(_ event: [UInt8], _ rest: ArraySlice<UInt8> = [], to client: UInt64) {
         guard let connection = connections[client] else { return }
         attempt(connection) { (connection) throws(Connection.Failure) in try connection.send(event, rest) }
         flushLater(connection)
     }
 
-    /// Sends a batch of events. `event` returns the two parts of the event for each piece.
+    /// Sends one event for each range in `pieces`. The `event` closure returns that event's header and payload.
     package func send(
         _ pieces: [Range<Int>], to client: UInt64, event: (Range<Int>) -> (head: [UInt8], rest: ArraySlice<UInt8>)
     ) {
@@ -238,7 +241,8 @@ package final class ServiceHost {
         drop(connection, because: reason)
     }
 
-    /// Holds back or resumes the requests of a service's clients. Held requests stay in their rings.
+    /// Pauses or resumes reading the requests of a service's clients. While paused, requests stay in the clients' ring
+    /// buffers.
     package func hold(service: UInt32, _ isHeld: Bool) {
         if isHeld { held.insert(service) } else { held.remove(service) }
         for id in connections.keys.sorted() {
@@ -248,7 +252,7 @@ package final class ServiceHost {
         }
     }
 
-    /// Announces the events sent since the last flush, with one system call per client.
+    /// Notifies the clients of the events sent since the last flush, with one system call per client.
     package func flush() {
         guard !dirty.isEmpty else { return }
         var due: [Connection] = []
@@ -361,7 +365,7 @@ extension ServiceHost {
         if connection.isOpen, !connection.isHeld, connection.announcedRequests > 0 { serveLater(id) }
     }
 
-    /// Reads one iteration's share of requests and passes them on as one block.
+    /// Reads as many of a client's requests as one loop iteration allows, and passes them to the handler as one batch.
     private func takeRound(of connection: Connection) {
         var block: [UInt8] = []
         var ranges: [Range<Int>] = []

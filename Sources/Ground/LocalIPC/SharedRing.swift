@@ -17,14 +17,14 @@ internal import Glibc
 package final class SharedRing {
     /// The reason why a ring is no longer usable.
     package enum Damage: Error, Equatable {
-        /// The peer's position is outside the ring.
+        /// The peer's read position is outside the ring buffer.
         case position(UInt32)
-        /// There is no complete chunk where one was announced.
+        /// The client announced a chunk, but its marker does not show it as complete.
         case mark(UInt32)
         case length(UInt32)
     }
 
-    /// The header size in bytes, up to and including the flow control word.
+    /// The size of the ring buffer's header in bytes, up to and including the flow control field.
     package static let headerSize = 8256
     private static let headerPath = 12
     private static let dataPath = 4108
@@ -40,7 +40,7 @@ package final class SharedRing {
     private let header: UnsafeMutableRawPointer
     private let data: UnsafeMutableRawPointer
     private let wordCount: Int
-    /// This side's position, where the next chunk is read or written.
+    /// The offset, in 4-byte words, at which this process reads or writes the next chunk.
     private var position = 0
 
     /// Returns the size of the data file for chunks of up to `chunkLimit` bytes, as both sides compute it.
@@ -131,7 +131,7 @@ package final class SharedRing {
     /// The length of the next chunk as claimed by the peer. It is not validated until the chunk is read.
     var statedLength: Int { Int(lockstep_load_word(place(ofWord: position))) }
 
-    /// Returns the address of a word. `number` may wrap around the end once.
+    /// Returns the address of the 4-byte word with this index in the data file. The index may wrap around the end once.
     private func place(ofWord number: Int) -> UnsafeMutableRawPointer {
         data + (number < wordCount ? number : number - wordCount) * 4
     }
@@ -149,7 +149,7 @@ package final class SharedRing {
 
     // MARK: Writing
 
-    /// Writes a chunk, given in one or two parts. Returns false if there is no room for it.
+    /// Writes a chunk that consists of `bytes` followed by `rest`. Returns false if there is no room for it.
     package func write(_ bytes: [UInt8], _ rest: ArraySlice<UInt8> = []) throws(Damage) -> Bool {
         let count = bytes.count + rest.count
         let other = lockstep_load_word(header + 4)

@@ -55,7 +55,7 @@ final class SharedRings {
         for (index, kind) in Self.kinds.enumerated() where failure == nil {
             let path = "\(directory)/qb-\(kind)-\(service)"
             do throws(SystemCallFailure) {
-                if guardTicket < 0 { throw SystemCallFailure("cannot guard more ring buffers", code: ENOMEM) }
+                if guardTicket < 0 { throw SystemCallFailure("too many ring buffers are in use", code: ENOMEM) }
                 let base = reserved + index * ringSize
                 try Self.map("\(path)-header", SharedRing.headerSize, user, group, at: base, size: headerSize)
                 let data = base + headerSize

@@ -17,7 +17,7 @@ package struct SocketHolder: Sendable, Equatable, CustomStringConvertible {
 }
 
 extension UnixSocketAddress {
-    /// Creates a non-blocking Unix stream socket. The result is that of socket(2).
+    /// Creates a non-blocking Unix stream socket. Returns its descriptor, or -1 with `errno` set.
     static func makeSocket() -> Int32 {
         socket(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue | SOCK_NONBLOCK.rawValue), 0)
     }
@@ -39,8 +39,8 @@ extension UnixSocketAddress {
         return SocketHolder(processID: process, user: user)
     }
 
-    /// Finds a socket that is bound but not listening through proc(5): first its inode, then a descriptor for that
-    /// inode.
+    /// The process that has bound this name without listening on it. It is found by looking up the socket's inode in
+    /// /proc, and then a process that has that inode open.
     private var boundHolder: SocketHolder? {
         guard let inode else { return nil }
         var paths = glob_t()

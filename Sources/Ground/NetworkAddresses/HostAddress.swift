@@ -7,11 +7,11 @@ package struct AddressFailure: Error, Sendable, CustomStringConvertible {
 
 /// A socket address, consisting of an IP address and a port.
 package struct HostAddress: Sendable {
-    /// `AF_INET` or `AF_INET6`.
+    /// The address family: `AF_INET` or `AF_INET6`.
     package let family: Int32
     let bytes: [UInt8]
 
-    /// - Parameter length: the size of the address structure in bytes.
+    /// Copies a socket address structure of `length` bytes.
     init(_ address: UnsafePointer<sockaddr>, length: Int) {
         family = Int32(address.pointee.sa_family)
         bytes = Array(UnsafeRawBufferPointer(start: address, count: length))

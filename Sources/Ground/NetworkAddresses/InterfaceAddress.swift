@@ -38,7 +38,7 @@ package struct InterfaceAddress: Sendable, Equatable {
         return result
     }
 
-    /// Returns `nil` if the address is not an IP address.
+    /// Returns an IP address in numeric form, or `nil` for any other kind of address.
     private static func text(of address: UnsafePointer<sockaddr>) -> String? {
         switch Int32(address.pointee.sa_family) {
         case AF_INET: HostAddress(address, length: MemoryLayout<sockaddr_in>.size).text

@@ -10,7 +10,7 @@ package struct BoundedPattern: Sendable {
         /// The text is not a valid regular expression.
         case invalid
         case tooLarge
-        /// Back references are rejected because matching them can take exponential time.
+        /// The pattern contains a back reference. These are rejected because matching them can take exponential time.
         case backReference
 
         package var description: String {
@@ -27,7 +27,7 @@ package struct BoundedPattern: Sendable {
     enum State: Sendable {
         case byte(in: ByteSet)
         case anchor(Anchor)
-        /// Continues at both offsets.
+        /// A branch: matching continues at the states at both of these relative offsets.
         case fork(Int, Int)
     }
 
@@ -101,7 +101,7 @@ struct ByteSet: Sendable {
 
     init(_ range: ClosedRange<UInt8>) { for byte in range { words[Int(byte >> 6)] |= 1 << UInt64(byte & 63) } }
 
-    /// - Parameter ranges: pairs of characters that give the first and last byte of each range.
+    /// Creates a set from pairs of characters that give the first and last byte of each range, such as `azAZ`.
     private init(ranges: String) {
         let bytes = Array(ranges.utf8)
         for index in stride(from: 0, to: bytes.count, by: 2) { add(ByteSet(bytes[index]...bytes[index + 1])) }

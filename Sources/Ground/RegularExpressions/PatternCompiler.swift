@@ -48,7 +48,8 @@ struct PatternCompiler {
         return states
     }
 
-    /// - Returns: `nil` when no repetition follows; `most` is `nil` when there is no upper bound.
+    /// Parses a repetition operator (`*`, `+`, `?` or `{m,n}`), and returns its bounds. Returns `nil` if none follows;
+    /// `most` is `nil` if there is no upper bound.
     private mutating func repetition() throws(Failure) -> (least: Int, most: Int?)? {
         if takes("*") { return (0, nil) }
         if takes("+") { return (1, nil) }

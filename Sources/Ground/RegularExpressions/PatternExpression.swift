@@ -9,7 +9,7 @@ internal import Glibc
 package struct PatternExpression: ~Copyable {
     private var compiled = regex_t()
 
-    /// Returns `nil` if the expression is invalid.
+    /// Compiles an expression. Returns `nil` if it is invalid.
     package init?(_ text: String) {
         guard regcomp(&compiled, text, REG_EXTENDED) == 0 else { return nil }
     }

@@ -1,15 +1,15 @@
 package import ClusterTypes
 
-/// A member was removed from the view although it is still in the process group.
+/// The removal of a member from replication (from the ``GroupView``), although it is still in the process group.
 package struct Exclusion: Sendable, Equatable {
     package enum Cause: Sendable, Equatable {
-        /// It sent nothing for `ReplicationSettings.memberTimeout`.
+        /// The member sent nothing for `ReplicationSettings.memberTimeout`.
         case silent
-        /// Another member could not read one of its messages.
+        /// Another member could not decode one of this member's messages.
         case unreadable
-        /// It is a newcomer, and could not read a message from a member that was there before it.
+        /// The member had just joined, and could not decode a message from an established member.
         case cannotRead
-        /// It speaks none of the versions that the remaining members have in common.
+        /// The member supports none of the protocol versions that the other members have in common (`others`).
         case incompatible(Greeting, others: ClosedRange<ProtocolVersion>)
     }
 
@@ -21,7 +21,8 @@ package struct Exclusion: Sendable, Equatable {
         self.cause = cause
     }
 
-    /// How the view reports it. A newcomer that was refused never changed anything, so it counts as having left cleanly.
+    /// The exclusion as an entry of `GroupView.left`. A joining member that was refused has not changed any state, so
+    /// it counts as having left cleanly.
     var change: GroupMembershipChange {
         switch cause {
         case .incompatible(let greeting, _) where !greeting.isServing: GroupMembershipChange(member, .left)

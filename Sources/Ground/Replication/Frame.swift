@@ -8,7 +8,8 @@ struct Frame: Equatable {
     enum Content: Equatable {
         case greeting(Greeting)
         case heartbeat
-        /// The cause is never `.incompatible`: every member derives that from the greetings.
+        /// Asks all members to exclude a member. The cause is never `.incompatible`, because every member derives that
+        /// from the version negotiation.
         case exclusion(Exclusion)
         case fragment(Fragment)
     }
@@ -19,7 +20,7 @@ struct Frame: Equatable {
         static let headerSize = 19
 
         var version: ProtocolVersion
-        /// Where these bytes start in the message.
+        /// The offset of this fragment in the encoded message, in bytes.
         var offset: UInt32
         /// The size of the whole message, in bytes.
         var messageSize: UInt32
@@ -37,7 +38,7 @@ struct Frame: Equatable {
 
     private static let releaseLimit = 32
 
-    /// The view in which the frame was sent. The frame is ignored in any other view.
+    /// The membership view in which the frame was sent. A receiver that is in a different view ignores the frame.
     var view: GroupView.ID
     var content: Content
 

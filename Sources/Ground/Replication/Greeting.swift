@@ -1,10 +1,12 @@
 import ClusterTypes
 
-/// The first frame that every member sends in every view.
+/// The frame that every member sends first after each membership change, so that the members can agree on a protocol
+/// version.
 package struct Greeting: Sendable, Equatable {
-    /// The protocol versions that the sender can speak.
+    /// The protocol versions that the sender supports.
     package var versions: ClosedRange<ProtocolVersion>
-    /// How long the sender has been serving, in milliseconds; 0 for a newcomer.
+    /// How long the sender has been an established member (see `GroupChannel.beginServing`), in milliseconds; 0 if it
+    /// is still joining.
     package var seniority: UInt64
     /// The sender's software release, for display only.
     package var release: String
@@ -18,17 +20,18 @@ package struct Greeting: Sendable, Equatable {
     var isServing: Bool { seniority > 0 }
 }
 
-/// The outcome of a round of greetings. Every member calculates the same one, so the rule must never change.
+/// The protocol version that the members agree on, given each member's ``Greeting``. Every member calculates the same
+/// result, so the rule must never change.
 ///
-/// If all members have a version in common, they use the highest one. Otherwise the version is chosen that keeps, in order of
-/// importance, the most serving members, the most members, and the most senior member; the highest version breaks a tie. So a
-/// newcomer can never displace a working cluster.
+/// If all members have a version in common, they use the highest one. Otherwise they choose the version that keeps the
+/// most established members. Ties go to the version that keeps the most members, then the longest-serving member, and
+/// then to the highest version. A joining node can therefore never displace a working cluster.
 struct Negotiation: Equatable {
     let version: ProtocolVersion
-    /// The members that cannot speak `version`.
+    /// The exclusions of the members that do not support `version`.
     let refused: [Exclusion]
 
-    /// - Parameter greetings: one from each member of the view; at least one.
+    /// Negotiates the version from one greeting per member. There must be at least one member.
     init(_ greetings: [(member: GroupMember, report: Greeting)]) {
         func speakers(_ version: ProtocolVersion) -> [Greeting] {
             greetings.map(\.report).filter { $0.versions.contains(version) }

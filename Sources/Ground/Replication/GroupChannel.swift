@@ -12,11 +12,11 @@ package import ClusterTypes
 /// A pure value: every method returns what the caller must do, in order.
 package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
     package enum Effect: Sendable {
-        /// At most `ReplicationSettings.payloadLimit` bytes.
+        /// Multicast this payload to the process group. It has at most `ReplicationSettings.payloadLimit` bytes.
         case multicast([UInt8])
         /// Call `heartbeatDue()` after this time.
         case armHeartbeat(after: Duration)
-        /// `nil` if this member has left the group.
+        /// The set of replicating members has changed. The view is `nil` if this member has left the process group.
         case viewChanged(GroupView?)
         case delivered(Message, from: GroupMember)
         /// One of this member's messages will not be delivered to any member.
@@ -24,15 +24,15 @@ package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
         /// This member could not read a message; it is asking the group to exclude the sender or itself. Other members
         /// may have applied the message, so the replicas must be compared in full in the next view.
         case unreadable(from: GroupMember, DecodingFailure)
-        /// A new view follows, unless it is this member that was excluded.
+        /// A member was excluded from replication. Unless it is this member, `.viewChanged` follows.
         case excluded(Exclusion)
     }
 
-    /// `nil` outside the group.
+    /// The members that currently replicate with each other; `nil` unless this member is one of them.
     package private(set) var view: GroupView?
-    /// The version that the members of the current view agreed on; `nil` until they have.
+    /// The protocol version that the current members agreed on; `nil` while they are still negotiating.
     package private(set) var version: ProtocolVersion?
-    /// The latest exclusion of each node that has not been a member since.
+    /// The latest exclusion of each node. An entry is removed when its node is admitted again.
     package private(set) var exclusions: [NodeID: Exclusion] = [:]
 
     private let member: GroupMember
@@ -55,12 +55,13 @@ package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
     /// Returns whether any of this member's undelivered messages satisfies a condition.
     package func hasUndelivered(where predicate: (Message) -> Bool) -> Bool { outbox.contains(where: predicate) }
 
-    /// Marks this member as serving. From now on, a conflict with a newcomer excludes the newcomer.
+    /// Marks this member as established. From now on, if it is incompatible with a joining member, the joining member
+    /// is excluded.
     package mutating func beginServing(at now: Instant) { servingSince = servingSince ?? now }
 
     // MARK: - Sending
 
-    /// Sends a message to all members, this one included, as soon as there is a view with an agreed version.
+    /// Sends a message to all members, including this one, as soon as they have agreed on a protocol version.
     package mutating func send(_ message: Message) -> [Effect] {
         outbox.append(message)
         return flush()
@@ -85,7 +86,7 @@ package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
 
     // MARK: - Views
 
-    /// The process group has changed.
+    /// Handles a membership change in the process group by starting a new view.
     package mutating func groupChanged(_ configuration: GroupConfiguration, at now: Instant) -> [Effect] {
         if exclusions[member.node]?.member == member { return [] }
         guard configuration.members.contains(member) else {
@@ -143,7 +144,7 @@ package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
 
     // MARK: - Receiving
 
-    /// The process group has delivered a multicast.
+    /// Handles a multicast that the process group has delivered.
     package mutating func receive(_ payload: [UInt8], from sender: GroupMember, at now: Instant) -> [Effect] {
         guard let view, view.members.contains(sender) else { return [] }
         do throws(DecodingFailure) {
@@ -159,8 +160,8 @@ package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
         } catch { return reject(from: sender, error) }
     }
 
-    /// Handles a frame that this member cannot use. The two members cannot stay in one view, so one of them is
-    /// excluded: this member if it is a newcomer and the sender may be serving, otherwise the sender.
+    /// Handles a frame that this member cannot use, by asking the group to exclude one of the two members. A joining
+    /// member excludes itself, unless the sender is known to be joining too. In all other cases the sender is excluded.
     package mutating func reject(from sender: GroupMember, _ failure: DecodingFailure) -> [Effect] {
         guard !hasRejected else { return [] }
         hasRejected = true

@@ -4,7 +4,8 @@ package import ClusterTypes
 ///
 /// Every member sees the same sequence of views, between the same messages (virtual synchrony; Birman and Joseph 1987).
 package struct GroupView: Sendable, Equatable {
-    /// Identifies one installation of a view. It is the same on all its members.
+    /// Identifies a view. All its members calculate the same ID, and a later view with the same members gets a
+    /// different one.
     package struct ID: Sendable, Hashable, CustomStringConvertible {
         package let rawValue: UInt64
 
@@ -15,7 +16,7 @@ package struct GroupView: Sendable, Equatable {
     package let id: ID
     /// The ring in which the process group last changed.
     package let ring: RingID
-    /// In ascending order.
+    /// The members of the view, in ascending order.
     package let members: [GroupMember]
     /// The members of the previous view that are not in this one.
     package let left: [GroupMembershipChange]
@@ -30,7 +31,8 @@ package struct GroupView: Sendable, Equatable {
 
 /// Gives each view its ID without exchanging messages.
 ///
-/// The calculation is part of the frame format and must never change: members that disagree about it cannot greet each other.
+/// The calculation is part of the frame format and must never change: members with different view IDs ignore each
+/// other's frames.
 struct ViewSequence: Sendable {
     private var ring: RingID?
     /// How often each member list was installed in the current ring, keyed by the list's digest. All members of a list

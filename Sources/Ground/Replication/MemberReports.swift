@@ -1,11 +1,12 @@
 package import ClusterTypes
 
-/// Collects exactly one report from each member of a view. All members complete it at the same point in the message order.
+/// Collects exactly one report from each member of a ``GroupView``. Messages are totally ordered, so all members
+/// receive the last report at the same point.
 package struct MemberReports<Report: Sendable>: Sendable {
     private let members: [GroupMember]
     private var reports: [GroupMember: Report] = [:]
 
-    /// - Parameter members: in ascending order; none outside a view.
+    /// Starts collecting reports from `members`, which must be in ascending order.
     package init(from members: [GroupMember] = []) { self.members = members }
 
     package subscript(member: GroupMember) -> Report? { reports[member] }

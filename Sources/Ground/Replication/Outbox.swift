@@ -2,9 +2,10 @@ package import ClusterTypes
 
 /// This member's messages, from the call to `send` until they are delivered back to it.
 struct Outbox<Message: ReplicatedMessage>: Sendable {
-    /// Not multicast in the current view yet, oldest first.
+    /// The messages that have not been multicast since the last membership change, oldest first.
     private var waiting: [Message] = []
-    /// Multicast in the current view, as the other members will decode them. The first `deliveredCount` have come back.
+    /// The messages multicast since the last membership change, as the other members will decode them. The first
+    /// `deliveredCount` have been delivered back to this member.
     private var inFlight: [Message] = []
     private var deliveredCount = 0
 
@@ -52,7 +53,8 @@ struct Outbox<Message: ReplicatedMessage>: Sendable {
         return (fragments, failures)
     }
 
-    /// The last fragment of the oldest message in flight has come back.
+    /// Removes and returns the oldest message in flight. Call it when that message's last fragment has been delivered
+    /// back to this member.
     mutating func takeDelivered() -> Message? {
         guard deliveredCount < inFlight.count else { return nil }
         let message = inFlight[deliveredCount]
@@ -65,7 +67,8 @@ struct Outbox<Message: ReplicatedMessage>: Sendable {
         return message
     }
 
-    /// Messages still in flight will be ignored by every member, so they either wait for the next view or are returned as dropped.
+    /// Handles a membership change, after which every member ignores the messages still in flight. Undelivered messages
+    /// with the lifetime `.untilDelivered` are queued again; the others are dropped and returned.
     mutating func viewEnded() -> [Message] {
         let open = Array(inFlight[deliveredCount...]) + waiting
         (inFlight, deliveredCount) = ([], 0)

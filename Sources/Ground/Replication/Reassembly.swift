@@ -4,7 +4,9 @@ import ClusterTypes
 struct Reassembly: Sendable {
     private var partial: [GroupMember: [UInt8]] = [:]
 
-    /// - Parameter limit: the largest message, in bytes.
+    /// Adds a fragment to its sender's incomplete message.
+    ///
+    /// - Parameter limit: the maximum message size, in bytes.
     /// - Returns: the encoded message, if this fragment completes it.
     /// - Throws: `DecodingFailure` if the message is too large or the fragment does not continue the previous one.
     mutating func add(

@@ -17,21 +17,22 @@ package protocol ReplicatedMessage: Sendable {
     init(from reader: inout ByteReader, version: ProtocolVersion) throws(DecodingFailure)
 }
 
-/// What happens to a message when the view changes before the message is delivered.
+/// What happens to a message if the membership (the ``GroupView``) changes before the message is delivered.
 package enum MessageLifetime: Sendable, Equatable {
-    /// Dropped. It describes the sender's state to the members of one view, so it is sent ahead of all other waiting messages.
+    /// The message is dropped, because it describes the sender's state to the previous members. Such a message is sent
+    /// ahead of all other waiting messages.
     case state
-    /// Dropped: it only makes sense to the members of the view in which it was sent.
+    /// The message is dropped, because it is meaningful only to the previous members.
     case view
-    /// Sent again in the next view, in its original order.
+    /// The message is sent again to the new members, in its original order.
     case untilDelivered
 }
 
 /// Why a message was not delivered to any member.
 package enum SendFailure: Error, Sendable, Equatable, CustomStringConvertible {
-    /// The view changed, and the message's lifetime ended with it.
+    /// The membership changed, and the message's `lifetime` does not allow sending it again.
     case viewEnded
-    /// Sizes are in bytes.
+    /// The encoded message exceeds the size limit. Both values are in bytes.
     case tooLarge(size: Int, limit: Int)
     /// The sender could not decode its own encoding, so no other member could either.
     case unreadable(DecodingFailure)

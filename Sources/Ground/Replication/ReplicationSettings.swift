@@ -3,9 +3,9 @@ package struct ReplicationSettings: Sendable, Equatable {
     /// The smallest `payloadLimit`, in bytes. Every frame other than a fragment fits in it.
     package static let smallestPayloadLimit = 64
 
-    /// The protocol versions that this build can speak.
+    /// The protocol versions that this build supports.
     package var versions: ClosedRange<ProtocolVersion>
-    /// The software release, which other members show in messages. Only the first 32 characters are sent.
+    /// The software release, which other members show in their error messages. Only the first 32 characters are sent.
     package var release = ""
     /// The largest multicast, in bytes: from `smallestPayloadLimit` to `MessageLimits.payload`. The default is well below the
     /// maximum so that other senders get their turn.

@@ -5,7 +5,7 @@ import ClusterTypes
 /// It counts heartbeat intervals rather than time, and only those in which this member's own heartbeat came back. So a stalled ring,
 /// or a stall of this member itself, never makes another member look silent.
 struct SilenceDetector: Sendable {
-    /// Heartbeat intervals in `ReplicationSettings.memberTimeout`.
+    /// The number of heartbeat intervals in one `ReplicationSettings.memberTimeout`.
     static let intervalsPerTimeout = 10
 
     /// For each other member of the view, the number of counted intervals since its last frame.
@@ -14,7 +14,8 @@ struct SilenceDetector: Sendable {
 
     var isWatching: Bool { !missed.isEmpty }
 
-    /// Members that stay keep their count, so that frequent view changes cannot hide a silent one.
+    /// Sets the members to watch. Those that were already watched keep their count of missed intervals, so that
+    /// frequent membership changes cannot hide a silent member.
     mutating func watch(_ others: [GroupMember]) {
         missed = Dictionary(others.map { ($0, missed[$0] ?? 0) }) { first, _ in first }
     }
@@ -23,7 +24,8 @@ struct SilenceDetector: Sendable {
 
     mutating func ownHeartbeatDelivered() { hasEcho = true }
 
-    /// - Returns: the members that have been silent for the whole timeout, in ascending order.
+    /// Ends a heartbeat interval, and returns the members that have been silent for the whole timeout, in ascending
+    /// order.
     mutating func intervalEnded() -> [GroupMember] {
         guard hasEcho else { return [] }
         hasEcho = false

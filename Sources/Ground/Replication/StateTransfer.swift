@@ -1,17 +1,17 @@
 package import ClusterTypes
 
-/// Brings the replicas of a service to the same state at the start of a view.
+/// Brings the replicas of a service to the same state after each membership change.
 ///
-/// Every member sends a `Summary` of its replica. The service compares them, and if they differ, it chooses the member that sends
-/// its whole state. Each `Update` delivered in the meantime is held, and applied once the replicas are equal. Which replica wins is the
-/// service's decision.
+/// Every member sends a `Summary` of its replica. The service compares the summaries, and if they differ, it chooses
+/// the member that sends its whole state. Each `Update` delivered in the meantime is buffered, and applied once the
+/// replicas are equal. The service decides which replica wins.
 package struct StateTransfer<Summary: Sendable, Update: Sendable>: Sendable {
     package enum Phase: Sendable, Equatable {
-        /// Not in a view.
+        /// This member is not in the group, so it replicates nothing.
         case outside
         /// Waiting for a summary from every member.
         case comparing
-        /// Waiting for the whole state from this member.
+        /// Waiting for the given member to send its whole state.
         case receiving(from: GroupMember)
         case synchronised
     }
@@ -25,9 +25,11 @@ package struct StateTransfer<Summary: Sendable, Update: Sendable>: Sendable {
 
     package init() {}
 
-    /// Starts again in a new view, or stops if `view` is `nil`.
+    /// Starts comparing the replicas of the members in `view`, abandoning any transfer in progress. `view` is `nil` if
+    /// this member has left the group.
     ///
-    /// - Returns: the updates that were still held. No member has applied them, so their senders must send them again.
+    /// - Returns: the updates that the abandoned transfer had buffered. No member has applied them, so their senders
+    ///   must send them again.
     package mutating func begin(in view: GroupView?) -> [Held] {
         defer { held = [] }
         self.view = view
@@ -36,22 +38,23 @@ package struct StateTransfer<Summary: Sendable, Update: Sendable>: Sendable {
         return held
     }
 
-    /// - Returns: whether all summaries have now arrived.
+    /// Records a member's summary, and returns whether it was the last one missing.
     package mutating func add(_ summary: Summary, from member: GroupMember) -> Bool {
         phase == .comparing && summaries.add(summary, from: member)
     }
 
-    /// The summaries were not detailed enough to decide: every member sends another one.
+    /// Discards the summaries to start another round, for example because they were not detailed enough to choose a
+    /// replica.
     package mutating func discardSummaries() { summaries = MemberReports(from: view?.members ?? []) }
 
     package mutating func awaitState(from member: GroupMember) { phase = .receiving(from: member) }
 
-    /// Keeps an update that was delivered before the replicas are equal.
+    /// Buffers an update that was delivered before the replicas are equal. `finish()` returns it.
     package mutating func hold(_ update: Update, from sender: GroupMember) { held.append((sender, update)) }
 
-    /// The replicas are equal.
+    /// Ends the transfer once the replicas are equal.
     ///
-    /// - Returns: the held updates, to be applied now in this order.
+    /// - Returns: the buffered updates, which the caller must now apply in this order.
     package mutating func finish() -> [Held] {
         defer { held = [] }
         phase = .synchronised

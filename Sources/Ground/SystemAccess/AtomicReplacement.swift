@@ -3,17 +3,19 @@ internal import Glibc
 extension File {
     /// The owner and mode that a replaced file gets. The umask does not apply.
     package enum Permissions: Sendable {
-        /// This mode and the current user, regardless of the old file.
+        /// The file gets this mode and is owned by the current user, regardless of the old file.
         case exactly(UInt32)
-        /// The owner and mode of the old file, or `orNew` if there is none. A secret loses all access for other users.
+        /// The file keeps the owner and mode of the old file, or gets the mode `orNew` if there is none. With
+        /// `isSecret`, the permissions for others are removed.
         case preserved(orNew: UInt32, isSecret: Bool = false)
     }
 
     /// The temporary file that holds the new content until it is renamed.
     package enum Temporary: Sendable {
-        /// `PATH.new`, for files that one process writes. A leftover is removed, because another process may have it open.
+        /// `PATH.new`, for files that only one process writes. An existing file of that name is removed first, because
+        /// another process may have it open.
         case recreated
-        /// `PATH.new`, for directories that only the daemon can access. A leftover is truncated.
+        /// `PATH.new`, for directories that only the daemon can access. An existing file of that name is truncated.
         case reused
         /// `PATH.new.PID`, for command-line tools, which may run concurrently and in any directory.
         case perProcess

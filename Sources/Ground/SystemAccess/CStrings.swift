@@ -15,7 +15,7 @@ func withCStrings<Result>(
         pointers.append(nil)
         return pointers.withUnsafeBufferPointer { pointers in
             guard let base = pointers.baseAddress else {
-                preconditionFailure("an array with an element has an address")
+                preconditionFailure("a non-empty array must have a base address")
             }
             return body(base)
         }

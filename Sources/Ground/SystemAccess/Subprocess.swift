@@ -5,7 +5,8 @@ internal import Glibc
 package struct Subprocess: Sendable {
     /// How much the child inherits, and whether it can outlive its parent.
     package enum Mode: Sendable {
-        /// Inherits the session, the signal mask, ignored signals and every descriptor that is not close-on-exec.
+        /// The child inherits the session, the signal mask, ignored signals and every descriptor that is not
+        /// close-on-exec.
         case attached
         /// Like `attached`, but in a new session, so that the terminal's signals do not reach it.
         case detached
@@ -62,7 +63,7 @@ package struct Subprocess: Sendable {
     package var input = Stream.inherited
     package var output = Stream.inherited
     package var errorOutput = Stream.inherited
-    /// Descriptor 3. An isolated child never gets it.
+    /// What file descriptor 3 of the child is connected to. It is ignored in the `isolated` mode.
     package var extraDescriptor = Stream.inherited
 
     package init(_ program: String, _ arguments: [String] = [], environment: [String]? = nil, mode: Mode = .attached) {

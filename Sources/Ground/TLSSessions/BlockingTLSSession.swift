@@ -7,6 +7,8 @@ package final class BlockingTLSSession {
     private let session: TLSSession
     private var buffer = [UInt8](repeating: 0, count: 16 << 10)
 
+    /// Creates a session that takes ownership of a socket.
+    ///
     /// - Parameters:
     ///   - descriptor: a connected socket. It is closed when this object is released, or if `open` throws.
     ///   - open: creates the TLS session on the socket.

@@ -15,7 +15,7 @@ package struct ServerCertificate: Sendable, Equatable {
     ///
     /// - Parameters:
     ///   - names: the server's host names and IP addresses. The first one becomes the subject.
-    ///   - begin: the start of the validity period, in seconds since 1970.
+    ///   - begin: the time of issue, in seconds since 1970. The validity period starts one day earlier.
     package init(selfSignedFor names: [String], from begin: Int) throws(TLSError) {
         try GnuTLS.load()
         let key = try GnuTLS.create { gnutls_x509_privkey_init($0) }

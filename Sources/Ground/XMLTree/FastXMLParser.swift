@@ -29,7 +29,7 @@ struct FastXMLParser {
 
     // MARK: - Characters
 
-    /// The byte at the current position, or 0 past the end. Valid documents contain no 0.
+    /// The byte at the current position, or 0 at the end of the input. Valid XML never contains a zero byte.
     private var current: UInt8 { byte(at: position) }
 
     private func byte(at index: Int) -> UInt8 { index < count ? start[index] : 0 }

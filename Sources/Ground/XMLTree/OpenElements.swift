@@ -1,7 +1,8 @@
 /// The state shared by both XML parsers: the stack of open elements, outermost first, and the text since the last
 /// markup.
 struct OpenElements {
-    /// Text and comments are collected separately, because appending to an element's own would copy them each time.
+    /// An element whose end tag has not been read yet. Its text and comments are collected separately, because
+    /// appending to the element itself would copy them each time.
     private struct Open {
         var element: XMLElement
         var text = ""
@@ -9,7 +10,7 @@ struct OpenElements {
         var comments: [String] = []
     }
 
-    /// The root element, once it is closed.
+    /// The root element; `nil` until its end tag has been read.
     private(set) var root: XMLElement?
     private var open: [Open] = []
     private var text: [UInt8] = []

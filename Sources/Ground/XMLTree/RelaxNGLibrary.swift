@@ -7,6 +7,8 @@ package final class RelaxNGLibrary<Key: Hashable & Sendable>: Sendable {
     private let schemas = Mutex<[Key: RelaxNGSchema]>([:])
     private let text: @Sendable (Key) -> String
 
+    /// Creates an empty cache.
+    ///
     /// - Parameter text: returns the schema for a key, in RELAX NG's XML syntax.
     package init(text: @escaping @Sendable (Key) -> String) { self.text = text }
 

@@ -6,6 +6,8 @@ internal import CLibXML2
 package struct RelaxNGSchema: Sendable {
     private let schema: ParsedSchema
 
+    /// Parses a schema in RELAX NG's XML syntax.
+    ///
     /// - Throws: `XMLFailure` `.malformed` if the text is not a valid schema.
     package init(parsing text: String) throws(XMLFailure) { schema = try ParsedSchema(text) }
 
@@ -37,7 +39,8 @@ package struct RelaxNGSchema: Sendable {
         }
     }
 
-    /// libxml2 reports several errors per violation. The deepest one is closest to the cause.
+    /// Builds a violation from the most deeply nested of libxml2's errors. libxml2 reports several errors per
+    /// violation, and that one is closest to the cause.
     private func violation(_ errors: lockstep_xml_errors, in root: XMLElement) -> Violation {
         var deepest: (path: XMLIndexPath, message: String)?
         withUnsafePointer(to: errors) { pointer in

@@ -2,7 +2,7 @@
 ///
 /// A step is about as much work as looking at one element. Steps do not depend on a clock, so every node counts the same.
 package struct WorkBudget: Sendable {
-    /// A budget for the daemon's own work.
+    /// A budget that never runs out, for work that no client requested.
     package static let unlimited = WorkBudget(steps: .max)
 
     private let limit: Int
@@ -10,7 +10,9 @@ package struct WorkBudget: Sendable {
 
     package init(steps: Int) { limit = steps }
 
-    /// - Throws: `XMLFailure` `.limitExceeded` once the steps spent so far exceed the limit.
+    /// Charges steps to the budget.
+    ///
+    /// - Throws: `XMLFailure` `.limitExceeded` if the total would exceed the limit.
     package mutating func spend(_ steps: Int) throws(XMLFailure) {
         guard steps <= limit - used else {
             throw XMLFailure(

@@ -5,7 +5,7 @@ internal import CLibXML2
 /// The result matches libxml2's own tree: white space between markup is dropped, element names lose a declared prefix,
 /// and attribute names keep theirs.
 struct XMLEventBuilder {
-    /// The root element, once it is closed.
+    /// The root element; `nil` until its end tag has been read.
     var root: XMLElement? { elements.root }
     private(set) var failure: XMLFailure?
 
@@ -14,7 +14,9 @@ struct XMLEventBuilder {
     private var values = XMLValueCache()
     private let ignoresNamedType: Bool
 
-    /// - Parameter ignoresNamedType: whether a document type without declarations is ignored rather than refused.
+    /// Creates a builder.
+    ///
+    /// - Parameter ignoresNamedType: whether a DOCTYPE without declarations is ignored rather than rejected.
     init(ignoresNamedType: Bool) { self.ignoresNamedType = ignoresNamedType }
 
     /// Routes a parser's events to a builder, whose address must stay valid until parsing ends.
@@ -81,7 +83,8 @@ struct XMLEventBuilder {
         elements.begin(element)
     }
 
-    /// The parser has read the name of a document type. Declarations, if any, follow in square brackets.
+    /// Handles a DOCTYPE after the parser has read its name. Parsing fails unless the DOCTYPE ends there and
+    /// `ignoresNamedType` is set.
     private mutating func beginType(_ context: UnsafeMutableRawPointer?) {
         let next = context?.assumingMemoryBound(to: xmlParserCtxt.self).pointee.input?.pointee.cur?.pointee
         if ignoresNamedType, next == UInt8(ascii: ">") { return }

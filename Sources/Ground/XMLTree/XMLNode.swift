@@ -1,8 +1,8 @@
 /// A child element or a comment.
 package enum XMLNode: Hashable, Sendable {
-    /// A child, without the comments before it.
+    /// A child element, without its `commentsBefore`.
     case element(XMLElement)
-    /// The text between `<!--` and `-->`.
+    /// A comment: the text between `<!--` and `-->`.
     case comment(String)
 
     package var isComment: Bool { if case .comment = self { true } else { false } }

@@ -9,7 +9,7 @@ extension XMLElement {
     /// - Throws: `XMLFailure` `.malformed` with the line, or `.limitExceeded`.
     package init(parsing text: [UInt8]) throws(XMLFailure) { self = try parseDocument(text, isTrusted: true) }
 
-    /// Parses a document from a string; see `init(parsing:)` above.
+    /// Parses an XML document from a string, with the same rules as the initializer that takes bytes.
     package init(parsing text: String) throws(XMLFailure) { try self.init(parsing: Array(text.utf8)) }
 
     /// Parses XML from a client or a remote node in linear time. It must be UTF-8, have no DOCTYPE, and stay within the
@@ -39,7 +39,7 @@ private func parseDocument(_ bytes: UnsafeRawBufferPointer, isTrusted: Bool) thr
     return try parseByLibrary(start, count, isTrusted: isTrusted)
 }
 
-/// Like `parseDocument`, but always uses libxml2.
+/// Parses an XML document with libxml2, without trying `FastXMLParser` first.
 func parseByLibrary(
     _ start: UnsafePointer<CChar>, _ count: Int32, isTrusted: Bool = true
 ) throws(XMLFailure) -> XMLElement {

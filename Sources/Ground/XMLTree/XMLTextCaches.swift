@@ -46,7 +46,8 @@ struct XMLValueCache {
         return hash ^ (hash >> 10)
     }
 
-    /// Without a DOCTYPE, the ampersand is the only character that the parser leaves encoded.
+    /// Converts an attribute value to a string, replacing each `&#38;` with `&`. Without a DOCTYPE, libxml2 leaves no
+    /// other character encoded.
     private func decode(_ bytes: UnsafeBufferPointer<UInt8>) -> String {
         let ampersand = Int32(UInt8(ascii: "&"))
         guard let start = bytes.baseAddress, memchr(start, ampersand, bytes.count) != nil else {

@@ -44,7 +44,8 @@ extension Node {
 }
 
 extension NodeSettings {
-    /// The watchdog timeouts, or `nil` without `watchdog_fencing`. Only the built-in messaging layer supports it.
+    /// The timeouts for watchdog fencing, or `nil` if `watchdog_fencing` is off. Also `nil` with Corosync as the
+    /// messaging layer, because only the built-in one supports watchdog fencing.
     var watchdogLimits: WatchdogLimits? {
         guard transport != nil, let times = cluster.watchdogTimes else { return nil }
         return WatchdogLimits(

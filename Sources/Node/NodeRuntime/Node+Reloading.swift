@@ -33,7 +33,7 @@ extension Node {
             runtimeOverrides = RuntimeOverrides()
             if let reloaded = Self.reloaded(changed) { messaging?.reloaded(.success(reloaded), requester) }
             manager?.post(.configured(Self.nodes(changed), watchdog: changed.watchdogLimits))
-            log.notice("\(changed.cluster.file) was read again, and the new configuration is in effect")
+            log.notice("\(changed.cluster.file) was reloaded, and the new configuration is in effect")
         } catch {
             log.error("reload failed, so the previous configuration stays in effect:")
             for problem in error.description.split(separator: "\n") { log.error(String(problem)) }
@@ -41,7 +41,7 @@ extension Node {
         }
     }
 
-    /// Applies settings that clients have changed in the configuration map. They override corosync.conf.
+    /// Applies settings that clients have changed in the configuration map (cmap). They override corosync.conf.
     func tune(_ changes: RuntimeOverrides) {
         do {
             let changed = try settings.tuned(by: changes)
@@ -50,7 +50,7 @@ extension Node {
             log.notice("a client changed settings at run time: \(changes.changes(since: runtimeOverrides))")
             runtimeOverrides = changes
         } catch {
-            log.error("a client requested a settings change that is not possible:")
+            log.error("rejected a client's cmap change:")
             for problem in error.description.split(separator: "\n") { log.error(String(problem)) }
             messaging?.tuned(nil)
         }
@@ -93,7 +93,7 @@ extension Node {
             let missing = addresses.filter { !own.contains($0) && own.isDisjoint(with: LocalHost.addresses(of: $0)) }
             guard missing.isEmpty else {
                 throw ClusterFileFailure(
-                    "no interface has \(missing.joined(separator: ", ")): add the new address first, and keep the current one"
+                    "no local interface has \(missing.joined(separator: ", ")): add the new address first, and keep the current one"
                 )
             }
         }
@@ -123,7 +123,7 @@ extension Node {
         settings.cluster.nodes.map { NamedNode(id: $0.id, name: $0.name) }
     }
 
-    /// Builds the configuration map for the settings.
+    /// Builds the configuration map (cmap) for the settings.
     static func map(_ settings: NodeSettings, isInitial: Bool) -> ConfigurationMap {
         let cluster = settings.cluster
         let access = AccessList(users: cluster.lockstep.allowedUsers, groups: cluster.lockstep.allowedGroups)

@@ -39,7 +39,7 @@ internal import TLSSessions
 final class Node {
     /// Messages from other threads to the main thread.
     enum Message: Sendable {
-        /// The links cannot be opened, or Corosync is not running.
+        /// The messaging layer failed, for example because its links cannot be opened or Corosync is not running.
         case messagingFailed(String)
         case managerExited(ExitReason)
         case messagingStopped
@@ -49,8 +49,9 @@ final class Node {
         case changeFiles(ClusterFileRequest)
     }
 
-    /// The signals that the node handles as events. Administrators send the last three to Corosync and Pacemaker to get
-    /// blackbox dumps and statistics, so they must not kill the daemon. A real trap in the daemon still does.
+    /// The signals that the node handles as events. Administrators send SIGUSR1, SIGUSR2 and SIGTRAP to Corosync and
+    /// Pacemaker to get blackbox dumps and statistics, so they must not kill the daemon. A real trap in the daemon
+    /// still does.
     static let signals = [SIGTERM, SIGINT, SIGHUP, SIGUSR1, SIGUSR2, SIGTRAP]
     /// The time allowed for sending the last messages and closing the links after the resource manager has finished.
     private static let endLimit: Duration = .seconds(5)
@@ -60,8 +61,8 @@ final class Node {
     let options: DaemonOptions
     let log: Log
     let loop: EventLoop
-    /// Reads and writes corosync.conf and the key. The main thread must not block, because it serves the systemd
-    /// watchdog and resets a fenced node.
+    /// The queue that reads and writes corosync.conf and the cluster key. The main thread must not block on the disk,
+    /// because it serves the systemd watchdog and resets a fenced node.
     let configurationDisk: WorkQueue
     var messaging: MessagingHandle?
     var manager: Mailbox<ManagerDriver.Message>?
@@ -89,7 +90,7 @@ final class Node {
 
     /// Runs the node until it has left the cluster or failed.
     func run() throws(DaemonFailure) {
-        log.notice("lockstepd \(Daemon.version) starts as node \(settings.local.name) (id \(settings.local.id))")
+        log.notice("lockstepd \(Daemon.version) starting as node \(settings.local.name) (id \(settings.local.id))")
         for warning in settings.warnings { log.warning(warning) }
         do {
             try loop.watchSignals(Self.signals) { [unowned self] in take(signal: $0.number) }
@@ -224,8 +225,8 @@ final class Node {
         threads.append(try LoopWorker.start(station, name: "manager"))
     }
 
-    /// Starts the agent thread. Returns its mailbox, and a function that any thread can call to stop all running and
-    /// queued agents.
+    /// Starts the agent thread. Returns its mailbox, and a `stop` closure that any thread can call to stop all running
+    /// and queued agents.
     private func startAgents(
         _ outlets: AgentDriver.Outlets
     ) throws -> (Mailbox<AgentDriver.Message>, stop: @Sendable () -> Void) {

@@ -27,7 +27,7 @@ struct lockstep_datagrams {
     size_t segment;
 };
 
-/// The maximum number of entries that one call receives.
+/// The maximum number of entries that one call to `lockstep_receive_datagrams` fills.
 #define LOCKSTEP_DATAGRAMS_LIMIT 16
 
 /// Receives into at most `count` entries. Returns how many were filled, or -1 with errno. See recvmmsg(2).
@@ -45,7 +45,7 @@ struct lockstep_datagram_error {
     int code;
     /// Whether the error came from the local kernel.
     int is_local;
-    /// The MTU, if the code is EMSGSIZE.
+    /// The path MTU if `code` is `EMSGSIZE`; 0 if unknown.
     uint32_t limit;
     /// The datagram's destination.
     struct sockaddr_storage destination;
@@ -54,5 +54,6 @@ struct lockstep_datagram_error {
     struct sockaddr_storage reporter;
 };
 
-/// Takes the next queued error. Returns 1, or 0 if there is none.
+/// Removes the next error from the socket's error queue and stores it in `error`. Returns 1, or 0 if the queue is
+/// empty.
 int lockstep_take_datagram_error(int socket, struct lockstep_datagram_error *_Nonnull error);

@@ -14,11 +14,13 @@ static inline void lockstep_store_word(void *_Nonnull word, uint32_t value) {
     __atomic_store_n((uint32_t *)word, value, __ATOMIC_RELEASE);
 }
 
-/// Makes pages of this range that have lost their backing file read as zeros instead of raising SIGBUS. The peer can
-/// truncate the file, and shared memory can run out. Returns a ticket, or -1 if too many ranges are guarded.
+/// Makes pages of this range that have lost their backing file read as zeros instead of raising SIGBUS. That happens if
+/// the peer truncates the file or shared memory runs out. Returns a ticket for `lockstep_unguard_range`, or -1 if too
+/// many ranges are guarded.
 int lockstep_guard_range(void *_Nonnull start, size_t length);
 
-/// Stops guarding a range. Call it before unmapping the range.
+/// Stops protecting a range from SIGBUS, given its ticket from `lockstep_guard_range`. Call it before unmapping the
+/// range.
 void lockstep_unguard_range(int ticket);
 
 /// A semaphore in shared memory (sem_overview(7)): initialise it to 0, increment it, or decrement it if it is positive.

@@ -13,8 +13,8 @@ int lockstep_watchdog_set_timeout(int device, int seconds);
 /// Returns the current timeout in seconds, or -1 with errno if the device does not report it. WDIOC_GETTIMEOUT.
 int lockstep_watchdog_timeout(int device);
 
-/// WDIOC_SETOPTIONS, WDIOS_ENABLECARD.
+/// Starts the watchdog timer (WDIOC_SETOPTIONS with WDIOS_ENABLECARD). Returns 0, or -1 with errno.
 int lockstep_watchdog_enable(int device);
 
-/// WDIOC_KEEPALIVE.
+/// Pings the watchdog, which restarts its timer (WDIOC_KEEPALIVE). Returns 0, or -1 with errno.
 int lockstep_watchdog_keep_alive(int device);

@@ -65,7 +65,7 @@ package struct ByteReader: Sendable {
         switch try read(UInt8.self) {
         case 0: return false
         case 1: return true
-        case let other: throw failure("\(other) is neither 0 nor 1")
+        case let other: throw failure("expected a flag (0 or 1), found \(other)")
         }
     }
 
@@ -107,6 +107,6 @@ package struct ByteReader: Sendable {
     }
 
     package func expectEnd() throws(DecodingFailure) {
-        guard position == bytes.endIndex else { throw failure("\(remainingCount) bytes too many") }
+        guard position == bytes.endIndex else { throw failure("\(remainingCount) extra bytes") }
     }
 }

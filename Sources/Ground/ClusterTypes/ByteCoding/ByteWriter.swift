@@ -12,6 +12,8 @@ package struct ByteWriter: Sendable {
 
     package mutating func write(_ flag: Bool) { bytes.append(flag ? 1 : 0) }
 
+    /// Writes a string as a 32-bit length followed by its UTF-8 bytes.
+    ///
     /// - Precondition: the string is shorter than 4 GiB, which every parser guarantees.
     package mutating func write(_ text: String) {
         let utf8 = text.utf8

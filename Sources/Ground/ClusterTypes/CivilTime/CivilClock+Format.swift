@@ -26,7 +26,7 @@ extension CivilClock {
 
 /// The flag and width between `%` and the conversion letter.
 private struct TimeConversion {
-    /// `_`, `-`, `0`, `^` or `#`.
+    /// The strftime(3) flag that controls padding or case: `_`, `-`, `0`, `^` or `#`.
     var flag: Character?
     var width: Int?
 
@@ -65,7 +65,7 @@ private struct TimeConversion {
 private enum TimeField {
     case text(String)
     case number(Int64, width: Int = 2, padding: Character = "0")
-    /// A fraction of a second, already at its final width.
+    /// The digits of a fraction of a second, which need no padding.
     case fraction(String)
 }
 

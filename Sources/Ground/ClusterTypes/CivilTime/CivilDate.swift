@@ -3,7 +3,7 @@
 /// - Source: Howard Hinnant, "chrono-Compatible Low-Level Date Algorithms", whose years start in March.
 package struct CivilDate: Sendable, Equatable {
     package var year: Int64
-    /// 1 to 12. `dayNumber` carries other values over into the year.
+    /// The month, from 1 to 12. `dayNumber` also accepts other values: month 13 is January of the next year.
     package var month: Int64
     package var day: Int64
 
@@ -27,7 +27,7 @@ package struct CivilDate: Sendable, Equatable {
             day: dayOfYear - (153 * monthFromMarch + 2) / 5 + 1)
     }
 
-    /// Days from 1970-01-01.
+    /// The number of days since 1970-01-01.
     package var dayNumber: Int64 {
         let monthIndex = month - 1
         let carry = monthIndex >= 0 ? monthIndex / 12 : -((-monthIndex + 11) / 12)
@@ -49,12 +49,12 @@ package struct CivilDate: Sendable, Equatable {
 
     package static func daysIn(year: Int64) -> Int64 { eve(ofYear: year + 1) - eve(ofYear: year) }
 
-    /// Returns 52 or 53. A week belongs to the year that contains its Thursday.
+    /// Returns the number of ISO weeks in a year: 52 or 53. A week belongs to the year that contains its Thursday.
     package static func weeksIn(year: Int64) -> Int64 {
         let newYear = weekDay(ofDay: eve(ofYear: year) + 1)
         return newYear == 4 || weekDay(ofDay: eve(ofYear: year + 1) + 1) == 5 ? 53 : 52
     }
 
-    /// 1 is Monday, 7 Sunday.
+    /// Returns the day of the week, from 1 (Monday) to 7 (Sunday), for a number of days since 1970-01-01.
     package static func weekDay(ofDay dayNumber: Int64) -> Int64 { ((dayNumber + 3) % 7 + 7) % 7 + 1 }
 }

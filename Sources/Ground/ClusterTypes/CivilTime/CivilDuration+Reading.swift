@@ -1,16 +1,17 @@
 extension CivilDuration {
-    /// Parses `P1Y2M3W4DT5H6M7S`, up to white space or `/`. Units may be signed and in any order; `T` only affects the
-    /// meaning of `M`.
+    /// Parses an ISO 8601 duration such as `P1Y2M3W4DT5H6M7S`, stopping at white space or `/`. Numbers may be signed,
+    /// and units may come in any order. `M` means minutes after `T`, and months before it.
     ///
     /// Repeated units are added, except years and months, where the last value wins.
     ///
-    /// - Throws: with Pacemaker's message if the text is malformed, exceeds the range of `Int32`, or has no length.
+    /// - Throws: with Pacemaker's message if the text is malformed, a number exceeds the range of `Int32`, or the
+    ///   duration is zero.
     package init(reading text: some StringProtocol) throws(CivilTimeFailure) {
         var reader = CivilDurationReader(text: String(text))
         self = try reader.read()
     }
 
-    /// Like `init(reading:)`, but returns `nil` for invalid text.
+    /// Parses an ISO 8601 duration like `init(reading:)`, but returns `nil` for invalid text.
     package init?(_ text: some StringProtocol) {
         guard let duration = try? CivilDuration(reading: text) else { return nil }
         self = duration

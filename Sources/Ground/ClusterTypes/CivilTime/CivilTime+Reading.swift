@@ -12,7 +12,7 @@ extension CivilTime {
         self = try reader.read()
     }
 
-    /// Like `init(reading:clock:)`, but returns `nil` for invalid text.
+    /// Parses an ISO 8601 date and time like `init(reading:clock:)`, but returns `nil` for invalid text.
     package init?(_ text: some StringProtocol, clock: CivilClock = CivilClock(now: WallTime(seconds: 0))) {
         guard let time = try? CivilTime(reading: text, clock: clock) else { return nil }
         self = time
@@ -117,7 +117,7 @@ private struct CivilTimeReader {
 
     // MARK: - Time and offset
 
-    /// 0 to 86,400.
+    /// Parses a time of day, and returns it in seconds since midnight (0 to 86,400).
     private func secondOfDay(_ rest: ArraySlice<UInt8>) throws(CivilTimeFailure) -> Int64 {
         let colon = DateScanner.Piece.literal(UInt8(ascii: ":"))
         var numbers = DateScanner.numbers([.number, colon, .number, colon, .number], in: rest)

@@ -1,11 +1,11 @@
 extension CivilTime {
     /// The output format of a time.
     package enum Style: Sendable, Equatable {
-        /// `2014-05-07 00:28:00Z`
+        /// Year, month and day: `2014-05-07 00:28:00Z`.
         case calendar
-        /// `2014-127 00:28:00Z`
+        /// Year and day of the year: `2014-127 00:28:00Z`.
         case ordinal
-        /// `2014-W19-3 00:28:00Z`
+        /// Year, ISO week and day of the week: `2014-W19-3 00:28:00Z`.
         case week
         /// Seconds since 0001-01-01.
         case seconds
@@ -41,7 +41,7 @@ extension CivilTime {
     /// The time in its own zone: `2014-05-07 00:28:00Z`.
     package var description: String { text(showsOffset: true) }
 
-    /// `Wed Oct  2 13:07:16 2013` in UTC, as asctime(3) writes it.
+    /// The time in UTC as asctime(3) formats it, such as `Wed Oct  2 13:07:16 2013`.
     package var asctime: String {
         let months = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"]
         let weekDays = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"]
@@ -55,8 +55,8 @@ extension CivilTime {
 }
 
 extension CivilDuration {
-    /// The duration as Pacemaker prints it, such as `90 seconds (1 minute 30 seconds)`, after any padded years, months
-    /// and days.
+    /// The duration as Pacemaker prints it, such as `90 seconds (1 minute 30 seconds)`. Any years, months and days come
+    /// first, padded with spaces.
     package var text: String {
         func counted(_ count: Int64, _ unit: String) -> String { "\(count) \(unit)\(count == 1 ? "" : "s")" }
         func spaced(_ text: String, _ width: Int, _ count: Int64) -> String {

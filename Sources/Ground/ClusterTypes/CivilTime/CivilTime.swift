@@ -9,9 +9,11 @@ package struct CivilTime: Sendable, Equatable {
     /// Seconds east of UTC.
     package var offset: Int64
 
+    /// Creates a time.
+    ///
     /// - Parameters:
-    ///   - epoch: clamped to the supported range of years.
-    ///   - offset: clamped to one day in either direction.
+    ///   - epoch: seconds since 1970-01-01T00:00:00Z, clamped to the supported range of years.
+    ///   - offset: seconds east of UTC, clamped to one day in either direction.
     package init(epoch: Int64, offset: Int64 = 0) {
         self.epoch = max(Self.earliest, min(epoch, Self.latest))
         self.offset = max(-86_400, min(offset, 86_400))
@@ -40,9 +42,9 @@ extension CivilTime {
     package var hour: Int64 { local.second / 3600 }
     package var minute: Int64 { local.second / 60 % 60 }
     package var second: Int64 { local.second % 60 }
-    /// 1 to 366.
+    /// The day of the year, from 1 to 366.
     package var yearDay: Int64 { local.day - CivilDate.eve(ofYear: date.year) }
-    /// 1 is Monday, 7 Sunday.
+    /// The day of the week, from 1 (Monday) to 7 (Sunday).
     package var weekDay: Int64 { CivilDate.weekDay(ofDay: local.day) }
 
     /// The ISO week and its year, which is the year of the week's Thursday.

@@ -2,16 +2,17 @@
 package struct ConfigurationOption: Sendable {
     /// The type of an option's value.
     package enum Kind: Sendable {
-        /// A boolean; see `Bool.init(flagText:)`.
+        /// A boolean, such as `true`, `yes`, `off` or `0`.
         case flag
-        /// See `Duration.init(intervalText:)`.
+        /// A duration: a number with an optional unit, such as `30s`, or an ISO 8601 duration, such as `PT5M`.
         case interval
-        /// See `Duration.init(timeText:)`.
+        /// A duration: a number with an optional unit, such as `30s`. Unlike `interval`, it cannot be an ISO 8601
+        /// duration.
         case timeout
         case number
         /// An integer, `INFINITY`, `-INFINITY`, or a node health colour.
         case score
-        /// One of these words, ignoring case.
+        /// One of a fixed list of values, compared ignoring case.
         case choice([String])
         case text
     }

@@ -11,7 +11,8 @@ package struct XPathDocument: Sendable {
 
         /// The document-order index of the element that this node is or belongs to.
         var element: Int32
-        /// 0 for the element itself, from 1 for its attributes, or `textPart`.
+        /// Which part of the element this node is: 0 for the element itself, 1 and up for its attributes, or `textPart`
+        /// for its text.
         var part: Int32 = 0
 
         static func < (left: Node, right: Node) -> Bool {
@@ -22,9 +23,9 @@ package struct XPathDocument: Sendable {
     struct Entry {
         let element: XMLElement
         let parent: Int32
-        /// The index among the parent's children, counting omitted ones.
+        /// The element's index among its parent's children, including those that are hidden from XPath.
         let index: Int32
-        /// The number of the first element after this one and its descendants.
+        /// The document-order index of the first element that follows this one and its descendants.
         var end: Int32
     }
 
@@ -35,10 +36,13 @@ package struct XPathDocument: Sendable {
 
     /// The document element.
     package let root: XMLElement
-    /// In document order.
+    /// The indexed elements, in document order.
     private(set) var entries: [Entry] = []
 
-    /// - Parameter isOmitted: selects elements below the root that expressions must not see, with their descendants.
+    /// Indexes a tree.
+    ///
+    /// - Parameter isOmitted: selects elements below the root that are hidden from expressions, along with their
+    ///   descendants.
     /// - Complexity: linear in the number of elements.
     package init(_ root: XMLElement, omitting isOmitted: (XMLElement) -> Bool = { _ in false }) {
         self.root = root
@@ -54,7 +58,7 @@ package struct XPathDocument: Sendable {
         entries[number].end = Int32(entries.count)
     }
 
-    /// The number of steps to charge for building the index.
+    /// The cost of building the index, in `WorkBudget` steps.
     package var indexingSteps: Int { entries.count * 4 }
 
     /// Returns the elements that an expression selects, in document order. A selected attribute or text node yields its
@@ -95,8 +99,8 @@ package struct XPathDocument: Sendable {
 }
 
 extension XMLElement {
-    /// Like `XPathDocument.select(xpath:budget:)` with this element as the root. Only the per-expression step limit
-    /// applies.
+    /// Returns the elements that an XPath expression selects, with this element as the root. There is no `WorkBudget`;
+    /// only the step limit per expression applies.
     package func select(xpath: String) throws(XMLFailure) -> [XMLIndexPath] {
         var budget = WorkBudget.unlimited
         return try XPathDocument(self).select(xpath: xpath, budget: &budget)

@@ -1,6 +1,7 @@
 // Conversions between the four types of XPath, and its core functions.
 extension XPathEvaluator {
-    /// The string-value of a node.
+    /// Returns a node's string-value as XPath defines it. For an element, that is its own text and that of all its
+    /// descendants.
     mutating func string(of node: Node) throws(XMLFailure) -> String {
         var text = ""
         if node.part == 0 {
@@ -42,7 +43,9 @@ extension XPathEvaluator {
         }
     }
 
-    /// - Precondition: the function takes that many arguments.
+    /// Evaluates a call to one of XPath's core functions.
+    ///
+    /// - Precondition: `values` has a number of arguments that the function accepts.
     mutating func call(_ function: XPathFunction, _ values: [Value], _ context: Context) throws(XMLFailure) -> Value {
         try budget.spend(4)
         let first = values.first ?? .nodes([context.node])

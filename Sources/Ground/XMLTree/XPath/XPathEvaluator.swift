@@ -26,7 +26,7 @@ struct XPathEvaluator {
     }
 
     let entries: [XPathDocument.Entry]
-    /// The whole expression, for messages.
+    /// The text of the whole expression, for error messages.
     let text: String
     var budget: WorkBudget
 
@@ -177,7 +177,8 @@ struct XPathEvaluator {
 
     // MARK: - Axes
 
-    /// Visits the nodes of an axis in its own direction. An element's text comes before its children.
+    /// Visits the nodes on an XPath axis, in reverse document order for reverse axes. An element's text comes before
+    /// its children.
     private func walk(_ axis: XPathExpression.Axis, from node: Node, _ visit: (Node) -> Void) {
         switch axis {
         case .current: visit(node)
@@ -253,7 +254,8 @@ struct XPathEvaluator {
 }
 
 extension XPathEvaluator {
-    /// XPath compares code points. `==` would normalise both texts, at a cost that the budget does not count.
+    /// Returns whether two strings have the same code points, as XPath requires. `==` would normalise them, at a cost
+    /// that the budget does not count.
     fileprivate static func areSame(_ one: String, _ other: String) -> Bool {
         one.utf8.count == other.utf8.count && one.utf8.elementsEqual(other.utf8)
     }

@@ -32,7 +32,7 @@ indirect enum XPathExpression {
         case anyName
         case node
         case text
-        /// Comments and processing instructions, which expressions do not see.
+        /// A test for comments or processing instructions. It never matches, because they are hidden from expressions.
         case nothing
     }
 
@@ -53,7 +53,7 @@ indirect enum XPathExpression {
     case filter(XPathExpression, predicates: [XPathExpression])
     case path(XPathExpression, [Step])
 
-    /// Whether, as a predicate, it may depend on the position of the context node.
+    /// Whether this expression, used as a predicate, may depend on the position of the context node.
     var isPositional: Bool {
         switch self {
         case .number: true
@@ -75,7 +75,7 @@ indirect enum XPathExpression {
     }
 }
 
-/// The core function library.
+/// The functions of XPath 1.0's core library.
 enum XPathFunction: String {
     case last, position, count, id, name, string, concat, contains, substring, translate
     case boolean, not, lang, number, sum, floor, ceiling, round

@@ -18,7 +18,9 @@ struct XPathParser {
     private var rest: ArraySlice<UInt8>
     private var depth = 0
 
-    /// - Throws: `.expression` if the expression is invalid or nested too deeply.
+    /// Parses an XPath expression.
+    ///
+    /// - Throws: `XMLFailure` `.expression` if the expression is invalid or nested too deeply.
     static func parse(_ text: String) throws(XMLFailure) -> XPathExpression {
         var parser = XPathParser(rest: Array(text.utf8)[...])
         if let expression = try? parser.expression(), parser.next == nil { return expression }

@@ -1,11 +1,13 @@
-/// The frames that are waiting for the token. Only one of the two lanes sends at a time.
+/// The frames that are waiting for the token, in two queues ("lanes"): one for application messages and one for
+/// synchronisation messages. Only one lane sends at a time.
 struct SendQueues: Sendable {
-    /// True from the installation of a ring until the upper layers have synchronised. Application frames wait meanwhile.
+    /// Whether the synchronisation lane is the one that may send. It is true from the installation of a ring until the
+    /// upper layers have synchronised; application frames wait meanwhile.
     var isSynchronising = true
     private var application = RestartableQueue()
     private var synchronisation = RestartableQueue()
 
-    /// The number of frames in the lane that may send.
+    /// The number of frames in the queue that may currently send.
     var count: Int { isSynchronising ? synchronisation.count : application.count }
     var applicationByteCount: Int { application.byteCount }
 
@@ -16,7 +18,8 @@ struct SendQueues: Sendable {
         }
     }
 
-    /// Removes the oldest frame of the lane that may send, and returns it after `number` has completed its header.
+    /// Removes and returns the oldest frame that may be sent. The `number` closure first writes the sequence number
+    /// into its header.
     mutating func popFirst(_ number: (inout [UInt8]) -> Void) -> [UInt8]? {
         isSynchronising ? synchronisation.popFirst(number) : application.popFirst(number)
     }

@@ -4,7 +4,8 @@
 struct TokenFlowControl: Sendable, Equatable {
     private var windowSize: Int
     private var messagesPerToken: Int
-    /// The number of messages sent in the last visit. The next visit subtracts it from the token's count.
+    /// The number of messages that this node sent when it last had the token. The next time, it subtracts this number
+    /// from the token's flow control count.
     private var sentCount = 0
     private var previousBacklog = 0
     private var backlog = 0
@@ -14,7 +15,7 @@ struct TokenFlowControl: Sendable, Equatable {
         resize(windowSize: windowSize, messagesPerToken: messagesPerToken)
     }
 
-    /// Changes the limits. The window is capped to what the receive window can hold.
+    /// Sets `window_size` and `max_messages`. The former is capped at a quarter of the receive window's capacity.
     mutating func resize(windowSize: Int, messagesPerToken: Int) {
         self.windowSize = max(1, min(windowSize, WireLimits.windowSize / 4))
         self.messagesPerToken = max(1, messagesPerToken)
@@ -40,7 +41,7 @@ struct TokenFlowControl: Sendable, Equatable {
         return reach < token.sequence ? 0 : allowed
     }
 
-    /// Updates the token's flow control fields with the messages sent in this visit.
+    /// Updates the token's flow control count and backlog after this node has sent `sent` messages.
     mutating func account(sent: Int, in token: inout Token) {
         token.flowControlCount = Self.moved(token.flowControlCount, by: sent - sentCount)
         token.backlog = Self.moved(token.backlog, by: backlog - previousBacklog)

@@ -6,7 +6,7 @@ package enum DepartureCause: Sendable, Equatable, CustomStringConvertible {
     case leftCleanly
     /// All links to the node are down.
     case unreachable
-    /// The node refused a packet because no daemon is listening.
+    /// A packet to the node was refused, which means that its daemon is not running.
     case daemonGone
     /// No packet has arrived from the node since the token was lost.
     case silent

@@ -5,7 +5,8 @@ internal import ClusterTypes
 /// This lets the gather phase distinguish a dead node from one that has not agreed yet, so that a dead node does not
 /// cost a consensus timeout.
 struct FailureDetector: Sendable, Equatable {
-    /// How long a live member may take to answer the first join message, in addition to two token rotations.
+    /// How long a live member may take to answer the first join message. The time of two token rotations is added to
+    /// this.
     static let answerTime: Duration = .milliseconds(60)
 
     private let members: NodeSet
@@ -24,8 +25,8 @@ struct FailureDetector: Sendable, Equatable {
         if let index = members.index(of: node) { heardAt[index] = now }
     }
 
-    /// Records that a node refused a packet because no daemon is listening. A refusal is not authenticated, so it is
-    /// only a reason to check the node.
+    /// Records that a packet to a node was refused, which suggests that its daemon is not running. Refusals are not
+    /// authenticated, so this is only a reason to check the node.
     mutating func refused(_ node: NodeID, at now: Instant) {
         if let index = members.index(of: node) { refusedAt[index] = now }
     }

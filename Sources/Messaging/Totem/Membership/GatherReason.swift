@@ -6,16 +6,16 @@ package enum GatherReason: Sendable, Equatable, CustomStringConvertible {
     case tokenLost
     /// The token was lost, and all links to these nodes are down.
     case nodesUnreachable([NodeID])
-    /// The token was late for `heartbeat_failures_allowed` retransmissions.
+    /// The token did not arrive within the shorter timeout that `heartbeat_failures_allowed` sets.
     case heartbeatMissed
-    /// These nodes did not answer in time.
+    /// These nodes did not answer this node's join messages in time.
     case nodesSilent([NodeID])
-    /// The node refused a packet because no daemon is listening.
+    /// A packet to the node was refused, which means that its daemon is not running.
     case daemonGone(NodeID)
     case tokenLostWhileCommitting
     case tokenLostInRecovery
     case consensusTimedOut
-    /// This node has failed to receive a message for `fail_recv_const` token visits.
+    /// This node has been missing a message for `fail_recv_const` token rotations.
     case failedToReceive
     case foreignMessage(from: NodeID)
     case mergeDetected(from: NodeID)
@@ -31,7 +31,7 @@ package enum GatherReason: Sendable, Equatable, CustomStringConvertible {
         case .started: "the node started"
         case .tokenLost: "the token was lost"
         case .nodesUnreachable(let nodes): "the token was lost and all links to \(Self.list(nodes)) are down"
-        case .heartbeatMissed: "the token is later than heartbeat_failures_allowed permits"
+        case .heartbeatMissed: "the heartbeat timeout (heartbeat_failures_allowed) expired"
         case .nodesSilent(let nodes): "no response from \(Self.list(nodes))"
         case .daemonGone(let node): "the daemon on node \(node) is no longer running"
         case .tokenLostWhileCommitting: "the token was lost while a ring was being committed"
@@ -65,7 +65,8 @@ package enum RingReport: Sendable, Equatable, CustomStringConvertible {
     case retransmitRequested(count: Int)
     /// The token is later than `token_warning` allows, but is not considered lost yet.
     case tokenLate(by: Duration, limit: Duration)
-    /// This process was not scheduled for a while, so its view of the other nodes is out of date.
+    /// The operating system did not run this process for the given time, so its information about the other nodes is
+    /// out of date.
     case processPaused(Duration)
 
     package var description: String {

@@ -6,11 +6,12 @@ internal import ClusterTypes
 /// - Source: Amir et al. 1995, section 5.2, join algorithm. The leave message is Corosync's addition.
 struct Gathering: Sendable, Equatable {
     enum JoinOutcome: Sendable, Equatable {
-        /// The sender has the same lists as this node.
+        /// The join message lists the same known and failed nodes as this node does.
         case agrees
-        /// The sender knows less than this node, or is considered failed.
+        /// The join message changed nothing, for example because this node already knew its content or considers the
+        /// sender failed.
         case nothingNew
-        /// This node's lists have changed, so it must send a new join message.
+        /// The join message changed this node's known or failed nodes, so this node must send a new join message.
         case changed
     }
 
@@ -23,19 +24,21 @@ struct Gathering: Sendable, Equatable {
     private(set) var heard = NodeSet()
     /// When the last packet from each node arrived while this ring was forming.
     private var heardAt: [NodeID: Instant] = [:]
-    /// The failed list of each node's last join message.
+    /// The nodes that each sender reported as failed in its last join message.
     private var accusations: [NodeID: NodeSet] = [:]
-    /// The nodes that have been outside the installed ring since it formed, such as a member whose daemon restarted.
+    /// The nodes that have left the installed ring at some point since it formed, such as a member whose daemon
+    /// restarted.
     private var returned = NodeSet()
     /// Whether this node cannot receive the other nodes' messages and will therefore form a ring by itself.
     private(set) var hasFailedToReceive = false
 
     init(processors: NodeSet) { self.processors = processors }
 
-    /// The members of the new ring, according to this node.
+    /// The proposed members of the new ring: the known nodes that have not failed.
     var candidates: NodeSet { processors.subtracting(failed) }
 
-    /// Whether every candidate is known to have the same lists as this node.
+    /// Whether consensus has been reached: every proposed member has sent the same lists of known and failed nodes as
+    /// this node.
     var isAgreed: Bool { candidates.isSubset(of: agreeing) }
 
     mutating func restartAgreement(of node: NodeID) {
@@ -62,7 +65,8 @@ struct Gathering: Sendable, Equatable {
 
     mutating func heard(_ node: NodeID, at now: Instant) { heardAt[node] = now }
 
-    /// Records that a node refused a packet. Any later packet from that node comes from a new daemon.
+    /// Records that a packet to a node was refused because its daemon was not running. Any later packet from that node
+    /// comes from a new daemon.
     mutating func missDaemon(of node: NodeID) { returned.insert(node) }
 
     /// Merges the lists of a join message into this node's lists.
@@ -137,7 +141,7 @@ struct Gathering: Sendable, Equatable {
         return quiet.isEmpty ? disagreeing : quiet
     }
 
-    /// Counts the sender as agreeing if its lists are identical to this node's.
+    /// Counts the sender of a join message as agreeing if it lists the same known and failed nodes as this node.
     mutating func noteAgreement(of join: JoinMessage) {
         if !join.isLeave, matches(join) { agreeing.insert(join.sender) }
     }

@@ -11,7 +11,8 @@ struct MergeBackoff: Sendable, Equatable {
         var count: Int
     }
 
-    /// Doubling 200 ms eight times gives 51 s, so a permanent link fault causes about one membership change per minute.
+    /// How often the delay may double. Doubling 200 ms eight times gives 51 s, so a permanent link fault causes about
+    /// one membership change per minute.
     private static let doublingLimit = 8
     private var entries: [Entry] = []
 
@@ -19,7 +20,8 @@ struct MergeBackoff: Sendable, Equatable {
         entries.contains { $0.node == node && now < $0.until }
     }
 
-    /// Records that a ring of `members` was installed without `nodes`, although they are reachable.
+    /// Starts or doubles the backoff for `nodes`, which are reachable but were left out of the new ring, and clears it
+    /// for the ring's `members`. `base` is the initial delay.
     mutating func ringInstalled(without nodes: NodeSet, members: NodeSet, base: Duration, now: Instant) {
         entries.removeAll { members.contains($0.node) }
         for node in nodes.nodes {

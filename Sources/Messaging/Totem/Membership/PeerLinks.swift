@@ -1,13 +1,15 @@
 internal import ClusterTypes
 
-/// The transport's view of the other nodes, and the limits on how far the ring protocol trusts it.
+/// The reachability of the other nodes as the transport reports it, and the limits on how far the ring protocol trusts
+/// those reports.
 struct PeerLinks: Sendable {
-    /// Within this time after a configuration reload, all nodes know each other's new addresses or have timed out.
+    /// How long refused packets are ignored after a configuration reload. By then, all nodes know each other's new
+    /// addresses or have timed out.
     private static let addressChangeTime: Duration = .seconds(10)
 
     /// The nodes with at least one working link.
     private(set) var reachable: NodeSet
-    /// The nodes whose links have gone down. The links of other unreachable nodes may not have come up yet.
+    /// The nodes whose links were up and have gone down. This excludes nodes whose links have never come up.
     private(set) var lost = NodeSet()
     private var addressesSettleAt = Instant.origin
     private var nextRefusalGather = Instant.origin

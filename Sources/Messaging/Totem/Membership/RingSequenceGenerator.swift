@@ -11,12 +11,15 @@ struct RingSequenceGenerator: Sendable, Equatable {
     static let startCount: UInt64 = 1 << 12
     static let ringsAhead: UInt64 = 16
 
-    /// The number that must be on disk before the node joins any ring; later, the last number passed to the disk.
+    /// The last number that was sent to be written to disk. The initial value must be on disk before the node joins any
+    /// ring.
     private(set) var stored: UInt64
     /// The highest ring sequence number that this node has seen.
     private(set) var highest: UInt64
 
-    /// - Parameter stored: The number on disk from the previous start; 0 on a new node.
+    /// Creates the generator for one run of the daemon.
+    ///
+    /// - Parameter stored: The number that the previous run left on disk; 0 on a new node.
     init(after stored: UInt64) {
         // The number comes from a file, so limit it to prevent an overflow.
         self.stored = min(stored, UInt64.max / 2) + Self.ringsAhead * Self.startCount + 1

@@ -5,7 +5,7 @@ internal import ClusterTypes
 /// - Source: Amir et al. 1995, section 4: `my_aru`, `my_high_seq_received`, `my_high_delivered`.
 struct MessageLog: Sendable, Equatable {
     let ring: RingID
-    /// Empty before the first ring.
+    /// The members of `ring`; empty until this node joins its first ring.
     let members: NodeSet
     private(set) var window: ReceiveWindow
     private(set) var allReceivedUpTo: SequenceNumber
@@ -39,7 +39,9 @@ struct MessageLog: Sendable, Equatable {
 
     mutating func countMiss(_ sequence: SequenceNumber) -> Int { window.countMiss(sequence) }
 
-    /// Returns the next message in order, if it has arrived. A safe message is returned only once all members have it.
+    /// Marks the next message as delivered and returns it with its packet, or returns `nil` if it has not arrived. A
+    /// message with the `safe` guarantee is returned only if its number is at most `safeUpTo`, so that all members have
+    /// it.
     mutating func nextDeliverable(safeUpTo: SequenceNumber) -> (RingMessage, [UInt8])? {
         let next = highestDelivered.next
         guard next <= highestReceived, let packet = window.packet(next) else { return nil }
@@ -51,7 +53,8 @@ struct MessageLog: Sendable, Equatable {
         return (message, packet)
     }
 
-    /// Like `nextDeliverable`, but skips missing messages. Used for the last messages of a ring that has ended.
+    /// Returns the next message to deliver, skipping any that are missing. It is used for the last messages of a ring
+    /// that has ended.
     mutating func nextRemaining() -> (RingMessage, [UInt8])? {
         while highestDelivered < highestReceived {
             if let next = nextDeliverable(safeUpTo: highestReceived) { return next }

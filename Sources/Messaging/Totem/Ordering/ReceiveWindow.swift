@@ -7,12 +7,12 @@
 struct ReceiveWindow: Sendable, Equatable {
     static let capacity = WireLimits.windowSize
 
-    /// The last number that was released.
+    /// The sequence number of the last packet that was discarded. The window starts after it.
     private(set) var base: SequenceNumber
     /// The sequence number that maps to the first slot.
     private let origin: SequenceNumber
-    /// A missing packet is an empty array. Slots are allocated on demand, because membership changes create many
-    /// short-lived rings that carry only a few messages.
+    /// The stored packets; an empty array marks a missing one. Slots are allocated on demand, because membership
+    /// changes create many short-lived rings that carry only a few messages.
     private var packets: [[UInt8]] = []
     private var missCounts: [UInt8] = []
 

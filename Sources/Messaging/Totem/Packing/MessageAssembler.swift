@@ -12,15 +12,15 @@ internal import ClusterTypes
 ///   660 describes how that lost messages.
 struct MessageAssembler: Sendable, Equatable {
     private struct Unfinished: Sendable, Equatable {
-        /// The fragments, which are concatenated when the last one arrives.
+        /// The fragments received so far, which are concatenated when the last one arrives.
         var parts: [ArraySlice<UInt8>]
         var byteCount: Int
         var fragment: UInt8
-        /// The configuration in which the latest fragment arrived.
+        /// The value of the assembler's count of configuration changes when the latest fragment arrived.
         var configuration: UInt64
     }
 
-    /// Each sender's incomplete messages; the last one is being continued. Never iterated, which keeps runs
+    /// Each sender's incomplete messages, newest last. The dictionary is never iterated, because its order is not
     /// deterministic.
     private var unfinished: [NodeID: [Unfinished]] = [:]
     private var configuration: UInt64 = 0
@@ -63,8 +63,8 @@ struct MessageAssembler: Sendable, Equatable {
         part.count * 2 < frame.count ? Array(frame[part])[...] : frame[part]
     }
 
-    /// Drops the incomplete messages of members that left. This happens with the regular configuration, because the
-    /// last messages of the old ring are delivered after the transitional one.
+    /// Handles a configuration change, and drops the incomplete messages of members that left. They are dropped only at
+    /// the regular configuration, because the last messages of the old ring are delivered after the transitional one.
     mutating func configurationChanged(_ change: RingConfiguration) {
         switch change.kind {
         case .transitional:

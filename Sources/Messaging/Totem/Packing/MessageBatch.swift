@@ -1,13 +1,13 @@
 package import ClusterTypes
 
-/// A batch of messages, each consisting of a fixed-size head and a payload.
+/// A batch of messages, each consisting of a fixed-size header and a payload.
 package struct MessageBatch: Sendable, Equatable {
-    /// The concatenated heads.
+    /// The headers of all messages, concatenated.
     package let heads: [UInt8]
     package let headSize: Int
     package let payloads: ByteStrings
 
-    /// - Parameter heads: One head for each payload, all of the same size.
+    /// Creates a batch from payloads and their concatenated headers, which must all have the same size.
     package init(heads: [UInt8], payloads: ByteStrings) {
         headSize = payloads.isEmpty ? 0 : heads.count / payloads.count
         precondition(heads.count == headSize * payloads.count)

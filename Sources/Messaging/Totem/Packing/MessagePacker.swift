@@ -21,10 +21,13 @@ struct MessagePacker: Sendable, Equatable {
     private var lengths: [UInt16] = []
     private var content = ScatterGatherList()
     private var guarantee = Guarantee.agreed
-    /// The fragment that the first message in `content` continues.
+    /// The number of the fragment that the first message in `content` continues; 0 if that message begins in this
+    /// frame.
     private var continuation: UInt8 = 0
     private var lastFragment: UInt8 = 0
 
+    /// Creates an empty packer.
+    ///
     /// - Parameter payloadLimit: The maximum frame size in bytes, including the packing header and lengths; at least
     ///   100.
     init(payloadLimit: Int) {
@@ -65,7 +68,7 @@ struct MessagePacker: Sendable, Equatable {
         }
     }
 
-    /// Appends a range of a message. The range may cover its head, its payload, or both.
+    /// Appends a byte range of one message to the frame. The range may cover its header, its payload, or both.
     private mutating func append(
         _ part: Range<Int>, ofMessage index: Int, in run: MessageBatch, _ blocks: (heads: Int, payloads: Int)
     ) {
@@ -81,7 +84,7 @@ struct MessagePacker: Sendable, Equatable {
         }
     }
 
-    /// Returns the partly filled frame; `nil` if it is empty.
+    /// Removes and returns the partly filled frame; `nil` if it is empty.
     mutating func flush() -> Frame? { takePartial(endingIn: 0) }
 
     private mutating func takePartial(endingIn fragment: UInt8) -> Frame? {

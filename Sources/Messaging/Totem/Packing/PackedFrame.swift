@@ -28,7 +28,7 @@ struct PackedFrame: Sendable, Equatable {
         let count = Int(Self.uint16(frame, cursor + 6, order))
         cursor += Self.fixedSize
         guard frame.endIndex - cursor >= count * Self.lengthSize else {
-            throw WireFailure(.truncated, field: "the lengths of the packed messages", offset: frame.count)
+            throw WireFailure(.truncated, field: "the list of message lengths", offset: frame.count)
         }
         lengths = []
         lengths.reserveCapacity(count)
@@ -41,7 +41,7 @@ struct PackedFrame: Sendable, Equatable {
         }
         guard total == frame.endIndex - cursor else {
             throw WireFailure(
-                .inconsistent, field: "the lengths of the packed messages", offset: cursor - frame.startIndex)
+                .inconsistent, field: "the list of message lengths", offset: cursor - frame.startIndex)
         }
         dataStart = cursor
     }

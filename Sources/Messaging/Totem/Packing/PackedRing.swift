@@ -10,16 +10,17 @@ package import ClusterTypes
 /// - Source: Amir et al. 1995; Corosync 3's totemsrp and totempg for the packet formats.
 package struct PackedRing: Sendable {
     package enum Event: Sendable, Equatable {
-        /// The first event. The node starts looking for other nodes.
+        /// Starts the protocol, so that the node looks for other nodes. This must be the first event.
         case started
-        /// `from` is the sender that the transport authenticated, if known.
+        /// A packet has arrived. `from` is the sender that the transport authenticated, or `nil` if unknown.
         case packetReceived([UInt8], from: NodeID?)
         case timerFired(RingTimer)
-        /// Messages of at most `PackedRing.messageSizeLimit` bytes each. Longer messages and empty ones are dropped.
+        /// Sends messages to all members. Empty messages, and those larger than `PackedRing.messageSizeLimit`, are
+        /// dropped.
         case multicastRequested(MessageBatch, Guarantee, Lane)
         /// A peer's link state has changed. The peer is reachable if at least one link is up.
         case reachabilityChanged(NodeID, isReachable: Bool)
-        /// A node refused a packet because no daemon is listening.
+        /// A packet to the node was refused, which suggests that its daemon is not running.
         case daemonMissing(NodeID)
         case addressesMayChange
         /// The sequence number of a `storeRingSequence` effect has been written to disk.
@@ -43,18 +44,18 @@ package struct PackedRing: Sendable {
         /// Delivers the messages that one frame completes, in the agreed order.
         case deliver(from: NodeID, ByteStrings)
         case configurationChanged(RingConfiguration)
-        /// The driver must write the number to disk and then report `ringSequenceStored`. Only a node's first ring
-        /// waits for this.
+        /// Asks the driver to write the ring sequence number to disk and then report `ringSequenceStored`. Only a
+        /// node's first ring waits for this.
         case storeRingSequence(UInt64)
-        /// Reports true when the queued application messages exceed `queueLimit`, and false when they fall to three
-        /// quarters of it.
+        /// `isBlocked` becomes true when the queued application messages exceed `queueLimit` bytes, and false when they
+        /// fall to three quarters of that.
         case flowControlChanged(isBlocked: Bool)
         case report(RingReport)
     }
 
     /// The queue that a message waits in.
     package enum Lane: Sendable, Equatable {
-        /// Messages that are held back from a configuration change until `synchronisationCompleted`.
+        /// Ordinary messages. After a configuration change, they are not sent until `synchronisationCompleted`.
         case application
         /// Messages that are sent between a configuration change and `synchronisationCompleted`, ahead of the
         /// application lane. As in Corosync, messages that are still queued at the next configuration change are sent
@@ -79,8 +80,8 @@ package struct PackedRing: Sendable {
     private var isBlocked = false
     /// A buffer that is reused between events to avoid allocations.
     private var ringEffects: [RingProtocol.Effect] = []
-    /// The frames and configuration changes for the upper layers, in order. The first `passedOnCount` have been
-    /// delivered.
+    /// The frames and configuration changes that are waiting for `proceed` to deliver them, in order. The first
+    /// `passedOnCount` have already been delivered.
     private var arrived: [RingProtocol.Effect] = []
     private var passedOnCount = 0
 
@@ -90,14 +91,14 @@ package struct PackedRing: Sendable {
         synchronisationPacker = applicationPacker
     }
 
-    /// Returns whether a packet is a token. Messages must be queued before the token is processed to be sent in that
-    /// visit.
+    /// Returns whether a packet is a token. Only messages that were queued before the token is processed can be sent
+    /// with it.
     package static func isToken(_ packet: [UInt8]) -> Bool { RingProtocol.isToken(packet) }
 
     package var statistics: RingStatistics { ring.statistics }
 
-    /// Returns the latest time at which all members were certainly still in a ring; `nil` unless that ring is
-    /// operational on this node.
+    /// Returns the latest time at which all members were certainly still in the ring `id`. Returns `nil` unless that
+    /// ring is operational on this node.
     package func lastConfirmed(_ id: RingID, at now: Instant) -> Instant? { ring.lastConfirmed(id, at: now) }
 
     package mutating func resetStatistics() { ring.resetStatistics() }

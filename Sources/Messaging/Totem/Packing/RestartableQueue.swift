@@ -10,7 +10,8 @@ struct RestartableQueue: Sendable, Equatable {
     static let forgetMessage = GroupAddress.prefix(for: Array("lockstep.forget".utf8))
 
     private var queue = FrameQueue()
-    /// The frames already sent that contain the beginning of the message that the next frame continues.
+    /// The frames that carried the part of a fragmented message that has already been sent. They are kept in case the
+    /// message must be restarted.
     private var sentParts: [[UInt8]] = []
 
     var count: Int { queue.count }
@@ -18,7 +19,7 @@ struct RestartableQueue: Sendable, Equatable {
 
     mutating func append(_ frame: consuming [UInt8]) { queue.append(frame) }
 
-    /// Removes the oldest frame, and returns it after `number` has completed its header.
+    /// Removes and returns the oldest frame. The `number` closure first writes the sequence number into its header.
     mutating func popFirst(_ number: (inout [UInt8]) -> Void = { _ in }) -> [UInt8]? {
         guard var frame = queue.popFirst() else { return nil }
         number(&frame)  // Modifying the frame after storing it would copy it.
@@ -45,7 +46,8 @@ struct RestartableQueue: Sendable, Equatable {
 }
 
 extension PackedFrame {
-    /// Returns how a frame of this node, including its Totem header, is fragmented.
+    /// Returns whether a packet built by this node ends with an incomplete message (`isCutAtEnd`), and whether it
+    /// consists only of a middle fragment (`isMiddle`).
     static func cut(of packet: [UInt8]) -> (isCutAtEnd: Bool, isMiddle: Bool) {
         let start = RingMessage.headerSize
         guard packet.count >= start + fixedSize else { return (false, false) }
@@ -54,7 +56,8 @@ extension PackedFrame {
         return (isCutAtEnd, isCutAtEnd && isSingle && packet[start + 5] != 0)
     }
 
-    /// Returns a frame that contains only the last part of `packet`, as the beginning of a message.
+    /// Returns a packet that contains only the last message of `packet`, marked as that message's first fragment.
+    /// Returns `nil` if `packet` is malformed.
     static func lastPart(of packet: [UInt8]) -> [UInt8]? {
         let payload = packet[min(RingMessage.headerSize, packet.count)...]
         guard let frame = try? PackedFrame(payload, order: .ours), let length = frame.lengths.last else { return nil }

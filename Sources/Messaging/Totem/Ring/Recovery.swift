@@ -7,11 +7,12 @@ internal import ClusterTypes
 struct Recovery: Sendable, Equatable {
     /// The messages of the new ring, which encapsulate those of the old rings.
     var log: MessageLog
-    /// The members that were in this node's old ring.
+    /// The members of the new ring that were also in this node's old ring.
     let transitional: NodeSet
-    /// The highest message that any member delivered in the old ring. Safe messages up to this one can be delivered.
+    /// The highest sequence number that any member delivered in the old ring. Messages with the `safe` guarantee can be
+    /// delivered up to this number.
     let deliveredSomewhere: SequenceNumber
-    /// The old messages that this node has to retransmit.
+    /// The messages of the old ring that this node has to retransmit.
     var queue = FrameQueue()
     /// Whether this node, as the representative, has sent the first token.
     private var hasOriginated = false
@@ -28,7 +29,8 @@ struct Recovery: Sendable, Equatable {
         installSequence = log.highestReceived
     }
 
-    /// Returns the retransmission flag for the ring's first token; `nil` if that token has already been sent.
+    /// Records that the ring's first token is being sent, and returns its retransmission flag: whether this node has
+    /// old messages to send. Returns `nil` if that token was already sent.
     mutating func originate() -> Bool? {
         if hasOriginated { return nil }
         hasOriginated = true

@@ -12,11 +12,11 @@ package struct RingConfiguration: Sendable, Equatable {
     package var kind: Kind
     /// The ring that is being installed, for both kinds of configuration.
     package var ring: RingID
-    /// In ascending order, as are `left` and `joined`.
+    /// The members of this configuration, in ascending order.
     package var members: [NodeID]
-    /// Empty in a regular configuration.
+    /// The members of the old ring that left, in ascending order. Only a transitional configuration lists them.
     package var left: [NodeID]
-    /// Empty in a transitional configuration.
+    /// The members that were not in this node's old ring, in ascending order. Only a regular configuration lists them.
     package var joined: [NodeID]
 
     package init(kind: Kind, ring: RingID, members: [NodeID], left: [NodeID], joined: [NodeID]) {
@@ -32,8 +32,9 @@ package struct RingConfiguration: Sendable, Equatable {
 ///
 /// - Source: Amir et al. 1995, section 3.
 package enum Guarantee: Sendable, Equatable {
-    /// All earlier messages have been delivered.
+    /// The message is delivered once all earlier messages have been delivered.
     case agreed
-    /// All earlier messages have been delivered, and every member is known to have received this one.
+    /// The message is delivered once all earlier messages have been delivered and every member is known to have
+    /// received it.
     case safe
 }

@@ -39,15 +39,16 @@ extension RingProtocol {
     /// When this node began to gather; `nil` in other phases.
     var gatheringSince: Instant? { if case .gathering(let since, _, _) = phase { since } else { nil } }
 
-    /// Until when a node that is starting waits for its links; `nil` once it has committed to a ring.
+    /// The time until which a starting node waits for its links to come up; `nil` if it does not wait, or has already
+    /// committed to a ring.
     private var linkDeadline: Instant? {
         if case .gathering(_, let deadline, _) = phase { return deadline }
         let waits = state == .idle && settings.reportsReachability && !settings.peers.isEmpty
         return waits ? now + settings.timeouts.consensus / 2 : nil
     }
 
-    /// When the ring that is being replaced stopped working. A lost node failed between the last token and the next one
-    /// that was due, so the best estimate is halfway between them.
+    /// The estimated time at which the previous ring stopped working. A lost node failed between the last token and the
+    /// next one that was due, so the estimate is halfway between them.
     private var interruptedAt: Instant? {
         state == .operational ? min(now, token.lastSeenAt + holdTime / 2) : phase.interruptedAt
     }
@@ -114,7 +115,8 @@ extension RingProtocol {
         }
     }
 
-    /// Creates the ring once all candidates agree, if this node is to be the representative.
+    /// Creates the new ring once all proposed members agree, if this node has the lowest ID and so becomes the
+    /// representative.
     mutating func formRingIfAgreed(into effects: inout [Effect]) {
         guard state == .gathering, gathering.isAgreed, isSettled else { return }
         if gathering.hasFailedToReceive {
@@ -125,8 +127,8 @@ extension RingProtocol {
         }
     }
 
-    /// False while a starting node is waiting for its links to come up, unless every reachable node has already
-    /// responded.
+    /// Whether this node may form a ring now. A starting node first waits until `linkDeadline`, unless it can reach
+    /// other nodes and all of them have responded.
     private var isSettled: Bool {
         guard let linkDeadline, now < linkDeadline else { return true }
         return !links.reachable.isEmpty && links.reachable.isSubset(of: gathering.processors)

@@ -37,8 +37,8 @@ extension RingProtocol {
     }
 
     /// Rejects a ring sequence number that is implausibly far ahead. Accepting a number near the 64-bit limit would
-    /// prevent this node from ever joining a ring again. The check compares whole blocks, so that nodes with slightly
-    /// different numbers reject the same packets.
+    /// prevent this node from ever joining a ring again. Numbers are compared in units of `ringSequenceBlock`, so that
+    /// nodes with slightly different numbers reject the same packets.
     private func check(_ ringSequence: UInt64) throws(WireFailure) {
         let block = WireLimits.ringSequenceBlock
         guard ringSequence / block <= numbers.highest / block + 1 else {
@@ -73,8 +73,8 @@ extension RingProtocol {
         }
     }
 
-    /// Returns whether a packet from another ring calls for a merge. It does not if a member sent it in an older ring,
-    /// or if the sender is unreachable or in its merge backoff.
+    /// Returns whether a packet from another ring should trigger a merge. It should not if a current member sent it in
+    /// an older ring, or if the sender is unreachable or in its merge backoff.
     private func isForeign(_ sender: NodeID, ring: RingID) -> Bool {
         guard sender != settings.node, sender != NodeID(0), canHear(sender) else { return false }
         if shunning.isInBackoff(sender, now: now) { return false }
@@ -132,8 +132,8 @@ extension RingProtocol {
         }
     }
 
-    /// Returns whether a join message lists this node as failed or, if the sender is an outsider, any member. Such a
-    /// sender must form its own ring before it can merge.
+    /// Returns whether a join message conflicts with the installed ring: a member reports this node as failed, or a
+    /// non-member reports any member as failed. Such a sender must form its own ring before it can merge.
     ///
     /// A node in merge backoff marks the nodes that ignore it as failed. Accepting its join message at that point would
     /// exclude it again, with a longer backoff.
@@ -166,8 +166,8 @@ extension RingProtocol {
             join, node: settings.node, members: installed.members, silentSince: hasListened ? silentSince : nil)
     }
 
-    /// A node with no packet since this time is silent, because gathering nodes send a join message in every join
-    /// interval.
+    /// The time three join intervals ago. A node that has sent no packet since then counts as silent, because gathering
+    /// nodes send a join message in every interval.
     var silentSince: Instant { now + (.zero - joinInterval * 3) }
 
     private mutating func merge(_ join: JoinMessage, into effects: inout [Effect]) {

@@ -61,7 +61,8 @@ extension RingProtocol {
         return ringMembers.count == 1 ? now : token.previouslySeenAt
     }
 
-    /// The message log of the token's ring.
+    /// The message log of the ring that the token belongs to: the new ring during recovery, and otherwise the installed
+    /// ring.
     private var log: MessageLog { if case .recovering(let recovery, _) = phase { recovery.log } else { installed } }
 
     private var backlog: Int {
@@ -108,8 +109,8 @@ extension RingProtocol {
         return isLong ? settings.timeouts.idleHold : min(.milliseconds(2), settings.timeouts.idleHold)
     }
 
-    /// The number of idle visits, once all members have all messages, after which the token pauses. By then, every
-    /// member knows that the ring is idle.
+    /// How often the token must arrive without new or missing messages before the representative starts pausing it. By
+    /// then, every member knows that the ring is idle.
     private static let visitsBeforePause = 1
 
     /// Retransmits the requested messages that this node has, removes their requests, and returns their number.
@@ -278,7 +279,8 @@ extension RingProtocol {
         wakeToken(into: &effects)
     }
 
-    /// Ends the token hold if there are frames to send.
+    /// Gets an idle ring's token moving again if this node has frames to send. The representative releases the token;
+    /// any other node asks it to.
     mutating func wakeToken(into effects: inout [Effect]) {
         guard state == .operational, token.isHeld, backlog > 0 else { return }
         if isRepresentative {

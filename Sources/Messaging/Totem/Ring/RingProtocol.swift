@@ -23,8 +23,8 @@ package struct RingProtocol: Sendable {
         /// Frames were added with `enqueue`.
         case framesQueued
         case reachabilityChanged(NodeID, isReachable: Bool)
-        /// A node refused a packet because no daemon is listening. This is not authenticated, so it only triggers a
-        /// check.
+        /// A packet to the node was refused, which suggests that its daemon is not running. Refusals are not
+        /// authenticated, so this only triggers a check.
         case daemonMissing(NodeID)
         /// The nodes are reloading their configuration and may change addresses, so `daemonMissing` is ignored for a
         /// while.
@@ -41,7 +41,7 @@ package struct RingProtocol: Sendable {
         case broadcast([UInt8])
         case arm(RingTimer, after: Duration)
         case cancel(RingTimer)
-        /// The payload of a message, in the sender's byte order.
+        /// Delivers the payload of a message, along with the sender's byte order.
         case deliver(from: NodeID, ArraySlice<UInt8>, ByteOrder)
         case configurationChanged(RingConfiguration)
         case storeRingSequence(UInt64)
@@ -138,10 +138,10 @@ package struct RingProtocol: Sendable {
         drainLoopback(into: &effects)
     }
 
-    /// Whether the ring is idle, so that queuing a frame releases the token.
+    /// Whether the representative is holding the token because the ring is idle. Queuing a frame releases it.
     package var isTokenHeld: Bool { state == .operational && token.isHeld }
 
-    /// Whether fewer frames are queued than one token visit can send.
+    /// Whether fewer frames are queued than this node may send each time that it has the token (`max_messages`).
     package var wantsFrames: Bool { queues.count < settings.messagesPerToken }
 
     /// Returns whether a packet is a token. Partly filled frames should be queued before a token is processed.

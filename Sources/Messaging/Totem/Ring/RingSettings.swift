@@ -8,8 +8,8 @@ package struct RingSettings: Sendable, Equatable {
     package var timeouts: TotemTimeouts
     /// The ring sequence number that this node stored last, or one of `newNodeSequences` if it has stored none.
     package var storedRingSequence: UInt64
-    /// Whether the transport reports `reachabilityChanged`. If true, peers are unreachable until it reports otherwise.
-    /// If false, peers always count as reachable, and failures are detected only by timeouts.
+    /// Whether the transport reports `reachabilityChanged`. If true, each peer counts as unreachable until the
+    /// transport reports it. If false, peers always count as reachable, and failures are detected only by timeouts.
     package var reportsReachability: Bool
     /// The maximum number of messages that all nodes together send in one token rotation. `window_size`, default 50.
     package var windowSize: Int
@@ -33,11 +33,11 @@ package struct RingSettings: Sendable, Equatable {
     /// The sequence number before the first message of a ring. 0 except in tests of the wrap-around; all nodes must agree.
     package var firstSequence: UInt32
 
-    /// A node without a stored sequence number starts with a random one from this range. Otherwise, a node with a new
-    /// disk would reuse the ID of its very first ring, and a member that was suspended in the meantime would confuse
-    /// the two rings.
+    /// The range from which a node without a stored ring sequence number picks a random one. With a fixed number, a
+    /// node with a new disk would reuse the ID of its very first ring, and a member that was suspended in the meantime
+    /// would confuse the two rings.
     package static let newNodeSequences = 0..<RingSequenceGenerator.startCount
-    /// The stored numbers that other nodes accept. No cluster forms enough rings to exceed them.
+    /// The range of stored ring sequence numbers that other nodes accept. No cluster forms enough rings to exceed it.
     package static let plausibleSequences = 1..<WireLimits.ringSequenceBlock
 
     package init(

@@ -10,7 +10,7 @@ package struct RingStatistics: Sendable, Equatable {
         package var received: UInt64 = 0
     }
 
-    /// Indexed by the raw value of `PacketKind`.
+    /// The counters for each packet type, indexed by the raw value of `PacketKind`.
     private var packets = Array(repeating: Packets(), count: 6)
 
     package var tokens: Packets { self[.token] }
@@ -38,11 +38,12 @@ package struct RingStatistics: Sendable, Equatable {
     /// The number of times that the gather phase was entered since the last ring was installed.
     package var continuousGatherings: UInt32 = 0
 
-    /// `nil` before the first token.
+    /// When the last token arrived; `nil` before the first one.
     package var lastTokenAt: Instant?
     /// The moving average of the time between tokens, over roughly the last 100 tokens.
     package var meanTokenInterval: Duration { .nanoseconds(meanNanoseconds) }
-    /// Stored as an integer, because dividing a Duration needs 128-bit arithmetic on every token.
+    /// `meanTokenInterval` in nanoseconds. It is an integer, because dividing a `Duration` would need 128-bit
+    /// arithmetic for every token.
     private var meanNanoseconds: Int64 = 0
     private var intervalCount: Int64 = 0
 

@@ -2,9 +2,10 @@
 package enum RingTimer: UInt8, Sendable, CaseIterable {
     /// The token did not return in time.
     case tokenLoss
-    /// There is no sign that the forwarded token has arrived.
+    /// The token must be retransmitted, because there is no sign that the next member received it.
     case tokenRetransmit
-    /// The hold time is over: the representative releases the token, or its predecessor resends it.
+    /// The representative must release the idle token that it holds. On the member before the representative, the token
+    /// is overdue and must be resent.
     case tokenHold
     /// The join message must be repeated.
     case join
@@ -12,12 +13,12 @@ package enum RingTimer: UInt8, Sendable, CaseIterable {
     case consensus
     /// The ring must be announced, so that other rings can merge with it.
     case mergeDetect
-    /// The members that are still silent during the gather phase are considered dead.
+    /// The members that have still not answered during the gather phase must be marked as failed.
     case silence
     /// The token is late enough to log a warning.
     case tokenWarning
 
-    /// The timers that are cleared when the gather phase begins.
+    /// The timers that apply only while there is a ring, and are therefore cleared when the gather phase begins.
     static let needingRing: [RingTimer] = [
         .tokenLoss, .tokenRetransmit, .tokenHold, .mergeDetect, .tokenWarning,
     ]

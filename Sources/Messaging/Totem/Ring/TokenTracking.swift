@@ -1,25 +1,27 @@
 internal import ClusterTypes
 
-/// The token state that a node keeps between visits.
+/// What a node remembers about the token. Each arrival of the token at this node is called a visit.
 struct TokenTracking: Sendable, Equatable {
-    /// The number of the last accepted visit. A token with this number or a lower one is a duplicate.
+    /// The `Token.visit` number of the last accepted token. A token with this number or a lower one is a duplicate.
     var lastVisit = SequenceNumber(0)
     var lastSequence = SequenceNumber(0)
     var lastAllReceivedUpTo = SequenceNumber(0)
     var lastSeenAt = Instant.origin
-    /// The time of the visit before the last one. Every member has forwarded the token since then.
+    /// When the second most recent token arrived. Every member has forwarded the token since then.
     var previouslySeenAt = Instant.origin
-    /// When the token was forwarded; `nil` while it is held.
+    /// When this node last forwarded the token; `nil` once the token has returned, or while this node holds it.
     var forwardedAt: Instant?
-    /// The shortest token rotation in this ring. Unless it is delayed, a member's answer takes no longer than this.
+    /// The shortest token rotation measured in this ring, or `nil` before the first. A member's answer normally takes
+    /// no longer than this.
     var shortestRotation: Duration?
     /// When the token was last so late that it must have been lost and retransmitted.
     var lateAt: Instant?
-    /// Whether the token was expected to be held when it was last forwarded.
+    /// Whether the representative was expected to hold the token when this node last forwarded it.
     var wasHeld = false
-    /// The number of consecutive visits without a new message.
+    /// How many times in a row the token has arrived without any new message having been sent.
     var idleVisitCount = 0
-    /// The number of consecutive visits in which this node prevented the ring from making progress.
+    /// How many times in a row the token's all-received-up-to number has not advanced because this node is missing a
+    /// message.
     var stuckVisitCount = 0
     /// Whether the representative is holding the token, or is assumed to be.
     var isHeld = false

@@ -1,8 +1,9 @@
 internal import ClusterTypes
 
-/// Maps deadlines that move with every token onto a small number of timer effects.
+/// The ring protocol's timers. Their deadlines move with every token, so they are tracked here and the driver's timers
+/// are rarely touched.
 ///
-/// Postponing a deadline does not change the armed timer. When the timer fires early, it is armed again for the
+/// Postponing a deadline does not change the driver's timer. When that timer fires early, it is armed again for the
 /// remaining time. As a result, neither a rotating token nor clearing a deadline produces a timer effect.
 struct DeadlineTimers: Sendable, Equatable {
     private var deadlines: [Instant?]

@@ -25,13 +25,12 @@ package struct TotemTimeouts: Sendable, Equatable {
     package var consensus: Duration
     /// The interval between merge detection messages. Default 200 ms.
     package var merge: Duration
-    /// The interval between checks whether a network interface is back up. Default 1 s. It is only reported in the
-    /// configuration map, because Kronosnet monitors the links.
+    /// The interval between checks of whether a network interface is back up. Default 1 s. The value is only reported
+    /// in cmap and has no effect, because Kronosnet monitors the links.
     package var downcheck: Duration
 
-    /// How long the representative of an idle ring holds the token. A node can stall up to this long after its last
-    /// packet, so the time is added to the token timeout of an idle ring. It must therefore stay below the acceptable
-    /// extra delay in failure detection.
+    /// How long the representative of an idle ring actually holds the token: `tokenHold`, but at most 60 ms. This time
+    /// is added to the token timeout of an idle ring, so a longer hold would delay failure detection.
     package var idleHold: Duration { min(tokenHold, Self.longestIdleHold) }
     private static let longestIdleHold: Duration = .milliseconds(60)
 

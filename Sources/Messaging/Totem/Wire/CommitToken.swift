@@ -22,9 +22,9 @@ struct CommitToken: Sendable, Equatable {
     var ring: RingID
     /// The number of members that have written their entry.
     var writtenCount: Int
-    /// Between 1 and 384 distinct nodes in ascending order. The first is the representative.
+    /// The members of the new ring: 1 to 384 distinct nodes in ascending order. The first is the representative.
     var members: [NodeID]
-    /// One entry for each member.
+    /// The old-ring state of each member, in the order of `members`.
     var entries: [Entry]
 
     init(ring: RingID, members: [NodeID]) {
@@ -52,7 +52,7 @@ struct CommitToken: Sendable, Equatable {
         entries.reserveCapacity(count)
         for _ in 0..<count {
             let oldRing = try reader.ring("the old ring of a member")
-            let received = try reader.sequence("all-received-up-to of a member")
+            let received = try reader.sequence("the all-received-up-to number of a member")
             let delivered = try reader.sequence("the highest sequence delivered by a member")
             entries.append(
                 Entry(

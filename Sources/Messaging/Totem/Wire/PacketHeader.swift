@@ -26,7 +26,8 @@ package struct PacketHeader: Sendable, Equatable {
     }
 
     package var kind: PacketKind
-    /// An unknown value is read as `none`. Only `encapsulated` affects processing.
+    /// Whether the packet wraps a message of an old ring. An unknown value is read as `none`; only `encapsulated`
+    /// affects processing.
     package var encapsulation: Encapsulation
     /// The node that created the packet; 0 in a leave message.
     package var node: NodeID

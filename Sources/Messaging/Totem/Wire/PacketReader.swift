@@ -6,7 +6,7 @@ struct PacketReader {
     /// The byte order of the remaining fields.
     var order: ByteOrder
 
-    /// Reads `bytes` from `offset` to the end.
+    /// Creates a reader for `bytes`, starting at `offset`.
     init(_ bytes: [UInt8], from offset: Int = 0, order: ByteOrder = .ours) {
         reader = ByteReader(bytes[...])
         self.order = order
@@ -23,7 +23,7 @@ struct PacketReader {
 
     mutating func node(_ field: StaticString) throws(WireFailure) -> NodeID { NodeID(try uint32(field)) }
 
-    /// `memb_ring_id`: representative, sequence; 12 bytes.
+    /// Reads a ring ID: the representative and the sequence number (Corosync's `memb_ring_id`, 12 bytes).
     mutating func ring(_ field: StaticString) throws(WireFailure) -> RingID {
         let representative = try node(field)
         return RingID(representative: representative, sequence: try uint64(field))

@@ -1,6 +1,6 @@
 internal import ClusterTypes
 
-/// Writes the fields of a packet in our byte order.
+/// Writes the fields of a packet in little-endian byte order.
 struct PacketWriter {
     private(set) var bytes: [UInt8] = []
 
@@ -28,7 +28,7 @@ struct PacketWriter {
 extension [UInt8] {
     /// Overwrites a field of a packet that is already long enough.
     mutating func overwrite(_ value: some FixedWidthInteger & BitwiseCopyable, at offset: Int) {
-        precondition(offset >= 0 && offset + value.bitWidth / 8 <= count, "the field lies within our own packet")
+        precondition(offset >= 0 && offset + value.bitWidth / 8 <= count, "the field must lie within the packet")
         withUnsafeMutableBytes { $0.storeBytes(of: value.littleEndian, toByteOffset: offset, as: type(of: value)) }
     }
 }

@@ -21,7 +21,7 @@ struct RingMessage: Sendable, Equatable {
         sequence = try reader.sequence("the sequence")
         _ = try reader.uint32("the sender's message count")
         ring = try reader.ring("the ring")
-        _ = try reader.uint32("the reserved node")
+        _ = try reader.uint32("the reserved node ID field")
         guarantee = try reader.uint32("the guarantee") == 1 ? .safe : .agreed
         order = reader.order
     }

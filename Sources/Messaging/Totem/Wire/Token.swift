@@ -15,10 +15,10 @@ struct Token: Sendable, Equatable {
     var node: NodeID
     /// The highest sequence number assigned to a message.
     var sequence: SequenceNumber
-    /// Increases with every visit, so that duplicate tokens can be detected.
+    /// A counter that each node increments when it forwards the token, so that duplicate tokens can be detected.
     var visit: SequenceNumber
     var allReceivedUpTo: SequenceNumber
-    /// The node that lowered `allReceivedUpTo`; 0 for none.
+    /// The node that lowered `allReceivedUpTo` because it is missing a message; 0 if there is none.
     var allReceivedNode: NodeID
     var ring: RingID
     /// The number of messages queued on all nodes.
@@ -50,8 +50,8 @@ struct Token: Sendable, Equatable {
         node = header.node
         sequence = try reader.sequence("the highest sequence")
         visit = try reader.sequence("the token sequence")
-        allReceivedUpTo = try reader.sequence("all-received-up-to")
-        allReceivedNode = try reader.node("the node of all-received-up-to")
+        allReceivedUpTo = try reader.sequence("the all-received-up-to number")
+        allReceivedNode = try reader.node("the all-received-up-to node ID")
         ring = try reader.ring("the ring")
         backlog = try reader.uint32("the backlog")
         flowControlCount = try reader.uint32("the flow control count")

@@ -45,7 +45,7 @@ package struct Log: Sendable {
     private let streams: LogOutput
     private let threshold: Threshold
 
-    /// The level that each thread checks before it formats a message.
+    /// The least severe level that is logged, shared between threads so that each can skip formatting other messages.
     private final class Threshold: Sendable {
         let level: Atomic<Int>
         init(_ level: LogLevel) { self.level = Atomic(level.rawValue) }
@@ -110,15 +110,18 @@ extension Log.Settings {
 
 /// A `LogWriter` on a thread of its own. While it is stuck, entries beyond a limit are dropped and counted.
 private final class LogOutput: Sendable {
-    /// This many entries take a few megabytes, and exceed the largest burst from a transition.
+    /// The maximum number of entries waiting to be written. That many take a few megabytes, and exceed the largest
+    /// burst from a transition.
     private static let backlogLimit = 50_000
 
     private let queue: WorkQueue
-    /// Used on the queue's thread only.
+    /// The writer, which only the queue's thread uses.
     private let writer: Mutex<LogWriter>
     private let dropped = Atomic(0)
 
-    /// - Parameter complain: called when the log file cannot be opened.
+    /// Starts the output's thread.
+    ///
+    /// - Parameter complain: receives a warning if the log file cannot be opened.
     init(
         _ settings: Log.Settings, name: String, complain: @escaping @Sendable (LogLine) -> Void
     ) throws(SystemCallFailure) {
@@ -147,7 +150,7 @@ private final class LogOutput: Sendable {
     }
 }
 
-/// Confined to the thread of its `LogOutput`.
+/// Writes to the log file, the timeline, standard error and syslog. Confined to the thread of its `LogOutput`.
 private final class LogWriter {
     private var settings: Log.Settings
     private let complain: @Sendable (LogLine) -> Void

@@ -17,13 +17,15 @@ final class AgentDriver {
     enum Message: Sendable {
         /// Runs an agent. The outcome is reported exactly once, unless the daemon exits first.
         case run(AgentRun, AgentInvocation)
-        /// Terminates a run early. Its outcome is still reported.
+        /// Terminates a running agent. Its outcome is still reported.
         case terminate(AgentRun)
-        /// Stores a secret. The request, if any, is answered once the secret is on disk or writing has failed.
+        /// Stores a secret resource parameter. The client request, if any, is answered once the secret is on disk or
+        /// writing has failed.
         case storeSecret(Secret, isCopy: Bool, RequestID?)
-        /// Reads all stored secrets. There is no reply if there are none.
+        /// Reads all stored secrets and passes them to the `secretsRead` callback, which is not called if there are
+        /// none.
         case readSecrets
-        /// A liveness check. The driver calls the function.
+        /// A liveness check: the driver calls this closure to show that its thread is responsive.
         case called(@Sendable () -> Void)
         /// Kills all running agents, but not the services that they started.
         case killAll
@@ -36,8 +38,8 @@ final class AgentDriver {
         var respond: @Sendable (RequestID, ClientResponse) -> Void
     }
 
-    /// A flag that marks the daemon as shutting down. A message would queue behind the runs that it must prevent, and a
-    /// fenced node must not start those.
+    /// A thread-safe flag that stops new agents from starting once the daemon is shutting down. A mailbox message would
+    /// be too late, because it would queue behind the agents that a fenced node must not start.
     final class Ending: Sendable {
         private let flag = Atomic(false)
 
@@ -45,7 +47,7 @@ final class AgentDriver {
         func begin() { flag.store(true, ordering: .relaxed) }
     }
 
-    /// The secret values passed to a run, recorded by the thread that starts it.
+    /// The secret values that were passed to an agent, kept so that they can be masked in its output.
     private final class RevealedValues: Sendable { let all = Mutex<[String]>([]) }
 
     /// The delay before retrying a failed write of a secret.

@@ -6,11 +6,12 @@ internal import SystemAccess
 /// A request to the CIB disk thread. The result is reported to the resource manager under `id`.
 struct CIBWriteRequest: Sendable {
     var id: CIBStoreID
-    /// `nil` when only the lineage has changed.
+    /// The CIB to write, or `nil` to write only the lineage.
     var document: CIBDocument?
     var lineage: CIBLineage
 
-    /// Makes `station` store each request that it receives and report the result to the resource manager.
+    /// Makes the given worker write each request that it receives to disk, and report the result to the resource
+    /// manager.
     static func serve(
         _ station: LoopWorker<CIBWriteRequest>, in store: CIBFileStore,
         answering manager: Mailbox<ManagerDriver.Message>

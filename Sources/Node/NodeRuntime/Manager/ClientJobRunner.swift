@@ -23,7 +23,9 @@ final class ClientJobRunner {
         answer(.scheduleComputed($1))
     }
 
-    /// - Parameter answer: called on the loop, possibly from within `perform`.
+    /// Creates a runner.
+    ///
+    /// - Parameter answer: receives the outcome of each job. It is called on the loop, possibly from within `perform`.
     init(loop: EventLoop, log: Log, answer: @escaping (ClientJob.Outcome) -> Void) {
         self.loop = loop
         self.log = log

@@ -7,9 +7,10 @@ internal import EventLoop
 /// therefore has to exit, even if systemd does not supervise it. The detector counts probes instead of time, so that a
 /// pause of the whole process does not look like a hang.
 final class HangDetector {
-    /// The number of probes per `member_timeout`.
+    /// The number of liveness checks per `member_timeout`.
     private static let probesPerTimeout = 10
-    /// One and a half times `member_timeout`, so that the other nodes decide first and can report the reason.
+    /// The number of unanswered liveness checks after which the thread counts as hung. That is 1.5 times
+    /// `member_timeout`, so that the other nodes decide first and can report the reason.
     private static let probeLimit = 15
 
     private let loop: EventLoop
@@ -21,8 +22,10 @@ final class HangDetector {
 
     var hasHung: Bool { unanswered > Self.probeLimit }
 
+    /// Starts checking the thread.
+    ///
     /// - Parameters:
-    ///   - probe: makes the watched thread call its argument.
+    ///   - probe: sends a closure to the watched thread, which must call it.
     ///   - hung: called once, with the time for which the thread has not responded.
     init(
         loop: EventLoop, timeout: Duration, probe: @escaping (@escaping @Sendable () -> Void) -> Void,

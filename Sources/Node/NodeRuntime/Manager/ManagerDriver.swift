@@ -15,7 +15,7 @@ internal import XMLTree
 final class ManagerDriver {
     /// Messages from other threads.
     enum Message: Sendable {
-        /// Starts with the stored CIB, which is `nil` on a new node.
+        /// Starts the resource manager with the stored CIB and its lineage. The CIB is `nil` on a new node.
         case start(CIBDocument?, CIBLineage)
         case messaging(MessagingEvent)
         case stored(CIBStoreID)
@@ -24,38 +24,45 @@ final class ManagerDriver {
         case secretsRead([Secret])
         case remoteLine(RemoteSocketEvent)
         case client(RequestID, ClientRequest, by: ClientIdentity)
-        /// A message for a client on a remote node.
+        /// A message to send to a Pacemaker client on the named remote node.
         case remoteClientReply(XMLElement, of: String)
-        /// The messaging layer's description of a new ring, for the timeline.
+        /// A new ring has formed. Its description, and how long there was no working ring, are added to the event
+        /// timeline.
         case ringFormed(String, interruption: Duration)
-        /// corosync.conf was reloaded.
+        /// corosync.conf was reloaded. Carries the configured nodes and the watchdog timeouts, which are `nil` without
+        /// watchdog fencing.
         case configured([NamedNode], watchdog: WatchdogLimits?)
-        /// A liveness check for both this thread and the agent thread.
+        /// A liveness check of this thread and the agent thread: the closure is passed on to the agent thread, which
+        /// calls it.
         case called(@Sendable () -> Void)
-        /// A liveness check for this thread only.
+        /// A liveness check of this thread only: the driver calls the closure.
         case probed(@Sendable () -> Void)
-        /// The result of changing this node's configuration files. `refusal` is the reason if that failed.
+        /// The result of changing corosync.conf or the cluster key on this node. `refusal` is the error message, or
+        /// `nil` on success.
         case filesChanged(ClusterFileRequest, refusal: String?)
         case shutDown
         /// Stops immediately, without stopping resources.
         case stop
     }
 
-    /// Requests to other threads.
+    /// The callbacks through which the driver passes work to other threads.
     struct Outlets: Sendable {
-        /// Sends a batch of requests in order.
+        /// Sends a batch of requests to the messaging layer, in order.
         var send: @Sendable ([MessagingRequest]) -> Void
-        /// Answered by `.stored` or `.storeFailed`.
+        /// Writes the CIB (unless `nil`) and its lineage to disk. The result arrives as `.stored` or `.storeFailed`.
         var store: @Sendable (CIBStoreID, CIBDocument?, CIBLineage) -> Void
-        /// Answered by `.agentFinished` and `.secretsRead`.
+        /// The mailbox of the thread that runs agents and stores secrets. Its results arrive as `.agentFinished` and
+        /// `.secretsRead`.
         var agents: Mailbox<AgentDriver.Message>
-        /// Answered by `.remoteLine`.
+        /// Passes a request to the thread that manages the connections to remote nodes. Connection events arrive as
+        /// `.remoteLine`.
         var remoteLine: @Sendable (RemoteSocketRequest) -> Void
         var respond: @Sendable (RequestID, ClientResponse) -> Void
         var publish: @Sendable (ClusterEvent) -> Void
-        /// Passes on messages from clients on remote nodes. Answered by `.remoteClientReply`.
+        /// Passes messages from clients on remote nodes to the Pacemaker IPC server. Its replies arrive as
+        /// `.remoteClientReply`.
         var remoteProgram: @Sendable (PacemakerIPCServer.Message) -> Void
-        /// Answered by `.filesChanged`.
+        /// Changes corosync.conf or the cluster key on this node. The result arrives as `.filesChanged`.
         var changeFiles: @Sendable (ClusterFileRequest) -> Void
         /// Asks the daemon to exit.
         var exit: @Sendable (ExitReason) -> Void
@@ -73,20 +80,21 @@ final class ManagerDriver {
     /// The alert agents that are running.
     private var alerts: Set<AgentRun> = []
     private var timers: [ResourceManagerNode.Timer: TimerID] = [:]
-    /// Requests that are held at least until the end of this loop iteration, so that many operation results share one
-    /// packet.
+    /// The requests waiting to be sent to the messaging layer. They wait at least until the end of this loop iteration,
+    /// so that many operation results share one packet.
     private var unsent: [MessagingRequest] = []
     private var pace = SendBatching()
-    /// When `unsent` is due to be sent.
+    /// The time at which the requests in `unsent` will be sent.
     private var turn = Instant.origin
     /// Events from this loop iteration that are not published yet. Waking other threads for each one would cost more
     /// than the event itself.
     private var news: [ClusterEvent] = []
     private var unprivileged = RequestQueue<ResourceManagerNode.Event>()
     private var hasEnded = false
-    /// The manager's exit reason, held back while alert agents are still running.
+    /// The reason why the resource manager exited. It is reported only after the running alert agents have finished.
     private var pendingExit: ExitReason?
-    /// The 15-minute period for which the manager's UTC offset was last looked up.
+    /// The 15-minute period, counted from 1970, in which the local UTC offset was last looked up; `nil` before the
+    /// first lookup.
     private var quarter: Int64?
 
     init(_ settings: ManagerSettings, worker: SchedulerWorker.Settings, loop: EventLoop, log: Log, outlets: Outlets) {
@@ -242,7 +250,8 @@ final class ManagerDriver {
         news = []
     }
 
-    /// Reports the exit. After a clean shutdown it first waits for running alert agents, each of which has a timeout.
+    /// Tells the daemon that the resource manager has exited. After a clean shutdown, it first waits for running alert
+    /// agents, each of which has a timeout.
     private func exitAfterAlerts() {
         guard let reason = pendingExit else { return }
         if reason == .shutDown && !alerts.isEmpty { return }

@@ -13,8 +13,10 @@ struct RemoteNodeThreads {
     let threads: [EventLoopThread]
     let mailbox: Mailbox<RemoteSocketRequest>
 
+    /// Starts both threads.
+    ///
     /// - Parameters:
-    ///   - keys: candidate files for the shared key. The first one that exists is used.
+    ///   - keys: the possible paths of the pre-shared key file. The first one that exists is used.
     ///   - manager: receives the connection events.
     init(keys: [String], security: TLSPolicy, manager: Mailbox<ManagerDriver.Message>) throws(SystemCallFailure) {
         let station = try LoopWorker<RemoteSocketRequest>()

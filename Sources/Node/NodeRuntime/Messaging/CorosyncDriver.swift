@@ -8,19 +8,19 @@ final class CorosyncDriver {
     enum Message: Sendable {
         case start
         case requests([MessagingRequest])
-        /// A liveness check. The driver calls the function.
+        /// A liveness check: the driver calls this closure to show that its thread is responsive.
         case called(@Sendable () -> Void)
         case stop
     }
 
     struct Outlets: Sendable {
-        /// Delivers events in the agreed order.
+        /// Delivers membership changes and messages to the resource manager, in the agreed order.
         var deliver: @Sendable (MessagingEvent) -> Void
-        /// Corosync is unreachable or has exited.
+        /// Called with the reason when Corosync is unreachable or has exited.
         var failed: @Sendable (String) -> Void
-        /// Corosync has reloaded its configuration.
+        /// Called when Corosync has reloaded its configuration.
         var reloaded: @Sendable () -> Void
-        /// The driver has stopped. No callback follows.
+        /// Called when the driver has stopped. No other callback follows.
         var stopped: @Sendable () -> Void
     }
 
@@ -42,12 +42,12 @@ final class CorosyncDriver {
                 deliver: { event in
                     if case .quorumChanged(let view) = event {
                         let state = view.isQuorate ? "has quorum" : "has no quorum"
-                        log.notice("corosync: ring \(view.ring) with \(view.members), this partition \(state)")
+                        log.notice("corosync: ring \(view.ring), members \(view.members); this partition \(state)")
                     }
                     outlets.deliver(event)
                 },
                 failed: { outlets.failed("messaging by corosync: \($0)") },
-                connected: { log.notice("messaging is done by corosync, which knows this node as id \($0)") }))
+                connected: { log.notice("using corosync for messaging; the local node ID is \($0)") }))
     }
 
     func receive(_ message: Message) {

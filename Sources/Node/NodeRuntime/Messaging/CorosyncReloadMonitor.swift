@@ -2,10 +2,10 @@ internal import ClusterConfiguration
 internal import CorosyncClient
 internal import EventLoop
 
-/// Watches the local Corosync's configuration map to detect a reload (`corosync-cfgtool -R`).
+/// Watches the local Corosync's configuration map (cmap) to detect a reload (`corosync-cfgtool -R`).
 ///
-/// Both daemons read the same file. Without the map, each would have to be reloaded separately, for example with
-/// SIGHUP. Calls block until Corosync replies.
+/// Corosync and Lockstep read the same corosync.conf. Without this monitor, Lockstep would have to be reloaded
+/// separately, for example with SIGHUP. Calls block until Corosync replies.
 ///
 /// - Source: `config.reload_in_progress` in cmap_keys(8), which is 1 during a reload and 0 afterwards.
 final class CorosyncReloadMonitor {
@@ -19,6 +19,8 @@ final class CorosyncReloadMonitor {
     private var retryTimer: TimerID?
     private var hasComplained = false
 
+    /// Creates a monitor that is not connected yet.
+    ///
     /// - Parameter reloaded: called when Corosync has finished a reload, whether or not it succeeded.
     init(loop: EventLoop, log: Log, reloaded: @escaping () -> Void) {
         self.loop = loop

@@ -1,7 +1,8 @@
 internal import EventLoop
 internal import KronosnetTransport
 
-/// Logs when a link's local address is missing, and again when it appears. The transports start using it by themselves.
+/// Logs when a link's local address is not assigned to any interface, and again once it is. It only logs: the
+/// transports start using the address by themselves.
 final class LinkAddressMonitor {
     private static let interval: Duration = .seconds(1)
 

@@ -73,8 +73,8 @@ extension MessagingDriver {
             })
     }
 
-    /// Describes the local node. Corosync shows a node's connection to itself as a link. A single-node cluster has no
-    /// peer links to take its addresses from.
+    /// Returns the link status of the local node, because Corosync shows a node's connection to itself as a link.
+    /// Source addresses come from the links to other nodes or, in a single-node cluster, from the configuration.
     private func ownNode(_ links: [LinkObservation]) -> TransportObservation.Node {
         let numbers = settings.node(localNode)?.addresses.map(\.link) ?? []
         let own = numbers.compactMap { number -> TransportObservation.Link? in
@@ -99,8 +99,8 @@ extension MessagingDriver {
         let hasOtherKeys = transport?.protection != reloaded.transport.protection
         if hasOtherKeys, keys != .settled {
             let complaint =
-                "reload rejected: the key changed again before all nodes switched to the previous new key. "
-                + "Copy that key to all nodes and reload, or reload again later"
+                "reload rejected: the cluster key changed again while an earlier key change is in progress. "
+                + "Copy the key from that change to all nodes and reload, or try again later"
             log.error(complaint)
             process(.reloaded(nil, requester: requester, complaint: complaint))
         } else {
@@ -112,7 +112,8 @@ extension MessagingDriver {
         if keys == .known { process(.administered(.changeKeys(phase: 1))) }
     }
 
-    /// Applies the link settings. Returns the ring settings for the daemon, and the first change that failed.
+    /// Applies a changed configuration to the links. Returns the remaining settings, which `MessagingDaemon` must
+    /// apply, and the first error message, if any.
     func adopt(_ changed: Reloaded) -> (rest: MessagingDaemon.Reloaded, complaint: String?) {
         let complaints = reconfigureTransport(changed.transport).map {
             "part of the new configuration could not be applied: \($0)"
@@ -131,7 +132,8 @@ extension MessagingDriver {
         return (rest, complaints.first)
     }
 
-    /// Reconfigures the transport, or replaces it if the new settings need the other implementation.
+    /// Applies new settings to the transport, replacing it if they require switching between the built-in kronosnet and
+    /// libknet.
     private func reconfigureTransport(_ changed: TransportSettings) -> [TransportFailure] {
         guard let transport else { return [] }
         if (transport is KronosnetTransport) == changed.isForKronosnetTransport {
@@ -151,7 +153,7 @@ extension MessagingDriver {
                 log.notice("key change: sending packets with the new keys")
                 keys = .used
             case (2, .used):
-                log.notice("key change complete: the old keys are forgotten")
+                log.notice("key change complete: the old keys were discarded")
                 keys = .settled
             default: break
             }

@@ -32,7 +32,7 @@ final class MessagingDriver {
         case tuned(Reloaded?)
         /// The result of a watchdog request.
         case watchdog(WatchdogOutcome)
-        /// A liveness check. The driver calls the function.
+        /// A liveness check: the driver calls this closure to show that its thread is responsive.
         case called(@Sendable () -> Void)
         /// Stops messaging. `keepsWatchdog` leaves the watchdog armed, because resources may still be running and the
         /// node must be reset.
@@ -44,28 +44,30 @@ final class MessagingDriver {
         var cluster: ClusterSettings
         var transport: TransportSettings
         var map: ConfigurationMap
-        /// The configuration map keys that keep their values until a restart.
+        /// The cmap keys whose changes require a restart, and which therefore keep their current values.
         var keptKeys: Set<String>
     }
 
     /// Callbacks to other threads.
     struct Outlets: Sendable {
-        /// Delivers events in the agreed order.
+        /// Delivers membership changes and messages to the resource manager, in the agreed order.
         var deliver: @Sendable (MessagingEvent) -> Void
-        /// Reports a new ring: a description of its members and of why others left, and how long there was no working
-        /// ring.
+        /// Called for each new ring. The first argument describes its members and why others left; the second is how
+        /// long there was no working ring.
         var ringFormed: @Sendable (String, Duration) -> Void
-        /// Answered by `.ringSequenceStored`.
+        /// Writes the ring sequence number to disk. `.ringSequenceStored` arrives once it is durable.
         var storeRingSequence: @Sendable (UInt64) -> Void
-        /// Stores the expected votes for the next start.
+        /// Writes the expected votes to disk, for use at the next start.
         var storeExpectedVotes: @Sendable (UInt32) -> Void
-        /// The links cannot be opened.
+        /// Called when messaging cannot continue, for example because the links cannot be opened.
         var failed: @Sendable (TransportFailure) -> Void
-        /// Passes on a request to the daemon from a client or another node. A reload is answered by `.reloaded`.
+        /// Passes a request from a client or another node to the main thread. The result of a reload arrives as
+        /// `.reloaded`.
         var asked: @Sendable (NodeRequest) -> Void
-        /// Sends a request to the watchdog thread, or is `nil` without a watchdog. Some devices take seconds to ping.
+        /// Sends a request to the watchdog thread; `nil` if no watchdog is configured. The watchdog has its own thread
+        /// because some devices take seconds to ping.
         var watchdog: (@Sendable (WatchdogRequest) -> Void)?
-        /// The links are closed. No callback follows.
+        /// Called when the links have been closed. No other callback follows.
         var stopped: @Sendable () -> Void
     }
 
@@ -106,9 +108,10 @@ final class MessagingDriver {
         /// The daemon's process ID, which identifies the resource manager in process groups.
         var processID: UInt32
         var hasResourceManager: Bool
-        /// Where Corosync clients may connect.
+        /// The locations of the sockets that Corosync clients connect to.
         var servicePlaces: [ServiceSocketLocation]
-        /// Looked up by the creating thread, because the account database may be slow.
+        /// The user ID of `hacluster`, or `nil` if there is no such user. It is looked up before the messaging thread
+        /// starts, because the account database may be slow.
         let clusterUser = Account.clusterUser
     }
 
@@ -178,8 +181,8 @@ final class MessagingDriver {
         } catch { outlets.failed(error) }
     }
 
-    /// Opens plain UDP if it is configured. Otherwise opens the built-in kronosnet, or libknet for features that it
-    /// lacks.
+    /// Opens the transport: plain UDP if that is configured, and otherwise the built-in kronosnet. libknet is used if
+    /// the configuration needs a feature that the built-in one lacks.
     func openTransport(_ settings: TransportSettings) throws(TransportFailure) -> any PacketTransport {
         if settings.datagrams != nil {
             return try DatagramTransport(settings, loop: loop) { [unowned self] in take($0) }
@@ -265,7 +268,8 @@ final class MessagingDriver {
         }
     }
 
-    /// Delivers in portions, so that clients can read one while the next is being processed.
+    /// Delivers the ring's pending messages in batches, so that clients can read one batch while the next is being
+    /// processed.
     private func deliver() {
         var isFirst = true
         while daemon.proceed(at: .now(), into: &effects) {

@@ -4,14 +4,15 @@ internal import ClusterTypes
 struct MessagingHandle: Sendable {
     /// Starts messaging. Events may be delivered from then on.
     var start: @Sendable () -> Void
-    /// Sends a batch of requests in order.
+    /// Sends a batch of the resource manager's requests to the messaging layer, in order.
     var send: @Sendable ([MessagingRequest]) -> Void
     /// Passes on the result of a reload, with the ID of the client that requested it.
     var reloaded: @Sendable (Result<MessagingDriver.Reloaded, DaemonFailure>, UInt64) -> Void
     /// Passes on the settings after a client's run-time change, or `nil` if the change was rejected.
     var tuned: @Sendable (MessagingDriver.Reloaded?) -> Void
-    /// Calls the function on the messaging thread, as a liveness check.
+    /// A liveness check: makes the messaging thread call the given closure.
     var call: @Sendable (@escaping @Sendable () -> Void) -> Void
-    /// Leaves the cluster. Answered by `messagingStopped`.
+    /// Leaves the cluster; the main thread then receives `.messagingStopped`. With `keepsWatchdog`, the watchdog stays
+    /// armed.
     var stop: @Sendable (_ keepsWatchdog: Bool) -> Void
 }

@@ -25,8 +25,10 @@ struct RingStateStore {
     private let expectedVotes: StoredNumber
     private let retryInterval: Duration
 
+    /// Creates a store without reading any files.
+    ///
     /// - Parameters:
-    ///   - directory: `NodeDirectory.ring`.
+    ///   - directory: the directory that contains the files (`NodeDirectory.ring`).
     ///   - retryInterval: the delay before retrying a failed write.
     init(directory: String, retryInterval: Duration = .seconds(1)) {
         self.retryInterval = retryInterval
@@ -38,6 +40,8 @@ struct RingStateStore {
             remedy: "delete the file to use the expected votes from corosync.conf")
     }
 
+    /// Reads the state that the previous daemon stored.
+    ///
     /// - Parameters:
     ///   - watchdogMarker: the file that exists while the watchdog is armed, or `nil` without `watchdog_fencing`.
     ///   - warn: called if the stored ring sequence number is unusable. The node then starts like a new node.
@@ -55,7 +59,8 @@ struct RingStateStore {
             isWatchdogArmed: watchdogMarker.map { access($0, F_OK) == 0 } ?? false)
     }
 
-    /// Makes `station` store each request that it receives. Calls `stored` once a ring sequence number is durable.
+    /// Makes the given worker write each request that it receives to disk. Calls `stored` once a ring sequence number
+    /// is durable.
     func serve(_ station: LoopWorker<Request>, log: Log, stored: @escaping @Sendable (UInt64) -> Void) {
         let (loop, mailbox) = (station.loop, station.mailbox)
         // A retry can run after a later request, and must not lower the stored number.
@@ -75,7 +80,7 @@ struct RingStateStore {
                 switch request {
                 case .ringSequence:
                     log.error(
-                        "cannot store the ring sequence number; a starting node cannot join until it can: \(error)")
+                        "cannot store the ring sequence number, which a starting node must do to join: \(error)")
                 case .expectedVotes: log.error("cannot store the expected votes: \(error)")
                 }
                 // The administrator may free disk space in the meantime.

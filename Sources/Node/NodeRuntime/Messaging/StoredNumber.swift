@@ -6,7 +6,7 @@ internal import SystemAccess
 /// The file has a fixed length and is written in place. That needs no new block, so a node with a full disk can still
 /// join new rings. The bytes fit in one sector, so a power failure leaves either the old or the new value.
 struct StoredNumber {
-    /// The number of digits in the largest value, plus a newline.
+    /// The length of the file in bytes: the digits of the largest value, plus a newline.
     private static let length = String(UInt64.max).utf8.count + 1
 
     let path: String

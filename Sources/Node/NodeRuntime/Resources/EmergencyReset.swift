@@ -4,8 +4,8 @@ internal import Glibc
 
 /// Resets the host immediately, without stopping services. No other code in the daemon can do this.
 struct EmergencyReset {
-    /// The kernel's SysRq trigger. A node started with `--root` shares its host, so its trigger is a regular file and
-    /// resets nothing.
+    /// The path of the kernel's SysRq trigger. A node started with `--root` shares its host, so its trigger is a
+    /// regular file and resets nothing.
     let trigger: String
     let action: LockstepSettings.PanicAction
     /// Whether the node has the host to itself and may fall back to reboot(2). Not every kernel has the SysRq trigger.
@@ -31,6 +31,8 @@ struct EmergencyReset {
 }
 
 extension LockstepSettings.PanicAction {
+    /// The SysRq command character for this action.
+    ///
     /// - Source: the kernel's documentation, "Linux Magic System Request Key Hacks".
     fileprivate var order: UInt8 {
         switch self {

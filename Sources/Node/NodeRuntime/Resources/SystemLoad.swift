@@ -8,7 +8,7 @@ internal import SystemAccess
 package enum SystemLoad {
     private static let limit = 64 << 10
 
-    /// Returns the current value, or `nil` if the kernel does not provide it.
+    /// Returns the current memory use or 15-minute load average, or `nil` if the kernel does not provide it.
     static func now(_ resource: SystemResource) -> Double? {
         switch resource {
         case .memoryUsed: read("/proc/meminfo").flatMap(memoryUsed)

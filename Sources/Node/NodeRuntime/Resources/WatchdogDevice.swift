@@ -19,8 +19,10 @@ final class WatchdogDevice {
     private var isDriver = false
     private var timeout: Duration = .zero
 
-    /// - Parameter marker: a file that exists while the device is armed, so that the next daemon can detect that; `nil`
-    ///   for none.
+    /// Creates the watchdog without opening the device.
+    ///
+    /// - Parameter marker: the path of a file that exists while the device is armed, so that a restarted daemon can
+    ///   tell that it was left armed; `nil` for no such file.
     init(marker: String? = nil, log: Log, answer: @escaping (WatchdogOutcome) -> Void) {
         self.marker = marker
         self.log = log
@@ -58,7 +60,7 @@ final class WatchdogDevice {
         isDriver = lockstep_watchdog_identify(descriptor, &identity) == 0
         if isDriver {
             let name = String(decoding: identity.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
-            log.notice("watchdog \(path) (\(name)) resets this machine if lockstepd hangs or crashes")
+            log.notice("watchdog \(path) (\(name)) will reset this host if lockstepd hangs or crashes")
         } else {
             log.warning("watchdog \(path) is not a kernel watchdog device: each ping writes one byte to it")
         }

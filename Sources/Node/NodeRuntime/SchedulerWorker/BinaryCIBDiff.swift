@@ -8,15 +8,16 @@ internal import XMLTree
 
 /// How an element is encoded.
 private enum ElementEncoding: UInt8 {
-    /// Unchanged from the earlier version.
+    /// The element is unchanged from the earlier version.
     case same
-    /// The element without its children, followed by each child's position in the earlier element and its encoding.
+    /// The element has changed. It is written without its children, followed by each child's index in the earlier
+    /// version and that child's own encoding.
     case changed
-    /// The complete element with all its descendants.
+    /// The element is new, and is written with all its descendants.
     case new
 }
 
-/// The position recorded for a new child.
+/// The index that is written for a child that has no earlier version.
 private let nowhere = UInt32.max
 
 extension ByteWriter {
@@ -42,6 +43,8 @@ extension ByteWriter {
 }
 
 extension ByteReader {
+    /// Reads a diff and returns the result of applying it to `earlier`, which is `nil` if there is no earlier version.
+    ///
     /// - Throws: if the data is truncated or refers to children that `earlier` does not have.
     mutating func readElement(after earlier: XMLElement?, depth: Int = 0) throws(DecodingFailure) -> XMLElement {
         guard let telling = ElementEncoding(rawValue: try read()), telling == .new || earlier != nil else {
@@ -62,8 +65,8 @@ extension ByteReader {
 }
 
 extension XMLElement {
-    /// Stricter than `==`, which treats two Unicode forms of "é" as equal although they are different paths to an
-    /// agent.
+    /// Returns whether this element is an unmodified copy of `other`. This is stricter than `==`, which treats two
+    /// Unicode forms of "é" as equal, although an agent would see them as different paths.
     fileprivate func isUntouchedCopy(of other: XMLElement) -> Bool {
         attributes.sharesStorage(with: other.attributes) && children.sharesStorage(with: other.children)
             && self == other
@@ -81,7 +84,7 @@ extension Array {
 private struct EarlierPlaces {
     private let children: [XMLElement]
     private var next = 0
-    /// Built when the first child is found out of order.
+    /// The index of each earlier child, by ID or else by name. It is built only once a child is found out of order.
     private var byID: [String: Int]?
 
     init(_ children: [XMLElement]) { self.children = children }

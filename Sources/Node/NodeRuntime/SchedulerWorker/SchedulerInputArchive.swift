@@ -21,8 +21,10 @@ struct SchedulerInputArchive {
     /// The saved inputs of each series, in ascending order.
     private var kept: [SchedulerInputSeries: [Entry]] = [:]
 
-    /// - Parameter sizeLimit: the disk space per series, in bytes. The newest input is kept even if it alone exceeds
-    ///   this.
+    /// Lists the inputs that are already in the directory.
+    ///
+    /// - Parameter sizeLimit: the maximum disk space per series, in bytes. The newest input is kept even if it alone
+    ///   exceeds this.
     init(directory: String, sizeLimit: Int = 100 << 20) {
         self.directory = directory
         self.sizeLimit = sizeLimit
@@ -39,6 +41,8 @@ struct SchedulerInputArchive {
     /// The highest saved input number, or `nil` if there is none.
     var lastNumber: UInt64? { kept.values.compactMap(\.last?.number).max() }
 
+    /// Saves a scheduler input, and deletes the oldest inputs of its series that exceed the limits.
+    ///
     /// - Parameter limit: how many inputs of the series to keep, including this one. A negative value keeps all,
     ///   regardless of size.
     mutating func keep(
@@ -70,15 +74,15 @@ struct SchedulerInputArchive {
     }
 }
 
-/// An `SchedulerInputArchive` on its own thread, so that the next scheduler run never waits for the disk.
+/// A `SchedulerInputArchive` on its own thread, so that the next scheduler run never waits for the disk.
 ///
-/// Inputs are dropped while the disk is too far behind.
+/// New inputs are dropped while `backlogLimit` inputs are waiting to be written.
 final class InputArchiver: Sendable {
     private static let backlogLimit = 16
 
     private let directory: String
     private let queue: WorkQueue
-    /// Used on the queue's thread only. It is `nil` until that thread has read the directory.
+    /// The archive, which only the queue's thread uses. It is `nil` until that thread has read the directory.
     private let archive = Mutex<SchedulerInputArchive?>(nil)
 
     init(directory: String) throws(SystemCallFailure) {
@@ -86,7 +90,7 @@ final class InputArchiver: Sendable {
         queue = try WorkQueue(name: "input archive", limit: Self.backlogLimit)
     }
 
-    /// Like `SchedulerInputArchive.keep`, but returns immediately.
+    /// Saves a scheduler input in the background. The parameters are those of `SchedulerInputArchive.keep`.
     func keep(_ document: XMLElement, number: UInt64, series: SchedulerInputSeries, limit: Int, at now: WallTime) {
         queue.submit { [self] in
             archive.withLock { archive in

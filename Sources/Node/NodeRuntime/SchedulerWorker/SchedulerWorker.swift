@@ -16,7 +16,7 @@ final class SchedulerWorker {
         /// The worker's executable. `arguments` starts with the program name.
         var program: String
         var arguments: [String]
-        /// A calculation that takes longer is aborted and counts as failed.
+        /// The time limit for one scheduler run. A run that takes longer is aborted and counts as failed.
         var timeLimit: Duration = .seconds(60)
         /// The directory in which the CIB of the last failed calculation is saved for developers, or `nil` for none.
         var failedInputDirectory: String?
@@ -39,7 +39,10 @@ final class SchedulerWorker {
     private var limitTimer: TimerID?
     private lazy var evidenceDisk = try? WorkQueue(name: "evidence disk", limit: 1)
 
-    /// - Parameter answer: called on the loop, never from within ``compute(_:document:now:)``.
+    /// Creates the supervisor without starting the worker process.
+    ///
+    /// - Parameter answer: receives the result of each scheduler run. It is called on the loop, never from within
+    ///   ``compute(_:document:now:)``.
     init(_ settings: Settings, loop: EventLoop, log: Log, answer: @escaping (ScheduleID, ScheduleOutcome) -> Void) {
         self.settings = settings
         self.loop = loop
@@ -103,7 +106,7 @@ final class SchedulerWorker {
         fail("the scheduler took longer than \(settings.timeLimit.milliseconds / 1000) s")
     }
 
-    /// Handles the loss of the worker. The next calculation starts a new one.
+    /// Handles a worker process that has exited or violated the protocol. The next scheduler run starts a new one.
     private func lose(_ reason: String) {
         process?.close()
         process = nil

@@ -5,16 +5,17 @@ internal import ClusterTypes
 /// Wire format: content length (4 bytes), kind (1 byte), request number (8 bytes), content. Integers are little-endian.
 struct WorkerFrame: Equatable {
     enum Kind: UInt8 {
-        /// Content: the time (8 bytes of seconds, 4 bytes of nanoseconds), then the diff against the `WorkerCIBCopy`.
+        /// A request to run the scheduler. It contains the time (8 bytes of seconds, 4 bytes of nanoseconds), then the
+        /// diff against the `WorkerCIBCopy`.
         case compute = 1
-        /// Content: a `ComputedSchedule` as XML.
+        /// The reply after a successful run. It contains a `ComputedSchedule` as XML.
         case computed = 2
-        /// Content: an error message.
+        /// The reply after a failed run. It contains an error message.
         case failed = 3
     }
 
     static let headerLength = 13
-    /// Larger content means that the peer is broken.
+    /// The maximum size of a frame's content, in bytes. A larger frame is a protocol error.
     static let contentLimit = 512 << 20
 
     var kind: Kind
@@ -22,7 +23,7 @@ struct WorkerFrame: Equatable {
     var content: [UInt8]
 
     var bytes: [UInt8] {
-        precondition(content.count <= Self.contentLimit, "documents are limited to half of this when they are read")
+        precondition(content.count <= Self.contentLimit, "the frame content exceeds its size limit")
         var header = ByteWriter()
         header.write(UInt32(content.count))
         header.write(kind.rawValue)

@@ -92,7 +92,7 @@ final class WorkerProcess {
         reader.append(buffer[..<count])
         do {
             while !isClosed, let frame = try reader.next() { received(frame) }
-        } catch { end("it sent \(error)") }
+        } catch { end("invalid reply: \(error)") }
     }
 
     private func reap() {

@@ -13,7 +13,9 @@ internal import XMLTree
 ///
 /// If a CIB makes the scheduler crash, hang or exhaust memory, the daemon is unaffected.
 enum WorkerProgram {
-    /// - Parameter inputDirectory: where scheduler inputs are saved, or `nil` for nowhere.
+    /// Serves scheduler requests until standard input ends, and returns the exit status.
+    ///
+    /// - Parameter inputDirectory: the directory in which to save scheduler inputs, or `nil` to save none.
     static func run(inputDirectory: String? = nil) -> Int32 {
         // Otherwise `ps` and `top` would show "exe", because the worker is started through /proc/self/exe.
         lockstep_name_thread("lockstep-sched")

@@ -19,7 +19,8 @@ extension PacemakerEnvironment {
         return variables + (logging.debug == .off ? [] : [AgentInvocation.Variable("HA_debug", "1")])
     }
 
-    /// Returns the names of the variables that such a file sets, except the `PCMK_` ones.
+    /// Returns the names of the variables that the text of an environment file sets, except those that start with
+    /// `PCMK_`.
     static func foreignNames(in text: String) -> [String] {
         text.split(separator: "\n").compactMap { line in
             let rest = line.drop(while: \.isWhitespace)

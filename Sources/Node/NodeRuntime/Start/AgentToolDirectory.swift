@@ -5,7 +5,8 @@ internal import SystemAccess
 /// Creates the directory in which agents find the cluster tools, as symbolic links to this daemon's `lockstep`
 /// executable.
 enum AgentToolDirectory {
-    /// Returns whether the directory and all its links were created. Nothing is created if `lockstep` cannot be found.
+    /// Creates the directory and its links, and returns whether that succeeded. Nothing is created if `lockstep` cannot
+    /// be found.
     static func make(_ directory: String) -> Bool {
         guard let program = AgentSearchPaths.commandProgram, (try? Directory.create(directory, mode: 0o755)) != nil
         else {

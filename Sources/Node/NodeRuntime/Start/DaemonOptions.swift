@@ -11,15 +11,16 @@ package struct DaemonOptions: Sendable, Equatable {
     }
 
     package var mode = Mode.run
-    /// `--root DIR`.
+    /// The directory that contains all of the node's files (`--root`), or `nil` for the system directories.
     package var root: String?
-    /// `--node NAME`.
+    /// The name of the configured node to run as (`--node`), or `nil` to identify it by the host's addresses or name.
     package var node: String?
-    /// `--config FILE`.
+    /// The path of corosync.conf (`--config`), or `nil` for the default.
     package var configuration: String?
-    /// `--corosync-ipc` or `--no-corosync-ipc`. The default is to serve clients unless `--root` is given.
+    /// Whether to serve Corosync and Pacemaker clients (`--corosync-ipc`, `--no-corosync-ipc`). With `nil`, they are
+    /// served unless `--root` is given.
     package var servesPrograms: Bool?
-    /// Where the worker saves scheduler inputs, or `nil` for nowhere.
+    /// The directory in which the scheduler worker saves its inputs, or `nil` to save none.
     package var inputDirectory: String?
 
     package init() {}

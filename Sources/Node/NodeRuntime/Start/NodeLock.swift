@@ -5,6 +5,8 @@ internal import Glibc
 package final class NodeLock {
     private let descriptor: Int32
 
+    /// Takes the lock and writes this process's ID to the file.
+    ///
     /// - Throws: if another daemon holds the lock; the message includes its process ID.
     package init(path: String) throws(DaemonFailure) {
         // The property is assigned last, because `deinit` also runs when a fully initialised object throws, and would

@@ -12,13 +12,13 @@ package struct NodeSettings: Sendable {
     /// The text of the configuration file that `cluster` was parsed from.
     package let text: String
     package private(set) var local: ConfiguredNode
-    /// The transport settings, or `nil` if the node runs on Corosync.
+    /// The settings of the built-in transport, or `nil` if Corosync is the messaging layer.
     package private(set) var transport: TransportSettings?
-    /// Where Corosync clients may connect to this node.
+    /// The locations of the sockets that Corosync clients connect to.
     package let servicePlaces: [ServiceSocketLocation]
     /// Warnings to log once the log is open.
     package private(set) var warnings: [String]
-    /// Changes in the file that take effect only after a restart.
+    /// The changes in a reloaded corosync.conf that take effect only after a restart.
     package private(set) var refusals: [RestartRequiredChange]
 
     /// The size limit for corosync.conf. A real one has a few kilobytes, so anything larger is the wrong file.
@@ -80,7 +80,8 @@ package struct NodeSettings: Sendable {
         }
     }
 
-    /// Returns these settings with run-time changes applied on top of the file. The key is not reloaded.
+    /// Returns these settings with clients' cmap changes applied on top of corosync.conf. The cluster key is not
+    /// reloaded.
     func tuned(by changes: RuntimeOverrides) throws(DaemonFailure) -> NodeSettings {
         var changed = self
         do {
@@ -171,7 +172,8 @@ package struct NodeSettings: Sendable {
         return Self.keyPlace(of: cluster, directory: directory)
     }
 
-    /// Returns the key from `totem.key`, from the configured key file, or from the default key file if that exists.
+    /// Returns the cluster key from `totem.key`, the configured key file or the default key file, in that order.
+    /// Returns `nil` if none is configured and the default file does not exist.
     private static func key(
         of cluster: ClusterSettings, directory: NodeDirectory, warnings: inout [String]
     ) throws(DaemonFailure) -> [UInt8]? {

@@ -16,7 +16,7 @@ struct PacemakerEnvironment: Equatable {
     private(set) var securityPriorities: String?
     /// `PCMK_dh_min_bits`: the minimum Diffie-Hellman prime length for those connections.
     private(set) var minimumPrimeBits: UInt32?
-    /// `PCMK_panic_action`.
+    /// `PCMK_panic_action`: whether an emergency reset reboots, crashes or powers off the node.
     private(set) var panicAction: LockstepSettings.PanicAction?
     /// Defaults for settings that corosync.conf omits: `PCMK_debug`, `PCMK_logfile`, `PCMK_logfacility` and
     /// `PCMK_logpriority`.
@@ -29,7 +29,7 @@ struct PacemakerEnvironment: Equatable {
     /// The variables that this process was started with.
     static let present = PacemakerEnvironment((try? File.read("/proc/self/environ", limit: 4 << 20)) ?? [])
 
-    /// - Parameter environment: NUL-terminated `NAME=value` entries, as in /proc/PID/environ.
+    /// Parses the `PCMK_` variables from NUL-terminated `NAME=value` entries, as in /proc/PID/environ.
     init(_ environment: [UInt8]) {
         for entry in environment.split(separator: 0).map({ String(decoding: $0, as: UTF8.self) })
         where entry.hasPrefix("PCMK_") {

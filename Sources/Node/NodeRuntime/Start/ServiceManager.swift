@@ -9,11 +9,13 @@ struct ServiceManager {
     private let place: UnixSocketAddress?
     /// The service manager's watchdog timeout, or `nil` if it has none.
     let patience: Duration?
-    /// Whether a ring has been reported.
+    /// Whether the node has joined its first ring.
     var knowsRing = false
     /// The number of threads that have not yet answered the last liveness check.
     var awaitedAnswers = 0
 
+    /// Reads the notification socket and the watchdog timeout from the environment.
+    ///
     /// - Parameter variable: looks up an environment variable.
     init(variable: (String) -> String? = { getenv($0).map { String(cString: $0) } }) {
         let path = variable("NOTIFY_SOCKET") ?? ""
