@@ -32,7 +32,7 @@ extension ClusterSettings {
         let present = try parsed(text, file: file)
         guard present.nodeListDigest == change.basis else {
             throw ClusterFileFailure(
-                "\(file): the nodelist differs from the one on the node that requested this change")
+                "\(file): this node's nodelist differs from that of the node that requested the change")
         }
         var editor = try ConfigurationEditor(text, file: file)
         switch change.step {
@@ -100,7 +100,7 @@ extension ClusterSettings {
         let links = nodes.first?.addresses.map(\.link) ?? Array(addresses.indices)
         guard links.count == addresses.count else {
             throw ClusterFileFailure(
-                "\(file): every node needs one address per link (\(links.count)), but \(node.name) has \(addresses.count)"
+                "\(file): \(node.name) needs exactly one address per link: expected \(links.count), got \(addresses.count)"
             )
         }
         return zip(links, addresses).map { ("ring\($0)_addr", $1) }
@@ -134,7 +134,8 @@ private struct ConfigurationEditor {
         var depth: Int
     }
 
-    /// The original lines. A removed line is `nil`, and inserted lines are appended to the element before them.
+    /// The text, with one element per line of the original file. A removed line becomes `nil`. Inserted lines are
+    /// appended to the element before them, so that the indices stay valid.
     private var lines: [String?]
     private let sections: [Section]
 
@@ -162,7 +163,8 @@ private struct ConfigurationEditor {
 
     private func section(_ name: String) -> Section? { sections.last { $0.name == name && $0.depth == 0 } }
 
-    /// Inserts a node after the node whose section starts at `line` (one-based).
+    /// Adds a `node` section after the one that starts at `line` (one-based), or at the top of the nodelist if there is
+    /// no such section.
     mutating func addNode(_ name: String, id: UInt32, _ addresses: [(key: String, value: String)], after line: Int?) {
         let node = Self.node(name, id: id, addresses)
         if let former = sections.first(where: { $0.lines.lowerBound + 1 == line }) {
@@ -199,7 +201,7 @@ private struct ConfigurationEditor {
         }
     }
 
-    /// - Parameter line: the one-based line on which the section starts.
+    /// Sets an entry in the section that starts at `line` (one-based), or removes the entry if `value` is `nil`.
     mutating func set(_ key: String, inSectionAt line: Int, to value: String?) {
         if let section = sections.first(where: { $0.lines.lowerBound + 1 == line }) { set(key, in: section, to: value) }
     }

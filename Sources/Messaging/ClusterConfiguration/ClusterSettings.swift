@@ -5,7 +5,7 @@ package struct ClusterSettings: Sendable, Equatable {
     /// The name of the file that the settings came from, for use in messages.
     package var file: String
     package var totem = TotemSettings()
-    /// Sorted by node ID.
+    /// The nodes in the nodelist, sorted by node ID.
     package var nodes: [ConfiguredNode] = []
     package var quorum = QuorumSettings()
     package var logging = LoggingSettings()

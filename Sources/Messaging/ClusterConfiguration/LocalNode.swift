@@ -52,7 +52,8 @@ extension ClusterSettings {
                 "\(file): this host ('\(hostName)', \(addresses.joined(separator: ", "))) matches none of the nodes "
                 + "(\(known)); specify the local node with --node NAME, or correct its ring0_addr or name")
     }
-    /// Names a node after its host if the file gives it no name and no other node has that name.
+    /// Gives node `id` the name `hostName` if corosync.conf identifies it only by a numeric address. Does nothing if
+    /// `hostName` is `localhost` or another node already has that name.
     ///
     /// - Parameter hostName: the node name from uname(2).
     package mutating func nameNode(_ id: NodeID, _ hostName: String) {

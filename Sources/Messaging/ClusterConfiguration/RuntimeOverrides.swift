@@ -76,14 +76,14 @@ extension ConfigurationSection {
         if let value { entries.append(Entry(key: key, value: value, line: 0)) }
     }
 
-    /// Modifies every section with this name, creating one if there is none.
+    /// Calls `body` to modify every subsection called `name`, creating one first if there is none.
     private mutating func change(section name: String, _ body: (inout ConfigurationSection) -> Void) {
         if !sections.contains(where: { $0.name == name }) { sections.append(ConfigurationSection(name: name, line: 0)) }
         for place in sections.indices where sections[place].name == name { body(&sections[place]) }
     }
 
-    /// Modifies the section with this name in which `key` has the given value, creating it if necessary. An `interface`
-    /// section without a `linknumber` is link 0.
+    /// Calls `body` to modify the subsection called `name` that has the entry `key: value`, creating it if necessary.
+    /// An `interface` section without a `linknumber` counts as link 0.
     private mutating func change(
         section name: String, with key: String, _ value: String, _ body: (inout ConfigurationSection) -> Void
     ) {

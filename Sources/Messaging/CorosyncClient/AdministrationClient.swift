@@ -23,7 +23,7 @@ package final class AdministrationClient {
         package var isExternal: Bool
         /// The minimum, maximum and current knet protocol versions.
         package var wireVersions: [UInt8]
-        /// Always eight entries, indexed by link number.
+        /// The status of each link to the node, indexed by link number. There are always eight entries.
         package var links: [Link]
     }
 
@@ -94,7 +94,8 @@ package final class AdministrationClient {
             })
     }
 
-    /// - Parameter isForced: if true, clients are notified but cannot veto the shutdown.
+    /// Asks the local daemon to shut down. If `isForced` is true, its other clients are notified but cannot veto the
+    /// shutdown.
     package func shutDown(isForced: Bool) throws(ServiceError) {
         _ = try connection.demand(ServiceRequest(3) { $0.padded(isForced ? 1 : 0) })
     }

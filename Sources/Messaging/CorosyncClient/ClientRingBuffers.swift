@@ -14,6 +14,8 @@ final class ClientRingBuffers {
     /// The directory for ring buffer names that are not absolute paths.
     private static let place = "/dev/shm/"
 
+    /// Maps the ring buffers that the daemon created for a connection.
+    ///
     /// - Parameters:
     ///   - names: the request, response and event buffer names from the daemon's handshake.
     ///   - chunkLimit: the negotiated maximum message size, in bytes.
@@ -46,7 +48,8 @@ final class ClientRingBuffers {
 
     deinit { munmap(range, rangeSize) }
 
-    /// Maps a file that has at least `fileSize` bytes.
+    /// Maps `size` bytes of a file at the address `place`. Returns false on failure, or if the file is at least 4 KiB
+    /// shorter than `fileSize`.
     private static func map(
         _ path: String, _ fileSize: Int, at place: UnsafeMutableRawPointer, size: Int
     ) -> Bool {

@@ -9,7 +9,7 @@ internal import Messaging
 package final class MapClient {
     package enum Map: UInt32, Sendable { case configuration = 0, statistics = 1 }
 
-    /// A key, as returned by an iterator.
+    /// A cmap key with the type and length of its value, as returned by an iterator.
     package struct Entry: Sendable, Equatable {
         package var key: String
         package var kind: MapValue.Kind
@@ -54,7 +54,9 @@ package final class MapClient {
         _ = try connection.demand(ServiceRequest(1) { $0.mapName(Array(key.utf8)) })
     }
 
-    /// - Throws: `notExist` when there is no such key.
+    /// Returns the value of a cmap key.
+    ///
+    /// - Throws: `notExist` if there is no such key.
     package func get(_ key: String) throws(ServiceError) -> MapValue {
         try check(key)
         let answer = try connection.demand(

@@ -15,7 +15,7 @@ package final class QuorumClient {
 
     private let connection: any ServiceChannel
     package var descriptor: Int32 { connection.descriptor }
-    /// False if no quorum provider is configured.
+    /// Whether a quorum provider is configured.
     package let hasProvider: Bool
 
     package convenience init(at place: ServiceSocketLocation = .machine) throws(ServiceError) {

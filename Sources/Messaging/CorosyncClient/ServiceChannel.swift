@@ -2,7 +2,7 @@ package import LocalServices
 
 /// A client's channel to a service: a ``ServiceConnection``, or a fake daemon in tests.
 package protocol ServiceChannel: AnyObject {
-    /// Becomes readable when an event arrives or the daemon disconnects.
+    /// A file descriptor that becomes readable when an event arrives or the daemon disconnects.
     var descriptor: Int32 { get }
 
     /// Sends a request and waits for the response. An error code in the response is returned, not thrown.
@@ -23,6 +23,6 @@ extension ServiceChannel {
 
 /// Sanity limits on a daemon's responses.
 enum ResponseLimit {
-    /// The maximum number of steps in one iteration. Real maps and groups have a few hundred entries.
+    /// The maximum number of entries to read from a cmap or CPG iterator. Real ones have a few hundred.
     static let steps = 1_000_000
 }

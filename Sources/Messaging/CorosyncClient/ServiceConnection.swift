@@ -21,9 +21,10 @@ package final class ServiceConnection: ServiceChannel {
     /// connected.
     private static let patience: Int32 = 60_000
 
-    /// Connects with this process's credentials.
+    /// Connects to a service with this process's credentials.
     ///
-    /// - Parameter place: the location of the sockets. If a node directory has none, the system-wide sockets are tried.
+    /// - Parameter place: the location of the sockets. If it is a node directory without a socket for this service, the
+    ///   system-wide socket is tried.
     /// - Throws: the same errors as Corosync's libraries: `library` if no daemon is running, or `access` if it denies
     ///   access.
     package init(_ service: LocalServiceKind, at place: ServiceSocketLocation = .machine) throws(ServiceError) {

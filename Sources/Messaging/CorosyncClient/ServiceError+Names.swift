@@ -25,7 +25,7 @@ extension ServiceError {
         }
     }
 
-    /// The name that corosync's tools print: `cs_strerror`.
+    /// The error's name as Corosync's tools print it (`cs_strerror`), such as `CS_ERR_TRY_AGAIN`.
     package var name: String {
         switch self {
         case .ok: "success"

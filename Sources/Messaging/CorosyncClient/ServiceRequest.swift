@@ -1,11 +1,15 @@
 package import LocalServices
 package import Messaging
 
-/// An encoded request: a `struct qb_ipc_request_header`, followed by the function's arguments.
+/// An encoded request to a Corosync service: a `struct qb_ipc_request_header`, followed by the request's arguments.
 package struct ServiceRequest: Sendable, Equatable {
     package let bytes: [UInt8]
 
-    /// - Parameter body: writes the arguments. Fields are aligned as in C, relative to the start of the request.
+    /// Encodes a request.
+    ///
+    /// - Parameters:
+    ///   - function: the request type, as numbered in the service's `ipc_….h` header.
+    ///   - body: writes the arguments. Fields are aligned as in C, relative to the start of the request.
     package init(_ function: UInt32, _ body: (inout WireWriter) -> Void = { _ in }) {
         var content = WireWriter(capacity: 512)
         body(&content)
@@ -25,7 +29,7 @@ package struct ServiceResponse: Sendable {
     /// A bounds-checked reader for the body.
     package let body: WireReader
 
-    /// Returns `nil` if the bytes are shorter than a header.
+    /// Parses the header of a response or event. Returns `nil` if the bytes are shorter than a header.
     package init?(_ bytes: [UInt8]) {
         var header = WireReader(bytes[...], isSwapped: false)
         guard let function = try? header.uint32(), (try? header.align()) != nil, (try? header.uint64()) != nil,

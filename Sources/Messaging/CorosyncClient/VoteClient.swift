@@ -6,7 +6,7 @@ internal import Messaging
 ///
 /// - Source: votequorum_overview(3); ipc_votequorum.h of corosync 3.1.7.
 package final class VoteClient {
-    /// `struct votequorum_info`.
+    /// A node's votes and its partition's quorum state, like libvotequorum's `struct votequorum_info`.
     package struct Information: Sendable, Equatable {
         package var node: UInt32
         package var state: UInt32
@@ -29,7 +29,9 @@ package final class VoteClient {
         self.init(over: try ServiceConnection(.voteQuorum, at: place))
     }
 
-    /// - Throws: `notExist` for a node that was never seen.
+    /// Returns the vote and quorum information for a node.
+    ///
+    /// - Throws: `notExist` if the daemon has never seen that node.
     package func information(of node: UInt32) throws(ServiceError) -> Information {
         try connection.demand(ServiceRequest(0) { $0.padded(node) }).read { reader in
             var numbers: [UInt32] = []
@@ -73,8 +75,8 @@ package final class VoteClient {
             })
     }
 
-    /// Reads one event and returns the ring's representative if it is a nodelist event. Returns `nil` for any other
-    /// event or on timeout.
+    /// Reads one event. If it announces a new membership, returns the ID of the ring's representative (the node part of
+    /// the ring ID). Returns `nil` for any other event or on timeout.
     package func nextRepresentative(milliseconds: Int32) throws(ServiceError) -> UInt32? {
         guard let event = try connection.nextEvent(milliseconds: milliseconds), event.function == 5 else { return nil }
         return try event.read { reader in

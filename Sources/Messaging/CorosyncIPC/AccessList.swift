@@ -4,12 +4,10 @@ internal import Accounts
 package struct AccessList: Sendable {
     package private(set) var users: Set<UInt32> = []
     package private(set) var groups: Set<UInt32> = []
-    /// The user and group names that do not exist on this host.
+    /// The configured user and group names that do not exist on this host.
     package private(set) var unknown: [String] = []
 
-    /// - Parameters:
-    ///   - users: names or numbers.
-    ///   - groups: names or numbers.
+    /// Looks up the given users and groups, each of which may be a name or a numeric ID.
     package init(users: [String], groups: [String]) {
         for name in users {
             if let number = UInt32(name) ?? Account(name: name)?.number {

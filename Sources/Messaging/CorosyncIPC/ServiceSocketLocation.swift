@@ -3,7 +3,8 @@ package import LocalServices
 
 /// The location of the services' sockets.
 package enum ServiceSocketLocation: Sendable, Equatable {
-    /// Abstract sockets, which Corosync's libraries use. Only one daemon per network namespace can have them.
+    /// Abstract Unix sockets, as used by Corosync's libraries. Only one daemon per network namespace can listen on
+    /// them.
     case machine
     /// Socket files in a node's directory, which lets several nodes run on one host.
     case directory(String)

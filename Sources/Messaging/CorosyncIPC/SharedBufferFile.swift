@@ -2,7 +2,8 @@ internal import CLinux
 internal import Glibc
 package import LocalServices
 
-/// The zero-copy buffer files that clients share with the daemon, by connection and ticket.
+/// The zero-copy buffer files that CPG clients share with the daemon, by connection and ticket. A ticket is the ID that
+/// the daemon assigns to a buffer.
 package struct SharedBufferFiles {
     private var files: [ClientID: [UInt64: SharedBufferFile]] = [:]
 
@@ -38,13 +39,15 @@ final class SharedBufferFile {
     private let guardTicket: Int32
 
     private static let directories = ["/dev/shm/", "/var/run/", "/run/"]
-    /// The size of the header, which contains the buffer size and the ticket.
+    /// The size of the file's header, which contains the buffer's size and its ticket (the ID that the daemon
+    /// assigned).
     private static let headerSize = 16
     /// The size of the request fields that precede the payload. The payload size is at `messageSizeOffset`.
     private static let requestSize = 40
     private static let messageSizeOffset = 32
 
-    /// Maps the file and writes the ticket into it. Returns `nil` if the file fails validation.
+    /// Maps the client's file at `path` and writes the buffer's ID (`ticket`) into it. Returns `nil` if the file fails
+    /// validation.
     init?(path: [UInt8], size: UInt64, user: UInt32, ticket: UInt64) {
         guard let name = String(validating: path, as: UTF8.self), let count = Int(exactly: size),
             count >= Self.headerSize + Self.requestSize,

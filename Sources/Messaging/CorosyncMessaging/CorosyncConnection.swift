@@ -9,7 +9,7 @@ final class CorosyncConnection {
     /// The result of a request. A `busy` request can be retried.
     enum Answer { case done, busy }
 
-    /// Filled by the callbacks while `dispatch` runs.
+    /// Collects the events that the library callbacks report while `dispatch` runs.
     private final class Inbox {
         var notices: [CorosyncNotice] = []
     }
@@ -32,10 +32,10 @@ final class CorosyncConnection {
     private let inbox = Inbox()
     private let groups: cpg_handle_t
     private let quorum: quorum_handle_t
-    /// False if corosync has no quorum provider.
+    /// Whether corosync has a quorum provider.
     let hasQuorum: Bool
 
-    /// Opens both connections.
+    /// Connects to corosync's CPG and quorum services.
     init() throws(CorosyncFailure) {
         if let failure = Self.loadFailure { throw failure }
         let context = Unmanaged.passUnretained(inbox).toOpaque()

@@ -16,7 +16,8 @@ struct CorosyncEventOrdering: Sendable {
     private var start = 0
     /// The quorum decisions for rings that CPG has not entered yet, in ring order.
     private var ahead: [QuorumView] = []
-    /// Without a quorum provider there are no decisions to wait for: every partition is quorate.
+    /// Whether corosync has a quorum provider. If not, every partition is quorate, and no event waits for a quorum
+    /// decision.
     private let hasQuorum: Bool
 
     init(group: GroupName, votes: VoteTable, hasQuorum: Bool) {
@@ -48,7 +49,8 @@ struct CorosyncEventOrdering: Sendable {
         return events
     }
 
-    /// Returns the events for the next notice, or `nil` if it must wait.
+    /// Returns the events to deliver for the oldest queued CPG notification, or `nil` if it must wait for its ring or
+    /// that ring's quorum decision.
     private mutating func passNext() -> [MessagingEvent]? {
         if let ring, !waiting[start].isOfNewRing {
             defer { start += 1 }
@@ -68,8 +70,8 @@ struct CorosyncEventOrdering: Sendable {
         return nil
     }
 
-    /// Returns the quorum events for a ring being entered: none if they were already delivered, or `nil` if quorum is
-    /// not known yet.
+    /// Returns the quorum events to deliver before entering the ring `next`. The result is empty if they were already
+    /// delivered, and `nil` if corosync has not decided quorum for that ring yet.
     private mutating func quorum(of next: RingID, members: [NodeID]) -> [MessagingEvent]? {
         if next == ring { return [] }
         guard hasQuorum else {

@@ -9,6 +9,8 @@ package struct CorosyncFailure: Error, Sendable, Equatable, CustomStringConverti
         description = "\(function) failed: \(Self.meaning(of: code)) (\(code))"
     }
 
+    /// Returns a description of a Corosync error code.
+    ///
     /// - Source: `cs_error_t` of corotypes.h.
     private static func meaning(of code: UInt32) -> String {
         switch code {

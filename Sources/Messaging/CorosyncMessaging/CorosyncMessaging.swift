@@ -23,7 +23,7 @@ package final class CorosyncMessaging {
     }
 
     package struct Outlets: Sendable {
-        /// Receives events in agreed order.
+        /// Called with each messaging event, in the order that all nodes agree on.
         package var deliver: @Sendable (MessagingEvent) -> Void
         /// Called when corosync cannot be reached or the connection is lost. No events follow.
         package var failed: @Sendable (CorosyncFailure) -> Void
@@ -39,12 +39,13 @@ package final class CorosyncMessaging {
         }
     }
 
-    /// When more requests than this are queued, `flowControlChanged` is reported.
+    /// When more requests than this are waiting for corosync, `flowControlChanged` tells the client to stop sending.
     private static let queueLimit = 64
     private static let retryInterval: Duration = .milliseconds(2)
     private static let connectInterval: Duration = .milliseconds(250)
 
-    /// libcpg reports changes only for groups that a process has joined, so Pacemaker's are polled.
+    /// How often to check which nodes run Pacemaker. Its process groups must be polled, because libcpg reports changes
+    /// only for groups that this process has joined.
     private static let pacemakerInterval: Duration = .seconds(1)
 
     private let settings: Settings
@@ -66,7 +67,7 @@ package final class CorosyncMessaging {
         self.outlets = outlets
     }
 
-    /// Connects, retrying for a while because corosync may still be starting.
+    /// Connects to corosync, which may still be starting, and retries for up to `connectLimit`.
     package func start() { connect(until: .now() + settings.connectLimit) }
 
     package func request(_ request: MessagingRequest) {

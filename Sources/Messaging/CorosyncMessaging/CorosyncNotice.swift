@@ -1,6 +1,6 @@
 internal import ClusterTypes
 
-/// A callback from Corosync's client libraries, as a value.
+/// An event that libcpg or libquorum reported through a callback.
 enum CorosyncNotice: Sendable, Equatable {
     /// CPG has entered a new ring. The resulting group changes were delivered before this.
     case ringEntered(RingID, members: [NodeID])

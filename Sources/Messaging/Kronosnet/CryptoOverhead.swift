@@ -3,7 +3,7 @@
 ///
 /// - Source: the MTU calculations in onwire.c of kronosnet 1.25.
 package struct CryptoOverhead: Sendable, Equatable {
-    /// 0 without a cipher.
+    /// The cipher's block size in bytes; 0 if packets are not encrypted.
     package var blockSize: Int
     package var saltSize: Int
     package var digestSize: Int

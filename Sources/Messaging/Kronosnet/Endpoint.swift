@@ -1,6 +1,7 @@
 /// An IP address and port, stored as integers for fast comparison.
 package struct Endpoint: Hashable, Sendable {
-    /// The address in network byte order. An IPv4 address is stored in `low`.
+    /// The first 8 bytes of an IPv6 address, in network byte order. `low` has the last 8 bytes, or the whole of an IPv4
+    /// address.
     package var high: UInt64
     package var low: UInt64
     package var port: UInt16

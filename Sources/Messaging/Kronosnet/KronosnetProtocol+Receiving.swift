@@ -68,8 +68,8 @@ extension KronosnetProtocol {
         if peers[index.peer].replays.shouldAsk(at: now) { ping(index, isTimed: true, now: now, into: &effects) }
     }
 
-    /// Records traffic from a node. A node that was silent for too long becomes reachable again if a link to it is
-    /// still up.
+    /// Records that a packet arrived from a peer over this link. A peer that was unreachable because of its silence
+    /// becomes reachable again if a link to it is still up.
     private mutating func heard(_ index: LinkIndex, now: Instant, into effects: inout [Effect]) {
         peers[index.peer].heard(over: index.link, now: now)
         if !peers[index.peer].isReachable { updateRoutes(index.peer, now: now, into: &effects) }

@@ -4,8 +4,8 @@ package import ClusterTypes
 extension KronosnetProtocol {
     /// The interval between packet loss checks, chosen to be out of step with pings.
     static let lossCheckInterval: Duration = .milliseconds(730)
-    /// How long to keep links that are no longer configured after the new ones work, in case the peer is also about to
-    /// change.
+    /// How long to keep using a link that was removed from the configuration after its replacement starts working, in
+    /// case the peer is about to be reconfigured too.
     static let oldLinkRetention: Duration = .seconds(10)
 
     /// Returns the time at which ``advance(now:into:)`` must be called if no packet arrives first.
@@ -78,7 +78,7 @@ extension KronosnetProtocol {
         }
     }
 
-    /// Counts a packet that could not be sent.
+    /// Counts a packet that could not be sent. `kind` is `nil` for a data packet.
     package mutating func failed(_ kind: ControlKind?, over index: LinkIndex) {
         guard contains(index) else { return }
         let counters: WritableKeyPath<LinkCounters, LinkCounters.Kind> = kind?.counters ?? \.data

@@ -15,7 +15,7 @@ package struct KronosnetProtocol {
         package var peers: [Peer] = []
         package var linkMode = TotemSettings.LinkMode.passive
         package var envelope = CryptoOverhead.plain
-        /// A node is unreachable after this much silence: the token timeout.
+        /// How long a peer may be silent before it is considered unreachable. This is set to the token timeout.
         package var silenceLimit: Duration = .seconds(1)
         /// The time between path MTU discoveries.
         package var pathInterval: Duration = .seconds(30)
@@ -51,13 +51,14 @@ package struct KronosnetProtocol {
         case transmit([UInt8], ControlKind, over: LinkIndex)
         /// Delivers a complete Totem packet.
         case deliver([UInt8])
-        /// A link to the node came up, or the node has been silent for ``Settings/silenceLimit``.
+        /// A node became reachable because a link to it came up, or unreachable because it has been silent for
+        /// ``Settings/silenceLimit``.
         case reachabilityChanged(NodeID, isReachable: Bool)
         /// A link came up or went down. Any resulting reachability change was reported first.
         case linkChanged
-        /// The node has been reachable over a configured link for long enough that its old links can be removed.
+        /// A newly configured link to the node has worked for long enough that the links it replaced can be removed.
         case oldLinksUnneeded(NodeID)
-        /// The largest fragment payload that reaches every node, in bytes.
+        /// The MTU changed. The value is the largest fragment payload that reaches every node, in bytes.
         case mtuChanged(Int)
         /// An informational log message.
         case report(String)
@@ -71,14 +72,18 @@ package struct KronosnetProtocol {
     var places: [UInt16: Int]
     /// The sequence number of the last data packet. It runs from 1 to 65535 and then wraps.
     var sequence: UInt16 = 0
-    /// Incremented whenever `sequence` wraps; see ``ReplayFilter``.
+    /// This node's lap counter, which is incremented whenever `sequence` wraps so that receivers can detect replayed
+    /// packets (see ``ReplayFilter``); `nil` if none is sent.
     var lap: UInt16?
     /// The payload size of a fragment, in bytes. It is a safe minimum until a link's MTU is known.
     package internal(set) var fragmentLength: Int
     var nextLossCheck: Instant
     var patience = LinkLossDetector()
 
-    /// - Parameter lap: a random value for each run of the daemon. `nil` sends no lap, like libknet.
+    /// Creates the protocol state with all links down.
+    ///
+    /// - Parameter lap: the initial value of the anti-replay counter (see ``ReplayFilter``). It should be random for
+    ///   each run of the daemon. With `nil`, no counter is sent, as in libknet.
     package init(_ settings: Settings, lap: UInt16? = nil, now: Instant) {
         self.lap = lap
         self.settings = settings
@@ -99,7 +104,7 @@ package struct KronosnetProtocol {
 
     /// The links and fragmentation for an outgoing packet.
     package struct Dispatch {
-        /// Every fragment is sent over each of these links.
+        /// The links to use. Every fragment is sent over each of them.
         package var links: [LinkIndex]
         package var header: DataHeader
         /// The payload size of every fragment except the last.

@@ -3,15 +3,17 @@ internal import ClusterTypes
 /// Decides from pings and pongs whether a link is up.
 ///
 /// - Source: threads_heartbeat.c and threads_rx.c of kronosnet 1.25.
-/// - Deviation: pings are sent when they are due, not on a 200 ms tick. Time during which this node was paused does not
-///   count as the peer's silence. An ICMP error triggers an immediate ping. A new link gets a longer timeout only while
-///   no other link works. If `lossyPingTimeout` is set, lost pongs do not take the link down before it expires, as
-///   long as other traffic arrives.
+/// - Deviation: unlike libknet, this type
+///   - sends pings when they are due, not on a 200 ms tick;
+///   - does not count time during which this node was paused as the peer's silence;
+///   - pings immediately after an ICMP error;
+///   - gives a new link a longer timeout only while no other link works;
+///   - keeps a link up without pongs for up to `lossyPingTimeout` (if set), as long as other traffic arrives.
 struct LinkHealth: Equatable {
-    /// A link that has just come up or failed gets ten times the normal timeout. The factor decreases by one each
-    /// second.
+    /// The factor by which the ping timeout is multiplied for a link that is new or has just failed. It decreases by
+    /// one each second until it reaches 1.
     static let initialTimeoutFactor = 10
-    /// A wake-up that is later than this means that this node was paused.
+    /// If the ping timer fires more than this much too late, this node is assumed to have been paused.
     static let oversleep: Duration = .milliseconds(100)
 
     private(set) var isConnected = false
@@ -29,7 +31,8 @@ struct LinkHealth: Equatable {
     private var lastHeard: Instant?
     /// The number of consecutive pongs since the link failed.
     private var answers = 0
-    /// The deadline for a pong after an ICMP error.
+    /// The time by which a pong must arrive after an ICMP error, or the link goes down; `nil` if no error is being
+    /// verified.
     private var doubt: Instant?
     /// The number of extra pings that may still be sent ahead of schedule. Until the link first comes up, the peer is
     /// pinged as soon as a packet from it arrives, and again after each pong. Otherwise, cluster startup would take
@@ -51,7 +54,8 @@ struct LinkHealth: Equatable {
         return parameters.effectiveTimeout * Double(factor) + latency * 2
     }
 
-    /// Returns how late this check is, or zero if the delay is normal.
+    /// Returns how long this node was paused, based on how overdue the next ping is. A delay of up to 100 ms counts as
+    /// zero.
     func oversleep(now: Instant) -> Duration {
         let late = now - pingDue
         return late > Self.oversleep ? late : .zero

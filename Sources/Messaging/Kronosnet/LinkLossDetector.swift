@@ -1,10 +1,12 @@
 package import ClusterTypes
 
-/// Detects lossy links, so that a few lost pings do not take such a link down.
+/// Detects links that are losing packets, so that their ping timeout can be raised and a few lost pings do not take
+/// them down.
 ///
 /// knet drops all traffic for a node whose last link is down, and needs three pongs to bring the link back up. On a
-/// lossy network, this is what breaks rings. With a single link, a longer timeout only delays an early sign of node
-/// failure. With multiple links, the timeout must stay short so that the next link takes over in time.
+/// lossy network, that outage is what causes membership changes. The timeout is raised only for a node with a single
+/// link, where it merely delays an early sign of node failure. With multiple links, it must stay short so that the next
+/// link takes over in time.
 package struct LinkLossDetector {
     /// A link's ping counters and state.
     package struct Count: Equatable {
@@ -32,23 +34,24 @@ package struct LinkLossDetector {
         var patientUntil: Instant?
     }
 
-    /// Checks are out of step with pings, so at least one of this many checks sees the minimum number of pings in
-    /// flight.
+    /// The number of recent checks that are compared to tell lost pings from pings in flight. Checks are out of step
+    /// with pings, so at least one of them sees the minimum number in flight.
     private static let lookCount = 5
     static let memory: Duration = .seconds(1800)
     private var entries: [Entry] = []
 
     package init() {}
 
-    /// Returns the log message for a change in the ping timeout.
+    /// Returns the log message for a change in a link's ping timeout. `isPatient` is true if the timeout was raised.
     package static func report(_ isPatient: Bool, _ link: Int, _ node: NodeID, _ timeout: Duration) -> String {
         "link \(link) to node \(node) is \(isPatient ? "losing" : "no longer losing") packets; "
             + "its ping timeout is now \(timeout.milliseconds) ms"
     }
 
-    /// Checks a link for packet loss. Call this several times within the link's ping timeout.
+    /// Checks the link to `node` for packet loss, given its current counters. Call this several times within the link's
+    /// ping timeout.
     ///
-    /// - Returns: whether to use the longer timeout from now on; `nil` if nothing changes.
+    /// - Returns: true to switch to the longer ping timeout, false to switch back, or `nil` if nothing changes.
     package mutating func look(at node: NodeID, _ count: Count, now: Instant) -> Bool? {
         let index = entries.firstIndex { $0.node == node } ?? entries.count
         if index == entries.count { entries.append(Entry(node: node, downs: count.downs)) }

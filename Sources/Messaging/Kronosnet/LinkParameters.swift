@@ -1,11 +1,11 @@
 /// The configuration of one link.
 package struct LinkParameters: Sendable, Equatable {
-    /// 0 to 7.
+    /// The link number, from 0 to 7.
     package var number: UInt8
     /// The local endpoint; `nil` if it does not matter because there is only one link to the peer.
     package var local: Endpoint?
     package var remote: Endpoint
-    /// A higher priority is preferred.
+    /// The link's priority. Passive mode uses the working link with the highest value.
     package var priority: UInt8 = 1
     package var pingInterval: Duration
     package var pingTimeout: Duration
@@ -13,7 +13,7 @@ package struct LinkParameters: Sendable, Equatable {
     package var lossyPingTimeout: Duration?
     /// The number of pings over which the latency is averaged.
     package var pingPrecision: UInt32 = 2048
-    /// The link comes up on the first pong after this many.
+    /// The number of pongs that must arrive while the link is down. The next pong after those brings it up.
     package var pongCount: UInt8 = 2
     /// Whether the link is no longer configured. If so, it carries data only while no configured link to the node
     /// works.

@@ -8,7 +8,8 @@ internal import ClusterTypes
 /// - Source: threads_pmtud.c of kronosnet 1.25; RFC 1191. A lost probe is retried before its size is ruled out.
 struct PathMTUDiscovery: Equatable {
     static let largestPacket = 65535
-    /// A binary search needs at most 16 steps. Needing more means that the MTU is changing during the search.
+    /// The maximum number of steps in one search. A binary search needs at most 16, so exceeding this means that the
+    /// MTU is changing during the search.
     static let stepLimit = 30
     static let tries = 3
     static let shortestWait: Duration = .milliseconds(250)
@@ -110,7 +111,7 @@ struct PathMTUDiscovery: Equatable {
         self.step(to: (size + (current.bad ?? Self.largestPacket)) / 2, path, now: now)
     }
 
-    /// Rules out a size and continues the search.
+    /// Records that a probe of `size` bytes did not get through, and continues the search below that size.
     private mutating func give(_ size: Int, _ path: Path, now: Instant) {
         guard let current = probe else { return }
         probe?.bad = size
@@ -139,6 +140,8 @@ struct PathMTUDiscovery: Equatable {
         probe?.size = path.envelope.encryptedLength(content + WireFormat.longestHeader) + path.overhead
     }
 
+    /// Ends the search and schedules the next one.
+    ///
     /// - Parameter size: the largest working size; `nil` if none was found, which keeps the previous MTU.
     private mutating func finish(_ size: Int?, _ path: Path, now: Instant) {
         if let size { mtu = path.envelope.contentLength(inDatagram: size - path.overhead) }

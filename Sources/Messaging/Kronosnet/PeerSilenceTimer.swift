@@ -1,14 +1,14 @@
 internal import ClusterTypes
 
-/// Tracks how long a node has been silent on all links.
+/// Decides when a peer has been silent for so long that it is unreachable.
 ///
-/// A node that pauses briefly is silent on every link, so its links go down long before it should be considered
-/// unreachable. The packets that it sends when it resumes, especially the token, must not be dropped. A node that still
-/// sends but answers no pings, because it cannot receive from this node, also becomes unreachable. That takes longer,
-/// because the cause may be packet loss.
+/// This is separate from link state because a brief pause takes all of a peer's links down, yet the packets that it
+/// sends when it resumes (especially the token) must not be dropped. A peer that still sends but answers no pings,
+/// because it cannot receive from this node, becomes unreachable too. That case has a longer timeout, because the cause
+/// may be packet loss.
 struct PeerSilenceTimer: Equatable {
-    /// While a node is sending but has no working link, it may leave pings unanswered for this multiple of the silence
-    /// limit.
+    /// How long a peer that is still sending but has no working link may leave pings unanswered, as a multiple of the
+    /// time for which it may be completely silent.
     static let unansweredFactor = 3
 
     private var heardAt: Instant

@@ -24,9 +24,11 @@ struct PeerState {
     var reassembly = Reassembly()
     var fingerprints = PacketFingerprints()
     var replays = ReplayFilter()
-    /// Whether data has arrived since the last sequence-synchronizing ping.
+    /// Whether the peer has sent data since its last untimed ping. (knet sends untimed pings to announce its sequence
+    /// number.)
     var hasSentData = false
-    /// The sequence number of the last such ping. It arrives on every link but is processed only once.
+    /// The sequence number in the peer's last untimed ping. That ping arrives on every link, and this ensures that it
+    /// is processed only once.
     var untimedSequence: UInt16 = 0
 
     init(_ peer: KronosnetProtocol.Peer, now: Instant) {
@@ -52,8 +54,8 @@ struct PeerState {
         isReachable ? silence.end(patience(limit), isLinked: links.contains(where: \.isUsable)) : nil
     }
 
-    /// Returns the silence limit, extended to at least two ping intervals, because an idle node sends only pings and
-    /// pongs.
+    /// Returns how long the peer may be silent: `limit`, but at least two ping intervals, because an idle node sends
+    /// only pings and pongs.
     private func patience(_ limit: Duration) -> Duration {
         max(limit, (links.map(\.parameters.pingInterval).min() ?? .zero) * 2)
     }
@@ -73,7 +75,11 @@ struct PeerState {
         working = isLinked ? usable : active
     }
 
-    /// Appends the links for the next packet. If `mode` is `nil`, appends all working links.
+    /// Appends to `links` the links over which the next packet to this peer must be sent.
+    ///
+    /// - Parameters:
+    ///   - place: this peer's index in the settings.
+    ///   - mode: the link mode; `nil` selects all working links.
     mutating func appendRoute(
         _ place: Int, _ mode: TotemSettings.LinkMode?, to links: inout [KronosnetProtocol.LinkIndex]
     ) {

@@ -1,7 +1,8 @@
 /// Reassembles the fragments of one node's packets.
 ///
-/// An in-order fragment is appended, and an early one is held, so no size or offset is ever computed from values that
-/// the sender claims. At most 32 packets of 64 KiB are in progress per node; the oldest is evicted to make room.
+/// A fragment that arrives in order is appended, and one that arrives early is stored until its turn, so no size or
+/// offset is ever computed from values that the sender claims. At most 32 packets of 64 KiB are in progress per node;
+/// the oldest is evicted to make room.
 ///
 /// - Source: kronosnet 1.25 (KNET_DEFRAG_BUFFERS).
 struct Reassembly {

@@ -7,14 +7,16 @@ internal import ClusterTypes
 /// wraps. A node includes its lap in every pong. A pong cannot be replayed, because it must echo the timestamp of a
 /// ping that is still unanswered. libknet sends no lap, so its packets are not filtered.
 struct ReplayFilter {
-    /// The number of laps by which a busy node may be ahead of its last pong.
+    /// How far the lap counter in a data packet may be ahead of the one in the peer's last pong. A busy peer's sequence
+    /// numbers can wrap between pongs.
     private static let lapsAhead: UInt16 = 3
-    /// The number of unanswered pings remembered per node. A pong for an older ping does not update the lap.
+    /// The number of unanswered pings remembered per peer. The lap counter in a pong for an older ping is ignored.
     private static let pingLimit = 32
-    /// The minimum time between extra pings triggered by packets with an unexpected lap.
+    /// The minimum time between the extra pings that are sent when a data packet has an unexpected lap counter.
     private static let questionInterval: Duration = .milliseconds(20)
 
-    /// The node's lap; `nil` until it has sent one.
+    /// The peer's lap counter (which counts wraps of its sequence number) from its last pong; `nil` if it has not sent
+    /// one.
     private(set) var lap: UInt16?
     /// The send times of the unanswered pings, oldest first.
     private var unansweredPings: [Instant] = []
@@ -28,9 +30,9 @@ struct ReplayFilter {
         unansweredPings.append(now)
     }
 
-    /// Processes a pong.
+    /// Takes the peer's lap counter from a pong, if that pong answers an outstanding ping.
     ///
-    /// - Returns: whether it shows that the node has restarted.
+    /// - Returns: whether the counter shows that the peer has restarted.
     mutating func answered(pingSentAt moment: Instant, lap stated: UInt16?) -> Bool {
         guard let index = unansweredPings.firstIndex(of: moment) else { return false }
         unansweredPings.removeFirst(index + 1)
@@ -48,13 +50,14 @@ struct ReplayFilter {
     }
 }
 
-/// Hashes of the start of recent packets, so that a packet is a duplicate only if its content matches as well as its
-/// number.
+/// Hashes of the first bytes of recent packets. With them, a packet counts as a duplicate only if both its sequence
+/// number and its content match an earlier one.
 ///
 /// Otherwise, a replayed packet that gets past the ``ReplayFilter`` would block the real packet that later has the same
 /// number.
 struct PacketFingerprints {
-    /// Covers the Totem headers, including the ring ID and the message or token sequence number.
+    /// The number of bytes hashed per packet. They cover the Totem headers, including the ring ID and the message or
+    /// token sequence number.
     private static let prefixLength = 64
 
     private var prints = [UInt32](repeating: 0, count: SequenceWindow.length)

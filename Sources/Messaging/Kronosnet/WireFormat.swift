@@ -23,8 +23,8 @@ package enum WireFormat {
     /// The smallest fragment payload, in bytes, with which the largest packet can still be sent.
     static let shortestFragment = (contentLimit + fragmentLimit - 1) / fragmentLimit
 
-    /// In a pong, this value replaces the ping's `timed` flag (0 or 1) to show that the sequence field contains the
-    /// sender's lap.
+    /// The value that marks a pong whose sequence field contains the sender's anti-replay lap counter (see
+    /// ``ReplayFilter``). It replaces the `timed` flag (0 or 1) echoed from the ping.
     static let lapMarker: UInt8 = 0x4C
 
     enum Kind: UInt8 {
@@ -46,9 +46,10 @@ package struct DataHeader: Equatable {
     package var fragmentCount: Int
     /// The one-based fragment number; 0 if the packet is not fragmented.
     package var fragment: Int
-    /// Corosync uses channel 0 only.
+    /// The knet channel number. Corosync uses only channel 0.
     var channel: UInt8 = 0
-    /// The upper 16 bits of the sequence number, stored in two padding bytes. Meaningless in packets from libknet.
+    /// The sender's anti-replay lap counter, which extends the sequence number by 16 upper bits. It is stored in two
+    /// padding bytes, and is meaningless in packets from libknet.
     var lap: UInt16 = 0
 
     /// Writes the header. `bytes` must have room for ``WireFormat/dataHeaderLength`` bytes.
@@ -71,10 +72,11 @@ package struct DataHeader: Equatable {
 
 /// A received packet, already authenticated if there is a key.
 enum Packet: Equatable {
-    /// The payload follows the first ``WireFormat/dataHeaderLength`` bytes.
+    /// A data packet. Its payload follows the first ``WireFormat/dataHeaderLength`` bytes.
     case data(DataHeader)
     case ping(Ping)
-    /// `lap` is the responding node's lap; `nil` if it uses libknet.
+    /// The reply to a ping. `lap` is the responder's anti-replay counter (see ``ReplayFilter``); `nil` if it uses
+    /// libknet.
     case pong(Ping, lap: UInt16? = nil)
     /// A path MTU probe, which the receiver acknowledges with `pathReply`.
     case pathProbe(node: UInt16, link: UInt8, size: UInt16)

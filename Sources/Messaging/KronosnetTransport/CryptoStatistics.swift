@@ -13,7 +13,7 @@ struct CryptoStatistics {
         /// The average time per packet, in nanoseconds; 0 if none were timed.
         var average: UInt64 { timed == 0 ? 0 : total / timed }
 
-        /// - Parameter time: the total time for these packets; `nil` if it was not measured.
+        /// Counts `count` packets that took `time` in total. `time` is `nil` if they were not timed.
         mutating func add(_ time: Duration?, packets count: Int = 1) {
             packets &+= UInt64(max(0, count))
             guard count > 0, let time else { return }

@@ -30,6 +30,8 @@ final class DatagramSocket {
         var destination: SocketAddress
     }
 
+    /// Opens a UDP socket and binds it to `local`.
+    ///
     /// - Parameter waitsForAddress: whether to bind even if no interface has the address yet. The socket starts working
     ///   when the address appears.
     /// - Throws: if the address is in use, or if it is not local and `waitsForAddress` is false.
@@ -74,9 +76,9 @@ final class DatagramSocket {
 
     enum Outcome: Equatable {
         case sent
-        /// Queued until the socket buffer has room.
+        /// The datagrams were queued until the socket buffer has room.
         case queued
-        /// Too large for the interface.
+        /// The datagrams exceed the interface's MTU.
         case tooLarge
         case failed(Int32)
     }
@@ -103,7 +105,8 @@ final class DatagramSocket {
 
     private struct CallFailure: Error { var code: Int32 }
 
-    /// Sends as much as one system call allows. Errors caused by earlier datagrams are retried.
+    /// Sends as much as one system call allows, and returns the number of bytes sent. The call is retried if it fails
+    /// with an error that an earlier datagram may have caused.
     private func sendSome(
         _ bytes: UnsafeRawBufferPointer, _ segment: Int, _ destination: SocketAddress
     ) -> Result<Int, CallFailure> {
@@ -167,7 +170,7 @@ final class DatagramSocket {
     struct NetworkError {
         var code: Int32
         var isLocal: Bool
-        /// The MTU, where the code is EMSGSIZE; 0 when it is not known.
+        /// The path MTU if `code` is `EMSGSIZE`; 0 if unknown.
         var limit: Int
         var destination: SocketAddress
         /// The host that sent the ICMP message.

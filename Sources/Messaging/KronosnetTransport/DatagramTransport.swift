@@ -126,7 +126,8 @@ package final class DatagramTransport: PacketTransport {
         }
     }
 
-    /// Handles "port unreachable" errors. Only errors from the node itself show that its daemon is not listening.
+    /// Reads the socket's ICMP errors, and reports a peer's daemon as missing on "port unreachable". Only errors sent
+    /// by the peer itself count, not those from a router or firewall.
     private func takeErrors(of socket: DatagramSocket) {
         for error in socket.takeErrors() where error.code == ECONNREFUSED {
             if error.reporter.addressBytes == error.destination.addressBytes, let host = error.destination.host,

@@ -2,8 +2,8 @@ internal import ClusterTypes
 
 /// The default ping interval for links that do not configure one.
 enum DefaultPingInterval {
-    /// libknet checks its links five times a second (KNET_THREADS_TIMERES), so it effectively rounds every interval up
-    /// to a multiple of this.
+    /// The granularity of libknet's link timers. It checks links five times a second (KNET_THREADS_TIMERES), which
+    /// effectively rounds every ping interval up to a multiple of this.
     static let resolution: Duration = .milliseconds(200)
 
     /// Returns Corosync's default of token ÷ (2 × pong count), rounded down to libknet's resolution.
@@ -16,11 +16,13 @@ enum DefaultPingInterval {
         return .milliseconds(max(step, wanted / step * step))
     }
 
-    /// From this number of nodes, pinging every other node is most of an idle cluster's work.
+    /// The number of nodes at which a cluster counts as large. At this size, pinging every other node is most of an
+    /// idle node's work.
     static let largeCluster = 17
 
-    /// Doubles the interval in a large cluster with a single link. No other link is waiting to take over, and pings are
-    /// still frequent enough to keep an idle node from appearing silent.
+    /// Returns the ping interval for a cluster with a single link: twice `interval` if the cluster is large and the
+    /// result is at most half the token timeout, and otherwise `interval`. Slower pings are safe because no other link
+    /// is waiting to take over.
     static func relaxed(_ interval: Duration, token: Duration, nodeCount: Int) -> Duration {
         nodeCount >= largeCluster && interval * 4 <= token ? interval * 2 : interval
     }

@@ -8,7 +8,7 @@ struct Keyring {
         case nothing
         /// The new key is accepted for receiving but not yet used for sending.
         case cipher(PacketCipher?)
-        /// The new key is used for sending, and this old key is still accepted for receiving.
+        /// The new key is used for sending, and the old key (the associated value) is still accepted for receiving.
         case old(PacketCipher?)
     }
 

@@ -5,6 +5,8 @@ internal import Kronosnet
 
 // Handling of ICMP and local errors for sent packets.
 extension KronosnetTransport {
+    /// Reads and handles the errors queued on a socket.
+    ///
     /// - Returns: the MTU that the kernel reported for a packet that was too large, or 0 if there was none.
     @discardableResult func takeErrors(of socket: DatagramSocket) -> Int {
         let now = Instant.now()

@@ -69,8 +69,8 @@ extension KronosnetTransport {
 }
 
 extension TransportSettings {
-    /// Returns these settings with each peer's previous links, which are no longer configured, appended to its current
-    /// ones.
+    /// Returns these settings plus any links in `running` that they no longer contain. Those links are marked
+    /// `isFormer`.
     func keepingLinks(of running: TransportSettings) -> TransportSettings {
         var result = self
         for index in result.peers.indices {

@@ -22,7 +22,8 @@ package final class KronosnetTransport: PacketTransport {
     var sockets: [[UInt8]: DatagramSocket] = [:]
     /// The socket and remote address of each link, indexed like the protocol's peers and links.
     var routes: [[Route]] = []
-    /// All remote addresses, without ports.
+    /// The peers' IP addresses from the nodelist. With `block_unlisted_ips`, packets from any other address are
+    /// dropped.
     var listedAddresses: Set<Endpoint> = []
     var complaints = LogRateLimiter()
     var refusedLinks: PortUnreachableDetector
@@ -46,7 +47,7 @@ package final class KronosnetTransport: PacketTransport {
         _ settings: TransportSettings, loop: EventLoop, receive: @escaping (TransportEvent) -> Void
     ) throws(TransportFailure) {
         guard settings.isForKronosnetTransport else {
-            throw TransportFailure("the built-in knet transport does not support compression, SCTP, udp or udpu")
+            throw TransportFailure("the built-in knet transport requires 'transport: knet' without compression or SCTP")
         }
         self.settings = settings
         self.loop = loop
@@ -171,7 +172,7 @@ package final class KronosnetTransport: PacketTransport {
         receiver.pass(.packetsPaused)
     }
 
-    /// - Returns: whether more packets may be waiting.
+    /// Receives and processes one batch of datagrams. Returns whether more may be waiting.
     private func readOnce(from socket: DatagramSocket) -> Bool {
         let now = Instant.now()
         var deadline: Instant?
@@ -182,7 +183,8 @@ package final class KronosnetTransport: PacketTransport {
         return isMore
     }
 
-    /// - Returns: the sender's next deadline, if it may have changed.
+    /// Decrypts and processes datagrams from one sender. Returns the time at which that sender's link timers are next
+    /// due, or `nil` if it is unchanged.
     private func take(_ group: ReceiveBuffers.Group, at socket: DatagramSocket, _ now: Instant) -> Instant? {
         let source = Endpoint(group.source)
         if settings.blocksUnlistedAddresses {
@@ -221,7 +223,7 @@ package final class KronosnetTransport: PacketTransport {
         if isNews, let sender { receiver.pass(.packetsUnreadable(from: sender.node)) }
     }
 
-    /// - Returns: whether the message was logged, rather than suppressed as a recent duplicate.
+    /// Logs a message unless the same one was logged recently. Returns whether it was logged.
     @discardableResult
     func complain(_ text: String, _ severity: LogLevel, _ now: Instant) -> Bool {
         guard complaints.admits(text, at: now) else { return false }

@@ -4,11 +4,11 @@ package import ClusterTypes
 /// A snapshot of the status and counters of one link to a node.
 package struct LinkObservation: Sendable, Equatable {
     package var node: NodeID
-    /// 0 to 7.
+    /// The link number, from 0 to 7.
     package var number: Int
     package var isEnabled: Bool
     package var isConnected: Bool
-    /// In bytes.
+    /// The link's MTU, in bytes.
     package var mtu: UInt32
     /// The average round-trip time.
     package var latency: Duration

@@ -3,8 +3,8 @@ internal import Kronosnet
 
 /// Uses ICMP "port unreachable" errors to detect that a node's daemon has exited, long before a timeout would.
 ///
-/// A daemon is considered gone only if all its endpoints were refused within one second. A daemon that changes an
-/// address or port still listens on the old one, and one that changes a link keeps its other links. Errors for an
+/// A daemon is considered gone only if errors arrive for all its endpoints within one second. Reconfiguration therefore
+/// causes no false alarm: a daemon keeps listening on an old address or port, and on its unchanged links. Errors for an
 /// endpoint that several nodes share are ambiguous and are ignored.
 package struct PortUnreachableDetector {
     private struct Entry {
@@ -17,6 +17,8 @@ package struct PortUnreachableDetector {
     private static let memory: Duration = .seconds(1)
     private var entries: [Entry]
 
+    /// Creates a detector for the given nodes.
+    ///
     /// - Parameter places: the numeric addresses and ports of each node's links, including its previous links.
     package init(_ places: [(node: NodeID, places: [(host: String, port: UInt16)])]) {
         entries = places.flatMap { node, places in
@@ -34,9 +36,9 @@ package struct PortUnreachableDetector {
             })
     }
 
-    /// Records one error, and returns the node whose daemon is now known to be gone, if any.
+    /// Records a "port unreachable" error from `host`. Returns the node whose daemon is now known to be gone, if any.
     ///
-    /// - Parameter port: `nil` if it is unknown.
+    /// - Parameter port: the unreachable port; `nil` if it is unknown.
     package mutating func refused(_ host: String, port: UInt16? = nil, at now: Instant) -> NodeID? {
         let matches = entries.indices.filter { index in
             entries[index].host == host && port.map { $0 == entries[index].port } ?? true

@@ -7,7 +7,8 @@ internal import Kronosnet
 /// They are allocated once. Only the pages that are filled become resident, so memory use depends on the largest
 /// packets.
 final class ReceiveBuffers {
-    /// Each buffer holds the largest possible datagram, or several coalesced ones.
+    /// The size of each buffer, in bytes. It fits the largest possible datagram, or several that the kernel has
+    /// coalesced.
     private static let size = 65536
     private static let count = 8
 
@@ -50,7 +51,7 @@ final class ReceiveBuffers {
         }
     }
 
-    /// Makes one receive call.
+    /// Receives datagrams with one system call and passes them to `body`, grouped by sender.
     ///
     /// - Returns: whether more datagrams may be waiting.
     func receive(from socket: DatagramSocket, _ body: (Group) -> Void) -> Bool {

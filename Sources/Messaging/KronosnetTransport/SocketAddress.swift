@@ -52,7 +52,7 @@ package struct SocketAddress: Sendable, Hashable, CustomStringConvertible {
             ? String(decoding: text.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self) : nil
     }
 
-    /// AF_INET, AF_INET6, or 0 if the address is invalid.
+    /// The address family: `AF_INET`, `AF_INET6`, or 0 if the address is invalid.
     var family: Int32 {
         guard bytes.count >= MemoryLayout<sa_family_t>.size else { return 0 }
         return Int32(bytes.withUnsafeBytes { $0.loadUnaligned(as: sa_family_t.self) })

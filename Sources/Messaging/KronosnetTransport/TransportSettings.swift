@@ -18,14 +18,14 @@ package struct TransportSettings: Sendable, Equatable {
         package var priority: UInt8
         package var pingInterval: Duration
         package var pingTimeout: Duration
-        /// The longer timeout to use while the link is losing packets; `nil` if the timeout is configured or there are
-        /// other links.
+        /// The longer ping timeout to use while the link is losing packets. It is `nil` (the timeout never changes) if
+        /// `knet_ping_timeout` is set or the peer has several links.
         package var lossyPingTimeout: Duration?
         package var pingPrecision: UInt32
         package var pongCount: UInt8
         package var protocolName: LinkSettings.TransportProtocol
-        /// Whether this link is no longer configured here but may still be on the peer; see
-        /// ``TransportSettings/keepingLinks(of:)``.
+        /// Whether this link was removed from this node's configuration and is kept only because the peer may not have
+        /// reloaded yet.
         package var isFormer = false
 
         /// Returns whether both links have the same number and addresses, ignoring their timers.
@@ -60,14 +60,14 @@ package struct TransportSettings: Sendable, Equatable {
     }
 
     package var node: NodeID
-    /// `nil` for knet.
+    /// The settings for `transport: udp` or `udpu`; `nil` if the transport is knet.
     package var datagrams: Datagrams?
     /// This node's addresses by link number, even if there are no peers.
     package var ownAddresses: [Int: SocketAddress] = [:]
     package var peers: [Peer] = []
     package var linkMode = TotemSettings.LinkMode.passive
-    /// A node is unreachable after this much silence (the token timeout), even if its links went down earlier. Not used
-    /// with libknet.
+    /// How long a peer may be silent before it is considered unreachable, even if its links went down earlier. This is
+    /// set to the token timeout. Not used with libknet.
     package var silenceLimit: Duration = .seconds(1)
     package var protection: Protection?
     package var compression: TotemSettings.CompressionSettings?

@@ -9,7 +9,8 @@ final class CallbackRelay: Sendable {
 
     init(events: Mailbox<TransportEvent>) { self.events = events }
 
-    /// The transport keeps the relay alive until libknet's threads have exited.
+    /// Returns the relay that a callback's context pointer refers to. The pointer is valid because the transport keeps
+    /// the relay alive until libknet's threads have exited.
     private static func relay(_ context: UnsafeMutableRawPointer?) -> CallbackRelay? {
         context.map { Unmanaged<CallbackRelay>.fromOpaque($0).takeUnretainedValue() }
     }

@@ -15,7 +15,7 @@ final class KronosnetHandle {
     private let log: KronosnetLog
     /// Which of libknet's two key configurations is active; `nil` if encryption is off.
     var activeKeys: UInt8?
-    /// The target of the key change in progress; `nil` if there is none.
+    /// The key configuration that a key change in progress is switching to; `nil` if no change is in progress.
     var stagedKeys: StagedKeys?
 
     enum StagedKeys: Equatable { case none, configuration(UInt8) }
@@ -187,7 +187,7 @@ final class KronosnetHandle {
 
     private var isClosed = false
 
-    /// Skips cleanup, because the process is about to exit.
+    /// Marks the handle as closed without shutting libknet down. Use this only when the process is about to exit.
     func abandon() { isClosed = true }
 
     /// Flushes queued packets, and then shuts down all links and libknet's threads. Takes up to a second.

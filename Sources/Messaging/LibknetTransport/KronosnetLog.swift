@@ -68,8 +68,9 @@ final class KronosnetLog {
         return "packets from \(sender) cannot be decrypted: all nodes must have the same authkey and crypto settings"
     }
 
-    /// Maps libknet's developer-oriented log levels. Link changes are worth logging, but internal details are not, and
-    /// the transport itself reports when a node has no links left.
+    /// Returns the level at which to log a libknet message. Errors stay errors and link changes are informational.
+    /// Everything else is logged only at debug level, including the warning that a node has no links left, which the
+    /// transport reports itself.
     private func severity(_ message: knet_log_msg) -> LogLevel {
         switch Int32(message.msglevel) {
         case KNET_LOG_ERR: .error

@@ -136,7 +136,8 @@ package final class LibknetTransport: PacketTransport {
 
     /// Like ``close()``, but leaves the links to be cleaned up when the process exits.
     ///
-    /// Sent packets reach the network a moment later, whereas libknet's own flush would take a second and a half.
+    /// This skips libknet's flush, which takes a second and a half. Packets that were already sent still reach the
+    /// network a moment later.
     package func abandon() {
         quieten()
         handle.abandon()

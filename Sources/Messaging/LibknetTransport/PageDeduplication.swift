@@ -9,7 +9,8 @@ internal import Glibc
 /// which is invisible to libknet.
 enum PageDeduplication {
     private static let pageSize = 4096
-    /// The number of pages in the shared file (1 MB). Fewer pages need more mappings, and more pages need more memory.
+    /// The number of pages in the shared in-memory file (1 MB in total). A smaller file would need more mappings, and a
+    /// larger one more memory.
     private static let shared = 256
 
     /// Shares the longest run of identical pages in a malloc(3) block, if it is long enough to matter.

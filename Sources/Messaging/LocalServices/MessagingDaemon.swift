@@ -20,14 +20,15 @@ package struct MessagingDaemon: Sendable {
         case bufferRead(SharedBufferOutcome, ClientID)
         /// A link went up or down.
         case linkChanged
-        /// The result of `DaemonRequest.observeTransport`.
+        /// The transport's link status and counters, as requested by `DaemonRequest.observeTransport`.
         case transportObserved(TransportObservation)
-        /// The configuration was reloaded; `nil` if it was invalid and nothing changed. `complaint` tells the requester
-        /// why the reload failed, or which settings did not take effect.
+        /// A reload of corosync.conf has finished. The settings are `nil` if the file was invalid and nothing changed.
+        /// `complaint` tells the requester why the reload failed, or which settings did not take effect.
         case reloaded(Reloaded?, requester: UInt64, complaint: String? = nil)
-        /// The result of `DaemonRequest.tune`; `nil` if the change was rejected and nothing changed.
+        /// A setting change made through the cmap (`DaemonRequest.tune`) has been tried. The value is the new settings,
+        /// or `nil` if the change was rejected.
         case tuned(Reloaded?)
-        /// The result of `DaemonRequest.readSystem`; `nil` if the value is unavailable.
+        /// A reading of memory use or load, as requested by `DaemonRequest.readSystem`; `nil` if it is unavailable.
         case systemRead(SystemResource, Double?)
         /// The result of a watchdog request.
         case watchdog(WatchdogOutcome)
@@ -41,7 +42,8 @@ package struct MessagingDaemon: Sendable {
         package var ring: RingSettings
         package var quorum: QuorumRules
         package var version: UInt64
-        /// `WatchdogTimeouts.grace`; `nil` without `watchdog_fencing`.
+        /// How long the node keeps pinging its watchdog after quorum was last confirmed; `nil` if `watchdog_fencing` is
+        /// off.
         package var watchdogGrace: Duration?
 
         package init(
@@ -56,9 +58,11 @@ package struct MessagingDaemon: Sendable {
     }
 
     package enum Effect: Sendable, Equatable {
-        /// Limited to the effects that concern the network, the disk, the membership and in-process clients.
+        /// An effect of the messaging layer that concerns the network, the disk, the membership or in-process clients.
+        /// Its other effects are consumed by the local services.
         case messaging(MessagingNode.Effect)
-        /// An effect of a local service. It is never `.messaging`.
+        /// An effect of a local service, for the driver to perform. `ServiceEffect.messaging` never appears here,
+        /// because it is handled internally.
         case service(ServiceEffect)
     }
 
@@ -70,14 +74,16 @@ package struct MessagingDaemon: Sendable {
     private var configuration: AdministrationService
     private var resources: ResourceServices
     private var figures = ClientStatistics()
-    /// Reused between events to avoid allocations.
+    /// A buffer for the messaging layer's effects, reused between events to avoid allocations.
     private var nodeEffects: [MessagingNode.Effect] = []
     private var asked: [ServiceEffect] = []
 
+    /// Creates the local services around a node's messaging layer.
+    ///
     /// - Parameters:
     ///   - daemonProcessID: the PID that the daemon itself uses in process groups.
     ///   - map: the initial configuration map.
-    ///   - lease: `nil` without `watchdog_fencing`.
+    ///   - lease: decides when the watchdog may be pinged; `nil` if `watchdog_fencing` is off.
     package init(
         _ node: MessagingNode, localNode: NodeID, daemonProcessID: UInt32,
         map: ConfigurationMap = ConfigurationMap(), lease: WatchdogLease? = nil
@@ -97,7 +103,8 @@ package struct MessagingDaemon: Sendable {
         while proceed(at: now, into: &effects) {}
     }
 
-    /// Processes one delivered frame. Returns false if there was nothing left. See ``MessagingNode/proceed(at:into:)``.
+    /// Processes the next frame (a packed group of messages) that the ring has delivered but ``begin(_:at:into:)``
+    /// deferred. Returns false if there was nothing left.
     package mutating func proceed(at now: Instant, into effects: inout [Effect]) -> Bool {
         var isProceeding = false
         drive(at: now, into: &effects) { node, nodeEffects in
@@ -107,9 +114,11 @@ package struct MessagingDaemon: Sendable {
         return isProceeding
     }
 
-    /// Processes one event, but defers the ring's deliveries to `proceed`, so that the effects other nodes are waiting
-    /// for can be performed first. Call `proceed` until it returns false before the next event, or after the last of a
-    /// batch of client requests.
+    /// Processes one event, but leaves the messages that it delivers to `proceed`. The caller can thus first send the
+    /// packets that other nodes are waiting for.
+    ///
+    /// Afterwards, call `proceed` until it returns false. For a batch of client requests, doing so once after the last
+    /// request is enough.
     package mutating func begin(_ event: Event, at now: Instant, into effects: inout [Effect]) {
         switch event {
         case .messaging(let event):
@@ -148,8 +157,8 @@ package struct MessagingDaemon: Sendable {
             configurationMap.put("config.reload_in_progress", .uint8(1), into: &asked)
             configurationMap.reload(reloaded.map, keeping: reloaded.keptKeys, into: &asked)
             adopt(reloaded)
-            // Do not do this for `tuned`: the other nodes' wait must cover the grace period, and they do not learn of
-            // cmap changes.
+            // Change the grace period only on a reload, never through the cmap: the time that the other nodes wait must
+            // cover it, and they do not see this node's cmap changes.
             if let grace = reloaded.watchdogGrace { resources.changeWatchdogGrace(grace) }
             configurationMap.put("config.reload_status", .int32(Int32(ServiceError.ok.rawValue)), into: &asked)
         }

@@ -3,8 +3,8 @@ internal import Totem
 
 // Delivery of the ring's messages to services and processes.
 extension MessagingNode {
-    /// Processes the messages of one frame. For consecutive messages from one process to one group, only the first is
-    /// fully decoded, and all are delivered with a single effect.
+    /// Processes the messages that `sender` packed into one frame. Of consecutive messages from one process to one
+    /// group, only the first is fully decoded, and all are delivered with a single effect.
     mutating func delivered(
         _ messages: ByteStrings, from sender: NodeID, at now: Instant, into effects: inout [Effect]
     ) {
@@ -25,8 +25,8 @@ extension MessagingNode {
         if let delivery = ended.delivery { deliver(delivery, to: ended.processIDs, into: &effects) }
     }
 
-    /// Processes one message. Returns a run that the following messages may join, or `nil` if the message is fully
-    /// handled.
+    /// Processes the message at `range` in `block`. Returns a batch to which the following messages may be added, or
+    /// `nil` if the message has been fully handled.
     private mutating func delivered(
         _ range: Range<Int>, in block: ArraySlice<UInt8>, from sender: NodeID, at now: Instant,
         into effects: inout [Effect]
@@ -75,7 +75,9 @@ extension MessagingNode {
         if !others.isEmpty { deliver(.deliverMessages(messages, processIDs: others), to: nil, into: &effects) }
     }
 
-    /// - Parameter processID: the recipient. If it disconnects while the effect is being held, the effect is discarded.
+    /// Appends a delivery to `effects`, or postpones it while the quorum of a new ring is not known yet.
+    ///
+    /// - Parameter processID: the recipient, if there is only one. A postponed delivery is discarded if it disconnects.
     mutating func deliver(_ effect: Effect, to processID: UInt32?, into effects: inout [Effect]) {
         if isHolding {
             held.append((processID, effect))

@@ -6,7 +6,7 @@ extension MessagingNode {
     package enum Event: Sendable, Equatable {
         /// The first event: the node starts looking for other nodes.
         case started
-        /// `from` is the sender, if the transport authenticated it.
+        /// A Totem packet arrived. `from` is the sender if the transport authenticated it, and otherwise `nil`.
         case packetReceived([UInt8], from: NodeID?)
         case timerFired(Timer)
         /// A node's reachability changed. It is reachable if at least one link is up.
@@ -24,8 +24,8 @@ extension MessagingNode {
         case administered(AdministrationMessage)
         /// The configuration was reloaded, with these ring settings and this `config_version`.
         case reconfigured(RingSettings, version: UInt64)
-        /// Sends a message that no service reads, for ring observers. Corosync's services never use safe delivery, so
-        /// this is the only way to request it.
+        /// Multicasts a test message that no service reads, for tests that observe the ring. This is the only way to
+        /// request Totem's safe delivery, which Corosync's services never use.
         case probeRequested([UInt8], Guarantee)
         /// Forces a new ring to form even though the membership has not changed.
         case newRingRequested
@@ -37,8 +37,8 @@ extension MessagingNode {
         case quorumDeviceRequested(QuorumDeviceRequest)
         /// The quorum settings were reloaded.
         case quorumRulesChanged(QuorumRules)
-        /// Notifies the other nodes and stops; nothing is sent or delivered once `hasLeft` is true. A second request
-        /// stops immediately.
+        /// Leaves the ring after notifying the other nodes. Nothing is sent or delivered once `hasLeft` is true. A
+        /// second request leaves immediately.
         case leaveRequested
     }
 
@@ -58,8 +58,8 @@ extension MessagingNode {
         case synchronised(NodeMembership)
         /// The members of a new ring are exchanging votes and consulting the quorum device. `quorumChanged` follows.
         case votingBegan(RingID, members: [NodeID])
-        /// The quorum state, reported once for all processes other than in-process clients, which each get their own
-        /// event.
+        /// The quorum state changed. This effect is for external clients; each in-process client gets its own `deliver`
+        /// effect.
         case quorumChanged(QuorumView)
         /// The send queue became full or has room again. In-process clients also get their own event.
         case flowControlChanged(isBlocked: Bool)
@@ -77,12 +77,13 @@ extension MessagingNode {
         case report(MessagingReport)
     }
 
-    /// A node's timers. The driver runs at most one timer per value.
+    /// A node's timers. Each can be running only once, so arming a running timer restarts it.
     package enum Timer: Hashable, Sendable {
         case ring(RingTimer)
-        /// `last_man_standing_window`.
+        /// Expires after `last_man_standing_window`, when the expected votes may be lowered.
         case lastManStanding
-        /// `quorum.device.timeout`, and `sync_timeout` while a new ring waits for the device.
+        /// Expires if the quorum device's client has not polled within `quorum.device.timeout`, or within
+        /// `sync_timeout` while a new ring is waiting for its vote.
         case quorumDevice
     }
 }

@@ -16,15 +16,15 @@ package struct MessagingNode: Sendable {
     var groups: ProcessGroups
     var quorum: VoteQuorum
     var versions: ConfigurationVersions
-    /// Message counts by service and function.
+    /// The number of messages sent and received, by service and message type.
     package internal(set) var traffic = ServiceTraffic()
     let localNode: NodeID
     let serviceIDs: [UInt32]
-    /// The in-process clients, in order of connection.
+    /// The process IDs of the in-process clients, such as the resource manager, in order of connection.
     var clients: [UInt32] = []
     /// The ring's unprocessed effects. This is a queue because processing one effect can produce more.
     private var pending: [PackedRing.Effect] = []
-    /// The group changes and messages of the new configuration, held until its quorum is known.
+    /// The group changes and messages of a new ring, whose delivery is postponed until its quorum is known.
     var held: [(processID: UInt32?, effect: Effect)] = []
     var isHolding = false
     private var announcedQuorum: QuorumView?
@@ -33,13 +33,16 @@ package struct MessagingNode: Sendable {
     /// The members of the last synchronised ring that have since left, even if they have rejoined.
     private var lostNodes: [NodeID] = []
     private var nextMembers: [NodeID] = []
-    /// The barrier that ends vote synchronisation, held until the quorum device has responded.
+    /// The barrier message that ends a new ring's exchange of votes, if it is waiting to be sent until the quorum
+    /// device has responded.
     private var heldBarrier: SynchronisationMessage?
     /// Whether the node has left the ring. If so, nothing more is sent or delivered.
     package private(set) var hasLeft = false
     /// The recorded traffic between the ring and the services; `nil` unless `observeRing` was called.
     var observations: [RingObservation]?
 
+    /// Creates the messaging layer of a node that has not started yet.
+    ///
     /// - Parameters:
     ///   - ring: the ring settings, in which `node` is this node.
     ///   - quorum: the quorum rules, which are the same on all nodes except for this node's votes.
@@ -71,10 +74,10 @@ package struct MessagingNode: Sendable {
     /// Returns whether a process is an in-process client, such as the resource manager.
     package func isClient(_ processID: UInt32) -> Bool { clients.contains(processID) }
 
-    /// The configuration that messages are delivered in; `nil` before the first ring.
+    /// The ring and members that messages are currently delivered in; `nil` until this node joins its first ring.
     package var configuration: RingConfiguration? { ring.configuration }
 
-    /// False when no provider is configured: then every partition is quorate.
+    /// Whether a quorum provider is configured. If not, every partition is quorate.
     package var hasQuorumProvider: Bool { serviceIDs.contains(UInt32(ServiceID.voteQuorum)) }
 
     /// Returns the current members of a process group, sorted.
@@ -94,11 +97,11 @@ package struct MessagingNode: Sendable {
         while proceed(at: now, into: &effects) {}
     }
 
-    /// Processes one event like `receive`, but defers the ring's deliveries to `proceed`.
+    /// Processes one event like `receive`, but leaves the messages that it delivers to `proceed`. This lets the token
+    /// move on before they are processed, and lets a lone node pack a batch of messages together.
     ///
-    /// Call `proceed` until it returns false before the next event, or after the last of a batch of requests. This lets
-    /// the token move on before its messages are processed here, and lets a lone node pack a batch of messages
-    /// together.
+    /// Afterwards, call `proceed` until it returns false. For a batch of requests, doing so once after the last request
+    /// is enough.
     package mutating func begin(_ event: Event, at now: Instant, into effects: inout [Effect]) {
         switch event {
         case .started: ring.begin(.started, at: now, into: &pending)
@@ -153,7 +156,8 @@ package struct MessagingNode: Sendable {
     /// Tells the ring that nodes are reloading their configuration and may change addresses.
     mutating func expectMoves(at now: Instant) { ring.begin(.addressesMayChange, at: now, into: &pending) }
 
-    /// Processes one delivered frame or one configuration change. Returns false if there was nothing left.
+    /// Processes the next frame (a packed group of messages) or membership change that `begin` deferred. Returns false
+    /// if there was nothing left.
     package mutating func proceed(at now: Instant, into effects: inout [Effect]) -> Bool {
         guard ring.proceed(at: now, into: &pending) else { return false }
         settle(at: now, into: &effects)
@@ -172,8 +176,8 @@ extension MessagingNode {
     /// Returns the reason why a quorum device request would be rejected, or `nil` if it is allowed.
     package func refusal(of request: QuorumDeviceRequest) -> QuorumDeviceRefusal? { quorum.refusal(of: request) }
 
-    /// The lane for the device's vote. While a new ring is waiting for that vote, it must not queue behind the
-    /// synchronisation.
+    /// The send queue for the quorum device's vote. Ordinary messages wait until a new ring is synchronised, so a vote
+    /// that the synchronisation itself is waiting for must use the synchronisation queue.
     private var laneOfDevice: PackedRing.Lane { quorum.device.isAwaited ? .synchronisation : .application }
 
     private mutating func request(_ change: QuorumChange, at now: Instant, into effects: inout [Effect]) {

@@ -5,8 +5,8 @@ internal import Totem
 package struct MessagingReport: Sendable, Equatable, CustomStringConvertible {
     package let level: LogLevel
     package let text: String
-    /// For a membership change report, how long there was no working ring. `nil` for all other reports, which are not
-    /// part of the cluster's timeline.
+    /// How long there was no working ring, if this message reports a membership change. It is `nil` for all other
+    /// messages, which are not recorded in the cluster's timeline.
     package let interruption: Duration?
 
     package init(_ level: LogLevel, _ text: String, interruption: Duration? = nil) {

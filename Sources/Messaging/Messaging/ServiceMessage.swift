@@ -5,7 +5,7 @@ enum ServiceMessage: Equatable, Sendable {
     case voteQuorum(VoteQuorumMessage)
     case configurationMap(ConfigurationMapMessage, isSwapped: Bool)
     case administration(AdministrationMessage)
-    /// A message for a service or stream that only other nodes have.
+    /// A message for a service that this node does not run, or a message stream that it does not use. It is ignored.
     case foreign
 
     /// Decodes a message from Lockstep or Corosync.

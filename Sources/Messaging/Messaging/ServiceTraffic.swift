@@ -1,4 +1,5 @@
-/// The number of messages that each service has sent and received, by function.
+/// The number of messages that each Corosync service has sent and received, by message type (which Corosync calls the
+/// function).
 ///
 /// - Source: `runtime.services.NAME.FUNCTION.tx` and `.rx` of cmap_keys(8).
 package struct ServiceTraffic: Sendable, Equatable {
@@ -7,11 +8,11 @@ package struct ServiceTraffic: Sendable, Equatable {
         package var received: UInt64 = 0
     }
 
-    /// An upper bound on the number of functions in a service.
+    /// An upper bound on the number of message types in one service.
     package static let functionLimit = 8
     private static let serviceLimit = 8
 
-    /// Indexed by service and then by function.
+    /// The counters, at index service ID × `functionLimit` + message type.
     private var counts = Array(repeating: Count(), count: serviceLimit * functionLimit)
 
     package init() {}
@@ -21,17 +22,20 @@ package struct ServiceTraffic: Sendable, Equatable {
         return counts.indices.contains(index) && function < Self.functionLimit ? counts[index] : Count()
     }
 
-    /// Counts sent messages. `head` identifies their service and function.
+    /// Counts `count` sent messages of one type. `head` is the start of one of them, from which the service and message
+    /// type are read.
     mutating func sent(_ count: Int, like head: ArraySlice<UInt8>) {
         if let index = Self.index(head) { counts[index].sent &+= UInt64(count) }
     }
 
-    /// Counts received messages. `message` identifies their service and function.
+    /// Counts `count` received messages of one type. The service and message type are read from `message`, which is one
+    /// of them.
     mutating func received(_ count: Int, like message: ArraySlice<UInt8>) {
         if let index = Self.index(message) { counts[index].received &+= UInt64(count) }
     }
 
-    /// Returns the counter index for a message. Its service and function follow the 5-byte envelope.
+    /// Returns the index in `counts` for an encoded message, or `nil` if it is not a known service message. The message
+    /// type and service ID follow the 5-byte envelope.
     private static func index(_ message: ArraySlice<UInt8>) -> Int? {
         let start = message.startIndex + 5
         guard message.count >= 9, message[start - 1] == UInt8(ascii: "a"), message[start - 3] == 1 else { return nil }

@@ -13,7 +13,7 @@ package final class PacketCipher {
     package static let saltLength = 16
     package static let blockLength = 16
 
-    /// 0 without a cipher.
+    /// The number of salt bytes at the start of each packet; 0 if packets are not encrypted.
     package let saltSize: Int
     package let blockSize: Int
     package let digestSize: Int
@@ -24,7 +24,7 @@ package final class PacketCipher {
     private var salts = Salts()
     private var digest = [UInt8](repeating: 0, count: Int(EVP_MAX_MD_SIZE))
 
-    /// - Parameter key: at least as long as the cipher's key.
+    /// Sets up the chosen cipher and HMAC. `key` must be at least as long as the cipher's key size.
     package init(_ choice: CryptoSettings.Choice, key: [UInt8]) throws(CryptographyFailure) {
         guard choice.hash != .none || choice.cipher == .none else {
             throw CryptographyFailure("crypto_cipher \(choice.cipher.rawValue) requires a crypto_hash")

@@ -31,7 +31,8 @@ package enum VoteCommand: Sendable, Equatable {
     case wait(Duration)
     case change(QuorumChange, on: NodeID)
     case show
-    /// `timeout N` or `assert on|off`, which matter only to a simulator that waits for real processes.
+    /// A corosync-vqsim command that is accepted but has no effect: `timeout N` or `assert on|off`. These matter only
+    /// to a simulator that waits for real processes.
     case nothing
     case help
     case exit
@@ -139,7 +140,7 @@ extension VoteCommand {
 
 /// The reason why a command is invalid.
 package struct VoteCommandFailure: Error, Sendable, Equatable {
-    /// `nil` if arguments are missing, in which case the help is shown.
+    /// The error message; `nil` if arguments are missing, in which case the help is shown instead.
     package let text: String?
 
     init(_ text: String) { self.text = text }

@@ -25,6 +25,8 @@ package struct VoteSession: Sendable {
     private var isFencingDue = false
     private var output: [Output] = []
 
+    /// Creates a session in which all configured nodes are running.
+    ///
     /// - Parameter printsAtOnce: whether to print quorum changes as they happen, instead of after each command.
     package init(_ settings: ClusterSettings, printsAtOnce: Bool = false) {
         simulation = VoteSimulation(settings)
@@ -189,7 +191,7 @@ package struct VoteSession: Sendable {
 }
 
 extension VoteSimulation.State {
-    /// - Source: `0:1: q=1 ring=[1.c] nodes=[1 2 3]` of corosync-vqsim.
+    /// The node's state as corosync-vqsim prints it, such as `0:1: q=1 ring=[1.c] nodes=[1 2 3]`.
     var line: String {
         let nodes = members.map(\.description).joined(separator: " ")
         let number = String(ring.representative.rawValue, radix: 16) + "." + String(ring.sequence, radix: 16)

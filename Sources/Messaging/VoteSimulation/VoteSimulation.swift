@@ -11,7 +11,7 @@ package import Messaging
 /// - Source: corosync-vqsim(8) for the operations, and for increasing a partition's ring sequence number by 4 each
 ///   time.
 package struct VoteSimulation: Sendable {
-    /// Partitions are numbered from 0. They always exist, even if empty.
+    /// The number of network partitions available. They are numbered from 0, and always exist, even if empty.
     package static let partitionCount = 16
     package static let nodeLimit = 1024
 
@@ -21,7 +21,7 @@ package struct VoteSimulation: Sendable {
         package var node: NodeID
         package var isQuorate: Bool
         package var ring: RingID
-        /// In the order in which they joined the partition.
+        /// The nodes in the partition, in the order in which they joined it.
         package var members: [NodeID]
     }
 
@@ -269,7 +269,7 @@ package enum VoteSimulationFailure: Error, Sendable, Equatable {
 }
 
 extension VoteSimulationFailure: CustomStringConvertible {
-    /// - Source: corosync-vqsim's wording, for the errors that it also has.
+    /// The error message. Errors that corosync-vqsim also has use its wording.
     package var description: String {
         switch self {
         case .alreadyUp(let node, let partition): "ERR: nodeid \(node) already exists in partition \(partition)"

@@ -294,7 +294,7 @@ private func problems(_ text: String) -> [String] {
         ("cluster_name: pair", "join: 1300", "c:4: error: join (1300 ms) must not be greater than consensus (1200 ms)"),
         (
             "cluster_name: pair", "token_retransmits_before_loss_const: 40",
-            "c:4: error: a token timeout of 1000 ms is too short for 40 retransmissions (one every 24 ms); "
+            "c:4: error: the token timeout (1000 ms) is too short for 40 retransmissions (one every 24 ms); "
                 + "raise token or lower token_retransmits_before_loss_const"
         ),
         (

@@ -20,13 +20,13 @@ package struct ConfigurationMap: Sendable, Equatable {
     /// The maximum number of keys. Clients can create keys, and each one uses memory until the daemon exits.
     package static let countLimit = 65_536
 
-    /// Sorted by key, bytewise.
+    /// All keys with their values, sorted bytewise by key.
     package private(set) var entries: [Entry] = []
     private var readOnly = ReadOnlyKeys()
 
     package init() {}
 
-    /// - Parameter readOnly: the keys that clients may not change.
+    /// Creates an empty map in which clients may not change the keys in `readOnly`.
     package init(readOnly: ReadOnlyKeys) { self.readOnly = readOnly }
 
     /// Returns whether a key name is valid: 3 to 255 letters, digits and `._-/:`.
@@ -69,7 +69,7 @@ package struct ConfigurationMap: Sendable, Equatable {
         return MapChange(key: key, old: nil, new: value)
     }
 
-    /// Removes a key, even if it is read-only for clients. Returns `nil` if the key does not exist.
+    /// Removes a key, even if it is read-only for clients. Returns the change, or `nil` if the key does not exist.
     @discardableResult
     package mutating func remove(_ key: String) -> MapChange? {
         let place = place(of: key)

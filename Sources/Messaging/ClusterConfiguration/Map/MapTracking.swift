@@ -17,7 +17,7 @@ package struct MapTracking<Tracker: Sendable & Hashable>: Sendable {
         var events: Events
     }
 
-    /// In order of subscription.
+    /// All subscriptions, oldest first.
     private var subscriptions: [Subscription] = []
 
     package init() {}
@@ -27,6 +27,8 @@ package struct MapTracking<Tracker: Sendable & Hashable>: Sendable {
     /// All trackers, in order of subscription.
     package var all: [Tracker] { subscriptions.map(\.tracker) }
 
+    /// Subscribes `tracker` to the changes in `events`.
+    ///
     /// - Parameter key: an exact key, or a key prefix if `events` contains `.prefix`. An empty prefix matches all keys.
     package mutating func add(_ tracker: Tracker, key: String, events: Events) {
         subscriptions.append(Subscription(tracker: tracker, key: key, events: events))

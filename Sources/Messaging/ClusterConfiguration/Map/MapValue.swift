@@ -20,7 +20,7 @@ package struct MapValue: Sendable, Hashable {
             }
         }
 
-        /// The name that corosync-cmapctl(8) uses.
+        /// The type name that corosync-cmapctl(8) uses, such as `u32` or `str`.
         package var name: String {
             switch self {
             case .int8: "i8"
@@ -121,7 +121,7 @@ extension MapValue {
         }
     }
 
-    /// The value formatted for display. Binary values are not shown.
+    /// The value formatted for display. A binary value appears as `*binary*`.
     package var rendered: String {
         switch kind {
         case .string: text ?? ""

@@ -2,7 +2,8 @@ internal import ClusterTypes
 
 // Validated access to the cmap keys of the `resources` section.
 extension ConfigurationMap {
-    /// `resources.watchdog_timeout`: seconds, type u32; `nil` when it is missing or out of range.
+    /// The watchdog timeout from the key `resources.watchdog_timeout` (seconds, type u32); `nil` if the key is missing
+    /// or invalid.
     package var watchdogTimeout: Duration? {
         guard let value = self[ResourceSettings.timeoutKey], value.kind == .uint32, let seconds = value.integer else {
             return nil
@@ -11,8 +12,8 @@ extension ConfigurationMap {
         return ResourceSettings.watchdogTimeouts.contains(timeout) ? timeout : nil
     }
 
-    /// Returns a `poll_period`, stored in milliseconds as a number or a numeric string; `nil` if it is missing or out
-    /// of range.
+    /// Returns the polling interval stored under `key` (milliseconds, as a number or a numeric string), or `nil` if it
+    /// is missing or out of range.
     package func pollPeriod(_ key: String) -> Duration? {
         guard let value = self[key], let number = value.integer ?? value.text.flatMap({ Int64($0) }),
             let milliseconds = Int32(exactly: number)
@@ -21,7 +22,7 @@ extension ConfigurationMap {
         return ResourceSettings.pollPeriods.contains(period) ? period : nil
     }
 
-    /// Sets defaults for the resource keys that are missing or invalid.
+    /// Sets the watchdog timeout and each monitor's `poll_period` to their defaults if they are missing or invalid.
     mutating func putResourceDefaults() {
         if watchdogTimeout == nil {
             let seconds = ResourceSettings.watchdogTimeout.milliseconds / 1000

@@ -60,7 +60,8 @@ extension ConfigurationMap {
         return map
     }
 
-    /// Sets a key, or silently skips it if an unusual file made it invalid.
+    /// Sets a key without reporting errors. An invalid key name, which can come from an unusual corosync.conf, is
+    /// skipped.
     package mutating func put(_ key: String, _ value: MapValue) { _ = try? set(key, to: value) }
 
     private mutating func addService(_ name: String, _ id: UInt16) {
@@ -74,7 +75,7 @@ extension ConfigurationMap {
         }
     }
 
-    /// Returns the settings in effect, including defaults: `runtime.config.totem.…`.
+    /// Returns the totem settings in effect, including defaults, with keys relative to `runtime.config.totem.`.
     private static func effectiveTotem(_ settings: ClusterSettings) -> [(key: String, value: MapValue)] {
         let totem = settings.totem
         let count = settings.nodes.count

@@ -9,7 +9,7 @@ package struct ConfigurationProblem: Sendable, Equatable, CustomStringConvertibl
 
     package let severity: Severity
     package let file: String
-    /// One-based; 0 if the problem is that something is missing from the file.
+    /// The one-based line number; 0 if the problem is that something is missing from the file.
     package let line: Int
     package let message: String
 
@@ -20,7 +20,7 @@ package struct ConfigurationProblem: Sendable, Equatable, CustomStringConvertibl
         self.message = message
     }
 
-    /// `file:line: error: message`, as compilers print it.
+    /// The problem in the format that compilers use: `file:line: error: message`.
     package var description: String {
         let place = line > 0 ? "\(file):\(line)" : file
         return "\(place): \(severity == .error ? "error" : "warning"): \(message)"

@@ -7,7 +7,7 @@ struct ConfigurationSection {
     }
 
     var name: String
-    /// The line of `name {`; 0 for the top level of the file.
+    /// The number of the line on which the section starts; 0 for the top level of the file.
     var line: Int
     var entries: [Entry] = []
     var sections: [ConfigurationSection] = []

@@ -30,13 +30,15 @@ struct SectionReader {
         return value
     }
 
-    /// Reads a number. Returns `nil` for 0, which means the default, as in Corosync.
+    /// Reads a number for which 0 means "use the default", as in Corosync. Returns `nil` if it is 0, missing or
+    /// invalid.
     mutating func integerOrDefault(_ key: String, in range: ClosedRange<Int>) -> Int? {
         if text(key).flatMap({ Int($0) }) == 0 { return nil }
         return integer(key, in: range)
     }
 
-    /// Reads a duration in milliseconds. Returns `nil` for 0, which means the default, as in Corosync.
+    /// Reads a duration in milliseconds for which 0 means "use the default", as in Corosync. Returns `nil` if it is 0,
+    /// missing or invalid.
     mutating func millisecondsOrDefault(_ key: String, in range: ClosedRange<Int> = 1...3_600_000) -> Duration? {
         integerOrDefault(key, in: range).map { .milliseconds($0) }
     }
@@ -75,14 +77,15 @@ struct SectionReader {
         }
     }
 
-    /// Accepts keys that are read elsewhere.
+    /// Marks keys as known without reading them, so that `finish` does not report them as unknown.
     mutating func accept(_ keys: [String]) { asked += keys }
 
     mutating func report(_ severity: ConfigurationProblem.Severity, at line: Int, _ message: String) {
         problems.append(.init(severity, file: file, line: line, message))
     }
 
-    /// Reports every key and subsection that was not requested. Call this last.
+    /// Returns all problems found, adding a warning for each key that was never read and each subsection that is not in
+    /// `subsections`. Call this last.
     mutating func finish(subsections: [String] = []) -> [ConfigurationProblem] {
         for entry in section.entries where !asked.contains(entry.key) {
             report(.warning, at: entry.line, unknown("key", entry.key, among: asked))

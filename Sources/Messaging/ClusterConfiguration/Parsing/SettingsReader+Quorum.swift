@@ -45,8 +45,8 @@ extension SettingsReader {
         }
     }
 
-    /// Checks for option combinations that votequorum(5) forbids. Unsafe combinations are errors; for the others, the
-    /// same feature is disabled as in Corosync.
+    /// Checks for option combinations that votequorum(5) forbids. An unsafe combination is an error. Any other conflict
+    /// produces a warning and is resolved by disabling the option that Corosync would disable.
     mutating func checkQuorum(_ settings: inout ClusterSettings, line: Int) {
         let quorum = settings.quorum
         guard quorum.provider != nil else {

@@ -32,7 +32,7 @@ extension SettingsReader {
         return settings
     }
 
-    /// Reads `quorum.device.net` and warns in advance about settings that would make corosync-qdevice exit.
+    /// Reads `quorum.device.net` and warns about settings that would make corosync-qdevice refuse to start.
     private mutating func readDeviceNetwork(_ section: ConfigurationSection, into settings: inout QuorumDeviceSettings)
     {
         var reader = SectionReader(section, file: file)

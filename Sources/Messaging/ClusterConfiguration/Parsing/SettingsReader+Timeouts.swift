@@ -4,11 +4,14 @@ internal import ClusterTypes
 extension SettingsReader {
     /// The shortest timeout that Corosync accepts: three ticks of a 100 Hz kernel.
     private static let shortest = Duration.milliseconds(30)
-    /// The shortest token hold time: 0.8 × the shortest retransmit timeout, minus one tick.
+    /// The shortest token hold time allowed: 0.8 × the shortest retransmit timeout (30 ms), minus one 10 ms kernel
+    /// tick.
     private static let shortestHold = Duration.milliseconds(14)
 
-    /// - Source: `totem_volatile_config_validate` of corosync 3.1.7, which also accepts a consensus timeout below the
-    ///   token timeout, as long as it is not below `join`.
+    /// Reports totem timeouts that are too short or conflict with each other.
+    ///
+    /// - Source: `totem_volatile_config_validate` of corosync 3.1.7. Like Corosync, this accepts a consensus timeout
+    ///   below the token timeout, as long as it is not below `join`.
     mutating func checkTimeouts(_ settings: ClusterSettings, in section: ConfigurationSection) {
         let totem = settings.totem
         let reader = SectionReader(section, file: file)
@@ -25,7 +28,7 @@ extension SettingsReader {
         } else if retransmit < Self.shortest, token >= Self.shortest {
             report(
                 .error, reader.line(of: "token_retransmits_before_loss_const"),
-                "a token timeout of \(token.milliseconds) ms is too short for \(totem.tokenRetransmitsBeforeLoss) "
+                "the token timeout (\(token.milliseconds) ms) is too short for \(totem.tokenRetransmitsBeforeLoss) "
                     + "retransmissions (one every \(retransmit.milliseconds) ms); raise token or lower "
                     + "token_retransmits_before_loss_const")
         }

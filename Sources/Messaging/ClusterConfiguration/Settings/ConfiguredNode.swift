@@ -6,9 +6,9 @@ package struct ConfiguredNode: Sendable, Equatable {
     package static let countLimit = 384
 
     package struct LinkAddress: Sendable, Equatable {
-        /// 0 to 7.
+        /// The link number, from 0 to 7.
         package var link: Int
-        /// An IP address or a host name, as written.
+        /// An IP address or a host name, exactly as it appears in `ringX_addr`.
         package var address: String
 
         package init(link: Int, address: String) {
@@ -20,13 +20,14 @@ package struct ConfiguredNode: Sendable, Equatable {
     package var id: NodeID
     /// The node's `name`, or its first link address if it has none.
     package var name: String
-    /// False if `name` is only a numeric address. Such a node takes its host name, which only the node itself knows.
+    /// Whether the node has a real name. If false, `name` is just its numeric address, and the node uses its host name
+    /// instead, which is not in the file.
     package var isNamed = true
-    /// Sorted by link number.
+    /// The node's address on each link, sorted by link number.
     package var addresses: [LinkAddress]
-    /// Default 1. A node with 0 votes never counts toward quorum.
+    /// The node's `quorum_votes`. Default 1. A node with 0 votes never counts toward quorum.
     package var votes: Int
-    /// The line on which the section starts.
+    /// The line of corosync.conf on which this node's section starts.
     package var line: Int
 
     package init(id: NodeID, name: String, addresses: [LinkAddress], votes: Int = 1, line: Int = 0) {

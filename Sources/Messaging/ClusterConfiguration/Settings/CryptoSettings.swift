@@ -9,7 +9,7 @@ package struct CryptoSettings: Sendable, Equatable {
     package var cipher: Cipher?
     package var hash: Hash?
     package var model: Model?
-    /// The key itself, if the file contains it inline.
+    /// The shared key, if corosync.conf contains it inline (`key`) instead of naming a key file.
     package var key: String?
     /// The path of the key file; defaults to the node's `authkey`.
     package var keyFile: String?
@@ -23,18 +23,17 @@ package struct CryptoSettings: Sendable, Equatable {
 
     /// The algorithms that the transport must use.
     package struct Choice: Sendable, Equatable {
-        /// The crypto library; `nil` lets the transport choose. All libraries produce the same packets, so nodes may
-        /// differ.
+        /// The crypto library; `nil` lets the transport choose. All libraries produce the same packets, so nodes need
+        /// not use the same one.
         package var model: Model?
         package var cipher: Cipher
         package var hash: Hash
     }
 
-    /// Returns the algorithms to use, or `nil` for unprotected packets.
+    /// Returns the algorithms to use, or `nil` if packets are neither encrypted nor authenticated.
     ///
-    /// Corosync requires `secauth: on`, but Lockstep is secure by default: it encrypts whenever a key exists, unless
-    /// the file sets `secauth: off` or sets both algorithms to `none`. The defaults are those of `secauth: on`: AES-256
-    /// and SHA-256.
+    /// Lockstep encrypts whenever a key exists, unless the file sets `secauth: off` or sets both algorithms to `none`.
+    /// (Corosync does not encrypt by default.) The default algorithms are AES-256 and SHA-256, as with `secauth: on`.
     package func choice(hasKey: Bool) -> Choice? {
         let isOn = isRequired ?? (hasKey || isRequested)
         let cipher = cipher ?? (isOn ? .aes256 : .none)

@@ -5,11 +5,11 @@ package struct LinkSettings: Sendable, Equatable {
     /// The UDP port of link 0. Link N uses this port plus N.
     package static let defaultPort = 5405
 
-    /// 0 to 7.
+    /// The link number, from 0 to 7.
     package var number: Int
     /// The UDP port, 1 to 65535. Default 5405 plus the link's number.
     package var port: UInt16
-    /// 0 to 255. In passive mode, the link with the highest priority is used. Default 1.
+    /// The link's priority, from 0 to 255. In passive mode, the link with the highest priority is used. Default 1.
     package var priority: UInt8 = 1
     /// The time between pings; derived from the token timeout if `nil`.
     package var pingInterval: Duration?
@@ -29,12 +29,13 @@ package struct LinkSettings: Sendable, Equatable {
         self.port = UInt16(clamping: Self.defaultPort + number)
     }
 
-    /// `pingInterval`, or the token timeout ÷ (2 × `pongCount`).
+    /// Returns the time between pings: `pingInterval` if it is set, or else `token` ÷ (2 × `pongCount`).
     package func effectivePingInterval(token: Duration) -> Duration {
         pingInterval ?? token / (2 * max(1, Int(pongCount)))
     }
 
-    /// `pingTimeout`, or the token timeout ÷ `pongCount`.
+    /// Returns the time without a pong after which the link is down: `pingTimeout` if it is set, or else `token` ÷
+    /// `pongCount`.
     package func effectivePingTimeout(token: Duration) -> Duration {
         pingTimeout ?? token / max(1, Int(pongCount))
     }

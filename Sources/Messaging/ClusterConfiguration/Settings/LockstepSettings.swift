@@ -10,8 +10,8 @@ package struct LockstepSettings: Sendable, Equatable {
     package var group = "haclient"
     /// `messaging`: the provider of membership, quorum and ordered messages. Default `built-in`.
     package var messaging = Messaging.builtIn
-    /// `resource_manager`: `lockstep` (the default), or `none` to run another one, such as Pacemaker, on this messaging
-    /// layer.
+    /// Whether lockstepd runs its own resource manager (`resource_manager: lockstep`, the default). With `none`, it
+    /// provides only the messaging layer, so that another resource manager such as Pacemaker can run on top.
     package var runsResourceManager = true
     /// `panic_action`: how the node is reset with `fencing-reaction=panic`. Defaults to `PCMK_panic_action`, or else
     /// `reboot`.
@@ -30,16 +30,17 @@ package struct LockstepSettings: Sendable, Equatable {
         /// Crashes the kernel, so that a crash dump is written if one is configured.
         case crash
         case off
-        /// The `sync-` variants flush all disks first, which can block indefinitely.
+        /// Like `reboot`, but flushes all disks first, which can block indefinitely. So do the other `sync-` actions.
         case syncedReboot = "sync-reboot"
         case syncedCrash = "sync-crash"
         case syncedOff = "sync-off"
     }
 
     package enum Messaging: String, Sendable, CaseIterable {
-        /// lockstepd itself.
+        /// lockstepd provides membership, quorum and messaging itself.
         case builtIn = "built-in"
-        /// A corosync daemon on the same node, which reads the same corosync.conf.
+        /// A corosync daemon on the same node provides membership, quorum and messaging. It reads the same
+        /// corosync.conf.
         case corosync
     }
 }

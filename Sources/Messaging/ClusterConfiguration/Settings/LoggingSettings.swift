@@ -23,18 +23,19 @@ package struct LoggingSettings: Sendable, Equatable {
 
     package var toStandardError = true
     package var toSyslog = true
-    /// Default yes (Corosync: no), because every node has a default log file.
+    /// Whether to log to a file (`to_logfile`). The default is yes, because every node has a default log file;
+    /// Corosync's default is no.
     package var toLogFile = true
-    /// Defaults to the node's standard log file.
+    /// The path of the log file; `nil` selects the node's standard log file.
     package var logFile: String?
     package var syslogFacility = SyslogFacility.daemon
     package var syslogPriority = Priority.info
     package var logFilePriority = Priority.info
     package var debug = Debug.off
-    /// Default `hires`, as in corosync.
+    /// The timestamp style of log lines. The default is `hires`, as in Corosync.
     package var timestamp = Timestamp.highResolution
-    /// Whether debugging is on for any subsystem. If so, it is on for all, because log lines are not tagged by
-    /// subsystem.
+    /// Whether to log debug messages. Enabling `debug` for any one subsystem enables it for all, because log lines are
+    /// not tagged by subsystem.
     package var isVerbose: Bool { debug != .off || parts.contains { $0.debug != .off } }
 
     /// The debug settings of individual subsystems (`TOTEM`, `CPG`, `QUORUM`, …), in file order.

@@ -4,7 +4,8 @@
 /// section.
 /// - Source: votequorum(5), corosync-qdevice(8).
 package struct QuorumDeviceSettings: Sendable, Equatable {
-    /// `nil` means the number of nodes minus one.
+    /// The number of votes that the device contributes; `nil` selects the default, which is the number of nodes minus
+    /// one.
     package var votes: Int?
     /// The device is considered lost if corosync-qdevice has not polled for this long. Default 10 s.
     package var timeout: Duration = .seconds(10)
@@ -18,7 +19,7 @@ package struct QuorumDeviceSettings: Sendable, Equatable {
     package enum Algorithm: String, Sendable, CaseIterable {
         /// The larger partition gets the votes. In an even split, the tie breaker decides.
         case evenSplit = "ffsplit"
-        /// The last node that can reach the arbitrator keeps quorum.
+        /// Last man standing: even a single node keeps quorum if it is the only one that can reach the arbitrator.
         case lastManStanding = "lms"
         case lastOfTwo = "2nodelms"
         case test

@@ -7,20 +7,21 @@ package struct QuorumSettings: Sendable, Equatable {
     /// Decides which partition keeps quorum in an even split.
     package enum TieBreaker: Sendable, Equatable {
         case none, lowestNode, highestNode
-        /// The first listed node that is alive.
+        /// The partition that keeps quorum is the one with the first of these nodes that was alive before the split.
         case listed([NodeID])
     }
 
-    /// `nil` means that every partition is quorate, as in Corosync.
+    /// The quorum provider; `nil` if there is none, in which case every partition is quorate, as in Corosync.
     package var provider: Provider?
-    /// Defaults to the total votes of all nodes and the quorum device.
+    /// The value of `expected_votes`; `nil` if it is not set, in which case the votes of all nodes and the quorum
+    /// device are added up.
     package var expectedVotes: Int?
     package var isTwoNode = false
-    /// Defaults to `isTwoNode`.
+    /// The value of `wait_for_all`; `nil` if it is not set, in which case it is on exactly when `two_node` is.
     package var waitForAll: Bool?
     package var tieBreaker = TieBreaker.none
     package var lastManStanding = false
-    /// Default 10 s.
+    /// How long `last_man_standing` waits after losing a node before it lowers the expected votes. Default 10 s.
     package var lastManStandingWindow: Duration = .seconds(10)
     package var allowsDownscale = false
     package var tracksExpectedVotes = false

@@ -2,19 +2,19 @@
 ///
 /// - Source: wd.c and mon.c of corosync 3.1.7 for keys, defaults and ranges; cmap_keys(7).
 package struct ResourceSettings: Sendable, Equatable {
-    /// `watchdog_device`; `nil` if it is missing, empty or `off`.
+    /// The path of the watchdog device (`watchdog_device`); `nil` if the setting is missing, empty or `off`.
     package var watchdogDevice: String?
     /// `watchdog_fencing`: whether the watchdog also resets this node when it loses quorum or its daemon fails, so that
     /// other nodes can rely on the reset. Default no.
     package var fencesByWatchdog = false
-    /// `watchdog_timeout`: the node is reset if the watchdog is not pinged for this long. In seconds in the file and
-    /// the cmap.
+    /// `watchdog_timeout`: the node is reset if the watchdog is not pinged for this long. corosync.conf and the cmap
+    /// give it in seconds.
     package var timeout = watchdogTimeout
 
     /// The default of `watchdog_timeout`.
     package static let watchdogTimeout: Duration = .seconds(6)
     package static let watchdogTimeouts: ClosedRange<Duration> = .seconds(2) ... .seconds(120)
-    /// The allowed range of `poll_period`, the interval at which a resource is checked.
+    /// The allowed range of `poll_period`, the interval at which memory use, load or a process is checked.
     package static let pollPeriods: ClosedRange<Duration> = .milliseconds(500) ... .seconds(120)
 
     package static let deviceKey = "resources.watchdog_device"
@@ -29,7 +29,8 @@ package struct ResourceSettings: Sendable, Equatable {
     }
 }
 
-/// A system resource that the node can monitor.
+/// A measurement of the host's health that the node can monitor. Corosync calls this a system resource; it is not a
+/// cluster resource.
 package enum SystemResource: String, Sendable, CaseIterable, Hashable {
     /// The percentage of memory and swap in use. The page cache counts as free.
     case memoryUsed = "memory_used"
@@ -39,10 +40,10 @@ package enum SystemResource: String, Sendable, CaseIterable, Hashable {
     /// The default `poll_period`.
     package static let pollPeriod: Duration = .seconds(3)
 
-    /// Returns the resource's cmap key for `max`, `poll_period`, `recovery`, `state`, `current` or `last_updated`.
+    /// Returns the full cmap key of a property such as `max` or `state`, for example `resources.system.load_15min.max`.
     package func key(_ name: String) -> String { "resources.system.\(rawValue).\(name)" }
 
-    /// The value of `current` before the first reading.
+    /// The value of this measurement's `current` cmap key before the first reading.
     package var initialValue: MapValue {
         switch self {
         case .memoryUsed: .int32(0)

@@ -19,9 +19,9 @@ package struct SystemSettings: Sendable, Equatable {
         }
     }
 
-    /// `sched_rr`. Default yes.
+    /// Whether the messaging thread uses real-time scheduling (`sched_rr`). Default yes.
     package var usesRealTime = true
-    /// `priority`. Default `max`.
+    /// The scheduling priority of the messaging thread (`priority`). Default `max`.
     package var priority = Priority.highest
 
     package init() {}

@@ -2,11 +2,11 @@ internal import ClusterTypes
 
 /// The `totem` section of corosync.conf(5). The defaults are those of Corosync 3.1.7 unless noted.
 package struct TotemSettings: Sendable, Equatable {
-    /// Prevents nodes of different clusters from forming one ring. Default: none.
+    /// The cluster's name (`cluster_name`); `nil` if it is not set.
     package var clusterName: String?
     package var configVersion: UInt64 = 0
     package var transport = Transport.knet
-    /// Used only with `transport: udp`.
+    /// The address to which packets for all nodes are sent with `transport: udp`; `nil` with any other transport.
     package var multicastAddress: MulticastAddress?
     /// `clear_node_high_bit`: whether to clear the top bit of node IDs derived from IPv4 addresses.
     package var clearsHighBit = false
@@ -14,15 +14,17 @@ package struct TotemSettings: Sendable, Equatable {
     package var linkMode = LinkMode.passive
     package var crypto = CryptoSettings()
 
-    /// The token timeout for two nodes. Default 1000 ms (Corosync: 3000 ms).
+    /// The base token timeout, which applies as is to a cluster of up to two nodes. Default 1000 ms (Corosync: 3000
+    /// ms).
     package var token: Duration = .milliseconds(1000)
-    /// Added to `token` for each node beyond the second. Default 650 ms.
+    /// The time added to the token timeout for each node beyond the second. Default 650 ms.
     package var tokenCoefficient: Duration = .milliseconds(650)
     /// The percentage of the token timeout after which a late token is logged; 0 disables the warning. Default 75.
     package var tokenWarningPercent = 75
     /// The time after which a token is retransmitted; derived from `token` if `nil`.
     package var tokenRetransmit: Duration?
-    /// How long the representative holds the token of an idle ring; derived from `tokenRetransmit` if `nil`.
+    /// How long the ring's representative (its lowest node) keeps the token before passing it on while the ring is
+    /// idle; derived from `tokenRetransmit` if `nil`.
     package var hold: Duration?
     /// The number of token retransmissions before the token is considered lost. Default 4.
     package var tokenRetransmitsBeforeLoss = 4
@@ -30,7 +32,8 @@ package struct TotemSettings: Sendable, Equatable {
     package var join: Duration = .milliseconds(50)
     /// The maximum random delay before sending a join message. Default 0 ms.
     package var sendJoin: Duration = .zero
-    /// How long to wait for consensus before starting a new round; 1.2 × the effective token timeout if `nil`.
+    /// How long to wait for the nodes to agree on a new membership before starting another round. If `nil`, it is 1.2 ×
+    /// the effective token timeout.
     package var consensus: Duration?
     /// The time between merge detection messages, which discover other rings. Default 200 ms.
     package var merge: Duration = .milliseconds(200)
@@ -38,10 +41,13 @@ package struct TotemSettings: Sendable, Equatable {
     package var downcheck: Duration = .milliseconds(1000)
     /// The number of token rotations without receiving an expected message before a new ring is formed. Default 2500.
     package var failReceiveCount = 2500
-    /// The number of token rotations without multicasts before the token is held. Default 30.
+    /// The number of token rotations without multicasts after which the ring is idle and the token is slowed down (see
+    /// `hold`). Default 30.
     package var sequenceUnchangedCount = 30
-    /// Default 0: the heartbeat failure detector is off.
+    /// The number of heartbeats that may be missed before a node is considered failed. The default of 0 disables
+    /// heartbeat failure detection.
     package var heartbeatFailuresAllowed = 0
+    /// The longest time that a packet is expected to take between nodes, which is added to the heartbeat timeout.
     /// Default 50 ms.
     package var maxNetworkDelay: Duration = .milliseconds(50)
     /// The maximum number of messages that all nodes together may send in one token rotation. Default 50.
@@ -114,23 +120,25 @@ package struct TotemSettings: Sendable, Equatable {
 
 /// The timeouts derived from the settings and the number of nodes.
 extension TotemSettings {
-    /// `token`, plus `tokenCoefficient` for each of the `nodeCount` nodes beyond the second.
+    /// Returns the token timeout for `nodeCount` nodes: `token`, plus `tokenCoefficient` for each node beyond the
+    /// second.
     package func effectiveToken(nodeCount: Int) -> Duration {
         token + tokenCoefficient * max(0, min(nodeCount, ConfiguredNode.countLimit) - 2)
     }
 
-    /// `consensus`, or 1.2 × the effective token timeout.
+    /// Returns the consensus timeout: `consensus` if it is set, or else 1.2 × the effective token timeout.
     package func effectiveConsensus(nodeCount: Int) -> Duration {
         consensus ?? .milliseconds(effectiveToken(nodeCount: nodeCount).milliseconds * 12 / 10)
     }
 
-    /// `tokenRetransmit`, or the effective token timeout ÷ (`tokenRetransmitsBeforeLoss` + 0.2).
+    /// Returns the token retransmit timeout: `tokenRetransmit` if it is set, or else the effective token timeout ÷
+    /// (`tokenRetransmitsBeforeLoss` + 0.2).
     package func effectiveTokenRetransmit(nodeCount: Int) -> Duration {
         let divisor = Int64(tokenRetransmitsBeforeLoss) * 10 + 2
         return tokenRetransmit ?? .milliseconds(effectiveToken(nodeCount: nodeCount).milliseconds * 10 / divisor)
     }
 
-    /// `hold`, or 0.8 × the retransmit timeout minus 10 ms.
+    /// Returns the token hold time: `hold` if it is set, or else 0.8 × the retransmit timeout, minus 10 ms.
     package func effectiveHold(nodeCount: Int) -> Duration {
         hold ?? .milliseconds(max(1, effectiveTokenRetransmit(nodeCount: nodeCount).milliseconds * 8 / 10 - 10))
     }

@@ -3,34 +3,37 @@
 ///
 /// Both sides derive them from the same corosync.conf. The reasoning is in docs/fencing.md, "Fencing by watchdog".
 package struct WatchdogTimeouts: Sendable, Equatable {
-    /// `watchdog_timeout`.
+    /// How long the watchdog waits for a ping before it resets the node (`watchdog_timeout`).
     package let timeout: Duration
-    /// How long a node keeps pinging after it last confirmed that it was in a quorate ring. This is long enough for a
-    /// healthy node to detect a failure, form a new ring and get the quorum device's vote.
+    /// How long a node keeps pinging its watchdog after it last confirmed that it was in a quorate ring. This is long
+    /// enough for a healthy node to detect a failure, form a new ring and get the quorum device's vote.
     package let grace: Duration
     /// The lowest `stonith-watchdog-timeout` that is accepted.
     package let shortestSetting: Duration
-    /// The time from the formation of a ring without a node until that node is guaranteed to have been reset.
+    /// How long the other nodes must wait, after forming a membership without a node, before that node is guaranteed to
+    /// have been reset.
     package let shortestWait: Duration
 
+    /// Derives the timeouts from the cluster's settings.
+    ///
     /// - Parameters:
+    ///   - timeout: the value of `watchdog_timeout`.
     ///   - token: the effective token timeout.
     ///   - consensus: the effective consensus timeout.
-    ///   - device: `timeout` and `sync_timeout` of the quorum device; `nil` without one.
+    ///   - device: `timeout` and `sync_timeout` of the quorum device; `nil` if there is no device.
     package init(
         timeout: Duration, token: Duration, consensus: Duration, device: (timeout: Duration, sync: Duration)?
     ) {
         self.timeout = timeout
         let ringChange = token + consensus
         let deviceAnswer = device?.sync ?? .zero
-        // corosync-qdevice repeats its last vote until two heartbeats, each 0.8 of the timeout, have passed without an answer from
-        // qnetd. If it stalls just then, that vote counts for one more timeout.
+        // corosync-qdevice keeps repeating its last vote until qnetd has missed two heartbeats (2 × 0.8 × the device
+        // timeout). If it hangs at that moment, the vote counts for one more device timeout: 2.6 timeouts in total.
         let staleVote = (device?.timeout ?? .zero) * 26 / 10
         grace = ringChange + deviceAnswer
-        // Count the timeout twice: a ping can be delayed by almost one timeout, and then extends the deadline by
-        // another.
+        // Count the watchdog timeout twice: a ping can be delayed by almost one timeout, and it then starts another.
         shortestSetting = Self.roundedUp(timeout * 2 + deviceAnswer + staleVote)
-        // Time daemons slew clocks by a few percent.
+        // Add 5%, because NTP daemons can slew a clock by a few percent.
         shortestWait = Self.roundedUp((shortestSetting + ringChange) * 105 / 100)
     }
 
@@ -40,7 +43,7 @@ package struct WatchdogTimeouts: Sendable, Equatable {
 }
 
 extension ClusterSettings {
-    /// `nil` without `watchdog_fencing`.
+    /// The timeouts for watchdog self-fencing; `nil` if `watchdog_fencing` is off.
     package var watchdogTimes: WatchdogTimeouts? {
         guard resources.fencesByWatchdog else { return nil }
         return WatchdogTimeouts(

@@ -10,7 +10,7 @@ enum AdministrationRequest: Equatable, Sendable {
     case killNode(NodeID, reason: String)
     case tryShutdown(ShutdownFlags)
     case replyToShutdown(isAgreed: Bool)
-    /// Node 0 means the local node.
+    /// Requests a node's link addresses. Node 0 means the local node.
     case addresses(NodeID)
     case localNode
     case reload
@@ -43,7 +43,7 @@ enum AdministrationRequest: Equatable, Sendable {
         static let stopTracking: UInt32 = 11
     }
 
-    /// The response IDs, which differ from the request IDs.
+    /// The message type IDs of the cfg service's responses, which differ from those of the corresponding requests.
     enum Answer {
         static let linkStatus: UInt32 = 0
         static let reenableLinks: UInt32 = 1
@@ -98,7 +98,7 @@ enum AdministrationRequest: Equatable, Sendable {
         }
     }
 
-    /// Returns the response ID for a function, or 0 if the function is unknown.
+    /// Returns the response type ID for the request type `function`, or 0 if that type is unknown.
     static func answer(to function: UInt32) -> UInt32 {
         switch function {
         case Function.killNode: Answer.killNode
@@ -154,7 +154,7 @@ enum AdministrationResponse {
         return writer.bytes
     }
 
-    /// `struct corosync_cfg_node_status_v1`.
+    /// Encodes a node's reachability and link status as a `struct corosync_cfg_node_status_v1`.
     static func nodeStatus(_ node: TransportObservation.Node) -> [UInt8] {
         let size = 16 + linkLimit * (8 + 2 * hostLength)
         var writer = ResponseHeader.begin(AdministrationRequest.Answer.nodeStatus, bodySize: size)
@@ -174,6 +174,8 @@ enum AdministrationResponse {
         return writer.bytes
     }
 
+    /// Encodes the response that lists a node's addresses.
+    ///
     /// - Parameter addresses: 4 or 16 bytes each, all of one family.
     static func addresses(_ addresses: [[UInt8]]) -> [UInt8] {
         let answer = AdministrationRequest.Answer.addresses

@@ -17,7 +17,8 @@ struct KeyRotation: Sendable, Equatable {
     private var knowing: Set<NodeID> = []
     private var using: Set<NodeID> = []
 
-    /// Handles a cluster-wide reload, after which each node that has a new key announces it again.
+    /// Forgets which nodes have the new key. Call this on a cluster-wide reload, after which each node announces its
+    /// key again.
     mutating func began() { knowing = [] }
 
     /// Records that a node has the new key (phase 1) or is sending with it (phase 2).

@@ -34,13 +34,14 @@ struct ClientTable<Value: Sendable>: Sendable {
         }
     }
 
-    /// Modifies a value in place. Does nothing if there is none.
+    /// Modifies a client's value in place. Does nothing if the client is not in the table.
     mutating func update(_ id: ClientID, _ change: (inout Value) -> Void) {
         let index = self.index(atPlace: place(of: id))
         if index >= 0 { change(&entries[index].value) }
     }
 
-    /// Reads from a value without copying it. Returns `nil` if there is none.
+    /// Returns the result of calling `look` on a client's value, without copying that value. Returns `nil` if the
+    /// client is not in the table.
     func read<Part>(_ id: ClientID, _ look: (borrowing Value) -> Part) -> Part? {
         let index = self.index(atPlace: place(of: id))
         return index < 0 ? nil : look(entries[index].value)

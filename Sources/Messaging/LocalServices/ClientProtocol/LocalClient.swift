@@ -13,7 +13,7 @@ package enum LocalServiceKind: UInt32, Sendable, CaseIterable {
     case quorum = 3
     case voteQuorum = 5
 
-    /// The name that libraries connect to.
+    /// The IPC service name that client libraries connect to, such as `cpg`.
     package var name: String {
         switch self {
         case .configurationMap: "cmap"

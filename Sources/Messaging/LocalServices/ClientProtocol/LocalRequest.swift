@@ -1,18 +1,18 @@
 package import Messaging
 
-/// One raw client request: a 16-byte `struct qb_ipc_request_header`, followed by the function's arguments.
+/// One undecoded request from a client: a 16-byte `struct qb_ipc_request_header`, followed by the request's arguments.
 ///
 /// Fields are in host byte order, aligned like the C structures in Corosync's ipc_….h.
 package struct LocalRequest: Sendable, Equatable {
-    /// The header: function and size, 8 bytes each.
+    /// The size of the request header, in bytes. It contains the request type and the request size, 8 bytes each.
     package static let headerSize = 16
 
     /// The whole request as it was sent.
     package let bytes: ArraySlice<UInt8>
-    /// The ID of the requested function.
+    /// The request type. Each service has its own numbering.
     package let function: UInt32
 
-    /// Returns `nil` if the bytes are shorter than a header.
+    /// Wraps the bytes of a request. Returns `nil` if they are shorter than a header.
     ///
     /// The size in the header is not trusted; only the number of bytes received counts.
     package init?(_ bytes: ArraySlice<UInt8>) {
@@ -21,7 +21,7 @@ package struct LocalRequest: Sendable, Equatable {
         self.function = function
     }
 
-    /// Returns a request's function ID, or `nil` if the bytes are shorter than a header.
+    /// Returns the request type from a request's header, or `nil` if the bytes are shorter than a header.
     static func function(of bytes: ArraySlice<UInt8>) -> UInt32? {
         guard bytes.count >= headerSize else { return nil }
         return bytes.withUnsafeBytes { UInt32(littleEndian: $0.loadUnaligned(as: UInt32.self)) }
@@ -33,13 +33,14 @@ package struct LocalRequest: Sendable, Equatable {
     }
 }
 
-/// The 24-byte header of every response and event (`struct qb_ipc_response_header`): function, size and error.
+/// The 24-byte header of every response and event (`struct qb_ipc_response_header`): message type, size and error code.
 package enum ResponseHeader {
     package static let size = 24
-    /// The offset of the message size.
+    /// The byte offset of the message size within the header.
     static let sizeField = 8
 
-    /// Starts a message with a body of `bodySize` bytes.
+    /// Returns a writer that contains the header for a message of type `function`, ready for a body of `bodySize`
+    /// bytes.
     package static func begin(_ function: UInt32, _ error: ServiceError = .ok, bodySize: Int) -> WireWriter {
         var writer = WireWriter(capacity: size + bodySize)
         writer.padded(function)
@@ -53,11 +54,11 @@ package enum ResponseHeader {
         begin(function, error, bodySize: 0).bytes
     }
 
-    /// Returns the response to a request that is malformed or has an unknown function.
+    /// Returns the response to a request that is malformed or of an unknown type.
     package static func failure(_ error: ServiceError) -> [UInt8] { status(0, error) }
 }
 
-/// `cs_error_t` of corotypes.h.
+/// A status code of the Corosync client API: `cs_error_t` in corotypes.h.
 package enum ServiceError: UInt32, Sendable, Error {
     case ok = 1
     case library = 2

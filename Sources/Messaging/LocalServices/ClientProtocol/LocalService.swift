@@ -49,10 +49,10 @@ package enum ServiceNotice: Sendable {
     case administration(AdministrationMessage, from: NodeID)
     /// A node announced its `config_version`.
     case configurationVersion(UInt64, of: NodeID)
-    /// The result of `DaemonRequest.observeTransport`.
+    /// The link and IPC statistics have been collected, as requested by `DaemonRequest.observeTransport`.
     case statisticsGathered(TransportObservation, ClientStatistics)
     case timerFired(ServiceTimer)
-    /// The result of a `shareBuffer` or `readBuffer` effect.
+    /// A client's zero-copy buffer has been mapped or read, as requested by a `shareBuffer` or `readBuffer` effect.
     case bufferRead(SharedBufferOutcome, ClientID)
 }
 
@@ -68,15 +68,17 @@ package enum ServiceEffect: Sendable, Equatable {
     /// Closes a connection and logs the reason. `disconnected` follows.
     case disconnect(ClientID, reason: String)
     case messaging(MessagingNode.Event)
-    /// Pauses or resumes reading a service's requests. Paused requests wait in the clients' ring buffers.
+    /// Pauses (true) or resumes (false) reading a service's requests. Paused requests wait in the clients' ring
+    /// buffers.
     case holdRequests(LocalServiceKind, Bool)
-    /// Maps a file that the client created and owns, and writes the ticket at offset 8. The result arrives as
-    /// `bufferRead`.
+    /// Maps a client's file as a zero-copy buffer, and writes the buffer's ID (the first value) at offset 8. The result
+    /// arrives as `bufferRead`.
     case shareBuffer(UInt64, path: [UInt8], size: UInt64, with: ClientID)
     case unshareBuffer(UInt64, of: ClientID)
-    /// Reads a shared buffer from offset 16. The result arrives as `bufferRead`.
+    /// Reads the request that a client wrote into the zero-copy buffer with this ID, after its 16-byte header. The
+    /// result arrives as `bufferRead`.
     case readBuffer(UInt64, of: ClientID)
-    /// Starts or restarts a timer. Its expiry arrives as a notice.
+    /// Starts or restarts a timer. Its expiry arrives as `timerFired`.
     case arm(ServiceTimer, after: Duration)
     case cancel(ServiceTimer)
     case report(MessagingReport)
@@ -92,9 +94,9 @@ package enum ServiceTimer: Hashable, Sendable {
     case statisticsTracking
     /// The time for clients to respond to a shutdown request is over.
     case shutdownVote
-    /// A system resource is due to be polled.
+    /// The next reading of memory use or load is due.
     case systemMonitor(SystemResource)
-    /// The watched resource with this key prefix is due to be checked.
+    /// The watchdog service is due to check the process or system monitor whose cmap keys have this prefix.
     case watchedResource(String)
     /// The watchdog is due to be pinged.
     case watchdogPing
@@ -108,9 +110,10 @@ package enum DaemonRequest: Sendable, Equatable {
     /// Reloads the configuration, and then reports `MessagingDaemon.Event.reloaded`. `requester` is 0 if no local
     /// client is waiting.
     case reload(requester: UInt64)
-    /// Applies setting changes if they are valid, and then reports `MessagingDaemon.Event.tuned`.
+    /// Applies settings that a client changed through the cmap, if they are valid. The result arrives as
+    /// `MessagingDaemon.Event.tuned`.
     case tune(RuntimeOverrides)
-    /// Advances a key change to the given phase.
+    /// Advances a key change. Phase 1 starts encrypting with the new key, and phase 2 discards the old one.
     case changeKeys(phase: UInt32)
     case reopenLogs
     /// Reads a system resource's current value, and then reports `MessagingDaemon.Event.systemRead`.

@@ -91,8 +91,8 @@ extension ConfigurationMapService {
         }
     }
 
-    /// Updates the service counters under `prefix`. They change with every message, so they are refreshed only when
-    /// read.
+    /// Refreshes the message counters in `runtime.services.` if a client is about to read keys under `prefix` that may
+    /// include them. They change with every message, so they are updated only on demand.
     mutating func updateTraffic(of node: borrowing MessagingNode, for prefix: String) {
         let place = "runtime.services."
         guard place.utf8.starts(with: prefix.utf8) || prefix.utf8.starts(with: place.utf8) else { return }
@@ -202,7 +202,7 @@ extension ConfigurationMapService {
         return ResponseHeader.status(function, .ok)
     }
 
-    /// Performs the side effects of setting certain keys.
+    /// Reacts to a change of a cmap key that triggers an action, such as `runtime.force_gather`.
     mutating func obey(_ change: MapChange, into effects: inout [ServiceEffect]) {
         switch change.key {
         case "runtime.force_gather":

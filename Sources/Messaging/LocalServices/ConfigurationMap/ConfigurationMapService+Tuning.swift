@@ -7,10 +7,11 @@ extension ConfigurationMapService {
     struct Tuning: Sendable {
         var client: ClientID
         var key: String
-        /// `nil` deletes the key.
+        /// The new value; `nil` deletes the key.
         var value: MapValue?
 
-        /// Returns `nil` if the request does not change such a setting, or will be rejected for another reason.
+        /// Extracts the setting change from a cmap request. Returns `nil` if the request does not change a runtime
+        /// setting, or will be rejected for another reason.
         init?(_ request: MapRequest, _ client: ClientID, _ map: ConfigurationMap) {
             switch request {
             case .set(let key, let value): (self.key, self.value) = (key, value)

@@ -52,14 +52,14 @@ package struct ConfigurationMapService: LocalService {
 
     let localNode: NodeID
 
-    /// - Parameter map: the initial map, built from the configuration.
+    /// Creates the service with `map`, built from corosync.conf, as its initial contents.
     package init(localNode: NodeID, map: ConfigurationMap) {
         self.localNode = localNode
         self.map = map
     }
 
-    /// Returns whether the u8 keys `uidgid.uid.N`, `uidgid.gid.N` or `uidgid.config.…` allow a user or group to use the
-    /// services.
+    /// Returns whether a user or group may use the services. Access is granted by setting the u8 key `uidgid.uid.N` or
+    /// `uidgid.gid.N` to 1, or the same key under `uidgid.config.`.
     package func permits(user: UInt32, group: UInt32) -> Bool {
         ["uidgid.", "uidgid.config."].contains { prefix in
             map["\(prefix)uid.\(user)"] == .uint8(1) || map["\(prefix)gid.\(group)"] == .uint8(1)

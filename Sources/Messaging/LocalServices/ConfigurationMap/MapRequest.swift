@@ -9,7 +9,7 @@ enum MapRequest: Equatable, Sendable {
     /// A set request whose value has an invalid type or length.
     case setInvalid(key: String)
     case delete(key: String)
-    /// `room` is the size of the client's buffer in bytes; 0 requests only the type and length.
+    /// Reads a key. `room` is the size of the client's buffer in bytes; 0 requests only the value's type and length.
     case get(key: String, room: UInt64)
     case adjust(key: String, step: Int32)
     case iterate(prefix: String)
@@ -17,10 +17,10 @@ enum MapRequest: Equatable, Sendable {
     case endIteration(iterator: UInt64)
     case track(key: String, events: Int32, instance: UInt64)
     case endTracking(tracker: UInt64)
-    /// 0 is the configuration map, 1 the statistics.
+    /// Selects the map for later requests: 0 for the configuration, 1 for the statistics.
     case chooseMap(UInt32)
 
-    /// The service's function IDs. Responses use the same IDs, except for `chooseMap`.
+    /// The message type IDs of cmap requests. A response has the same ID as its request, except for `chooseMap`.
     enum Function {
         static let set: UInt32 = 0
         static let delete: UInt32 = 1

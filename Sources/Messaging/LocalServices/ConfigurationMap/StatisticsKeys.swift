@@ -23,7 +23,7 @@ enum StatisticsKeys {
         return map
     }
 
-    /// Returns the key prefix for a connection.
+    /// Returns the prefix of the `stats.ipcs.` keys for a client's connection.
     static func place(of client: LocalClient) -> String {
         let number = String(client.id.rawValue, radix: 16)
         return "stats.ipcs.service\(client.service.rawValue).\(client.processID).0x\(number)."

@@ -1,7 +1,7 @@
 /// Formats IP addresses as text.
 package enum AddressText {
-    /// - Parameter address: 4 bytes of IPv4 or 16 of IPv6.
-    /// - Returns: the shortest usual form (RFC 5952), empty for any other length.
+    /// Returns an IPv4 (4 bytes) or IPv6 (16 bytes) address as text, in the canonical form of RFC 5952. Returns an
+    /// empty string for any other length.
     package static func text(_ address: [UInt8]) -> String {
         switch address.count {
         case 4: address.map(String.init).joined(separator: ".")

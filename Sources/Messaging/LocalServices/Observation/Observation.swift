@@ -4,11 +4,11 @@ package import ClusterTypes
 /// A snapshot of the link status, as reported by the transport.
 package struct TransportObservation: Sendable, Equatable {
     package struct Link: Sendable, Equatable {
-        /// 0 to 7.
+        /// The link number, from 0 to 7.
         package var number: Int
         package var isEnabled: Bool
         package var isConnected: Bool
-        /// In bytes.
+        /// The link's MTU, in bytes.
         package var mtu: UInt32
         /// The average round-trip time.
         package var latency: Duration
@@ -33,7 +33,7 @@ package struct TransportObservation: Sendable, Equatable {
     package struct Node: Sendable, Equatable {
         package var id: NodeID
         package var isReachable: Bool
-        /// Sorted by link number.
+        /// The links to this node, sorted by link number.
         package var links: [Link]
 
         package init(id: NodeID, isReachable: Bool, links: [Link]) {

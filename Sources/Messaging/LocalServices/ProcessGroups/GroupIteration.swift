@@ -3,7 +3,7 @@ internal import Messaging
 
 /// Iteration over the cluster's groups and their members, as in cpg_iteration_initialize(3).
 enum GroupIteration {
-    /// `cpg_iteration_type_t`.
+    /// What to iterate over: group names, the members of one group, or all members (`cpg_iteration_type_t`).
     enum Kind: UInt32 {
         case names = 1
         case oneGroup = 2
@@ -18,7 +18,8 @@ enum GroupIteration {
 }
 
 extension ProcessGroupService {
-    /// The maximum number of iterations per handle, so that clients that never finish theirs cannot exhaust memory.
+    /// The maximum number of open iterations per connection, so that clients that never finish theirs cannot exhaust
+    /// memory.
     private static let iterationLimit = 64
 
     mutating func beginIteration(

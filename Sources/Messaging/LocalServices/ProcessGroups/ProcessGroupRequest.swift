@@ -20,11 +20,13 @@ enum ProcessGroupRequest: Equatable {
     case multicastBuffer(UInt64)
     case multicastFragment(GroupMessageFragment.Place, messageSize: UInt32, payload: ArraySlice<UInt8>)
 
-    /// The function ID of cpg_mcast_joined(3), which gets no response.
+    /// The request type of cpg_mcast_joined(3), which gets no response.
     static let multicastFunction: UInt32 = 2
+    /// The join flag with which a client asks for the current ring membership:
     /// `CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF`.
     static let wantsRingFlag: UInt32 = 1
-    /// Both requests that carry a message start with a response header, which is 8 bytes longer than a request header.
+    /// The header size of a request that carries a message fragment, in bytes. libcpg starts such requests with a
+    /// response header, which is 8 bytes longer than a request header.
     private static let messageHeaderSize = 24
     private static let multicastSize = 40
     private static let multicastSizeField = 32

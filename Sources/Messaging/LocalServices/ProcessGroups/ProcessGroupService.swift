@@ -32,7 +32,7 @@ package struct ProcessGroupService: LocalService {
     var handles = ClientTable<Handle>()
     /// All connections, oldest first. Events are sent in this order.
     private var order: [ClientID] = []
-    /// The handles that are joining, in or leaving a group, by PID.
+    /// The connections that are joining, belong to, or are leaving a group, by the client's PID.
     private var handlesOfProcess: [UInt32: [ClientID]] = [:]
     var lastIteration: UInt64 = 0
 
@@ -78,7 +78,7 @@ package struct ProcessGroupService: LocalService {
         if !answer.isEmpty { effects.append(.respond(answer, to: client.id)) }
     }
 
-    /// Returns the response, or an empty array if it will be sent later.
+    /// Handles a libcpg request. Returns the response, or an empty array if it will be sent later.
     private mutating func answer(
         _ request: ProcessGroupRequest, _ client: LocalClient, _ node: borrowing MessagingNode,
         _ effects: inout [ServiceEffect]

@@ -1,9 +1,10 @@
 internal import ClusterTypes
 internal import Messaging
 
-/// The zero-copy buffers of one handle: files that both the client and the daemon map, as in cpg_zcb_alloc(3).
+/// The zero-copy buffers of one CPG connection: files that both the client and the daemon map, as in cpg_zcb_alloc(3).
 ///
-/// The client reads a buffer's ticket from the buffer itself and sends it back as the buffer's "address".
+/// The daemon writes an ID (the "ticket") into each buffer. The client reads it from there and sends it back wherever
+/// libcpg expects the buffer's address.
 struct SharedBuffers {
     private(set) var tickets: [UInt64] = []
 
@@ -18,9 +19,9 @@ struct SharedBuffers {
 
 /// The result of mapping or reading a shared buffer.
 package enum SharedBufferOutcome: Sendable, Equatable {
-    /// The buffer is mapped and contains its ticket.
+    /// The buffer has been mapped, and this ticket (its ID) has been written into it.
     case shared(UInt64)
-    /// The cpg_mcast_joined(3) request that the client wrote after the ticket.
+    /// The cpg_mcast_joined(3) request that the client wrote into the buffer.
     case content([UInt8])
     case failed
 }

@@ -16,7 +16,7 @@ enum VoteQuorumResponse {
 
     static func status(_ error: ServiceError) -> [UInt8] { ResponseHeader.status(0, error) }
 
-    /// votequorum_getinfo(3).
+    /// Encodes the response to votequorum_getinfo(3) for the node `about`.
     static func information(_ about: NodeID, _ status: QuorumStatus) -> [UInt8] {
         guard let node = status.nodes.first(where: { $0.id == about }) else {
             var writer = ResponseHeader.begin(1, .notExist, bodySize: informationSize)

@@ -38,7 +38,7 @@ package enum WatchdogOutcome: Sendable, Equatable {
     case disarmed
 }
 
-/// The parts of `resources.TYPE.NAME.PROPERTY`, where TYPE is `process` or `system`.
+/// A parsed self-monitoring cmap key of the form `resources.TYPE.NAME.PROPERTY`, where TYPE is `process` or `system`.
 struct ResourceKey: Equatable {
     /// The key without its property but with the trailing dot, such as `resources.process.123.`
     var prefix: String

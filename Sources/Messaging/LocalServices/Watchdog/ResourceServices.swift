@@ -7,12 +7,12 @@ struct ResourceServices: Sendable {
     private var monitors = SystemMonitors()
     private var watchdog: WatchdogService
     private var hasStarted = false
-    /// Reused between events to avoid allocations.
+    /// A buffer for the effects of the monitors and the watchdog service, reused between events to avoid allocations.
     private var effects: [ResourceEffect] = []
 
     init(lease: WatchdogLease?) { watchdog = WatchdogService(lease: lease) }
 
-    /// Whether the watchdog has a lease, and therefore needs `quorumConfirmed` events.
+    /// Whether watchdog pings depend on quorum (`watchdog_fencing`). If so, `quorumConfirmed` must be called regularly.
     var hasLease: Bool { watchdog.lease != nil }
 
     mutating func start(_ map: inout ConfigurationMapService, at now: Instant, into asked: inout [ServiceEffect]) {

@@ -4,13 +4,13 @@ internal import Messaging
 
 /// Polls this node's memory use and load, and publishes in the configuration map whether they are within their limits.
 ///
-/// A resource without `max` is `stopped` and is not polled. With `max`, it is `running` until a reading exceeds the
+/// A monitor without `max` is `stopped` and does not poll. With `max`, it is `running` until a reading exceeds the
 /// limit, and then `failed` until `max` or `poll_period` is set again. ``WatchdogService`` decides how to react to a
 /// failure.
 ///
 /// - Source: mon.c of corosync 3.1.7; keys `resources.system.*`.
-/// - Deviation: a `poll_period` in the file takes effect, and `max` may be a number of any type. (Corosync accepts only
-///   strings, so it ignores the former.) Deleting `max` stops the monitor, and a load of 0 is a valid reading.
+/// - Deviation: `max` and `poll_period` may be numbers of any type. Corosync accepts only strings, and therefore
+///   ignores a `poll_period` in corosync.conf. Deleting `max` stops the monitor, and a load of 0 is a valid reading.
 struct SystemMonitors: Sendable {
     private enum State: String { case stopped, running, failed }
 
@@ -45,7 +45,7 @@ struct SystemMonitors: Sendable {
             effects.append(
                 .report(
                     .warning,
-                    "ignoring invalid \(resource.key("poll_period")) \(value.rendered); using \(monitor.period.milliseconds)"
+                    "ignoring invalid \(resource.key("poll_period")) '\(value.rendered)'; using \(monitor.period.milliseconds) ms"
                 ))
         }
         if let limit = SystemResource.limit(map[resource.key("max")]) {
@@ -63,7 +63,8 @@ struct SystemMonitors: Sendable {
         effects.append(.ask(.readSystem(resource)))
     }
 
-    /// - Parameter reading: `nil` if the value could not be read.
+    /// Publishes a reading, marks the monitor as failed if it exceeds `max`, and schedules the next one. `reading` is
+    /// `nil` if the value could not be read.
     mutating func read(
         _ resource: SystemResource, _ reading: Double?, at now: Instant, into effects: inout [ResourceEffect]
     ) {

@@ -33,27 +33,28 @@ struct WatchdogService: Sendable {
 
     private enum Device: Equatable {
         case absent
-        /// An earlier daemon left the device armed. Opening it would restart its countdown, so opening waits for the
-        /// lease.
+        /// An earlier daemon left the device armed. Opening it would restart its countdown, so it is opened only once
+        /// this node has quorum.
         case leftArmed(path: String)
         case opening
         case armed(timeout: Duration)
-        /// A resource has failed, and the watchdog is no longer pinged.
+        /// A watched process or system monitor has failed, so the watchdog is no longer pinged and will reset the node.
         case abandoned
     }
 
-    /// The minimum time that a resource has for its first update.
+    /// The minimum time between starting to watch a process or system monitor and checking it for the first time.
     private static let firstCheck: Duration = .seconds(6)
     private static let defaultPeriod: Duration = .seconds(6)
 
     private var device = Device.absent
     /// The last valid value of `resources.watchdog_timeout`.
     private var timeout = ResourceSettings.watchdogTimeout
-    /// `nil` without `resources.watchdog_fencing`.
+    /// Restricts pings to times when this node has quorum; `nil` if `resources.watchdog_fencing` is off.
     private(set) var lease: WatchdogLease?
-    /// Whether the lease has expired. Pings resume only if it is renewed before the node is reset.
+    /// Whether pings are suspended because the lease does not allow them. They resume only if it is renewed before the
+    /// node is reset.
     private var isWithheld = false
-    /// The watched resources, by key prefix.
+    /// The watched processes and system monitors, by the prefix of their cmap keys.
     private var watched: [String: Watched] = [:]
 
     init(lease: WatchdogLease?) { self.lease = lease }
@@ -193,7 +194,7 @@ struct WatchdogService: Sendable {
         }
     }
 
-    /// Starts watching a new resource.
+    /// Starts watching the process or system monitor whose cmap keys have this prefix.
     private mutating func watch(
         _ prefix: String, _ map: ConfigurationMap, at now: Instant, into effects: inout [ResourceEffect]
     ) {
@@ -218,7 +219,7 @@ struct WatchdogService: Sendable {
         effects.append(.arm(.watchedResource(prefix), after: delay))
     }
 
-    /// Reevaluates a resource after its keys have changed.
+    /// Reevaluates a watched process or system monitor after its cmap keys have changed.
     private mutating func reconsider(
         _ prefix: String, _ map: ConfigurationMap, at now: Instant, into effects: inout [ResourceEffect]
     ) {
@@ -260,7 +261,7 @@ struct WatchdogService: Sendable {
         }
     }
 
-    /// Returns the reason why a resource has failed, or `nil` if it is healthy.
+    /// Returns the reason why a watched process or system monitor has failed, or `nil` if it is healthy.
     private func fault(of prefix: String, _ resource: Watched, _ map: ConfigurationMap, at now: Instant) -> String? {
         guard let updated = map[prefix + "last_updated"]?.integer else { return "last_updated is missing" }
         guard let state = map[prefix + "state"]?.text else { return "its state is missing" }

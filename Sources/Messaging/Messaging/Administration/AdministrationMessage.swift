@@ -4,13 +4,14 @@ package import ClusterTypes
 ///
 /// - Source: `enum cfg_message_req_types` and the `req_exec_cfg_…` structures of cfg.c.
 package enum AdministrationMessage: Equatable, Sendable {
-    /// The daemon on this node must exit immediately.
+    /// Orders the daemon on the given node to exit immediately.
     case killNode(NodeID, reason: String)
     /// The sender is shutting down at an administrator's request.
     case shutDown
     /// Every node reloads corosync.conf. `requester` identifies the requesting client on the sending node.
     case reload(requester: UInt64)
-    /// The sender has reached a phase of a key change: 1 to use the new key, 2 to discard the old one.
+    /// The sender has reached a phase of a key change: in phase 1 it has loaded the new key, and in phase 2 it is
+    /// sending with it.
     case changeKeys(phase: UInt32)
     /// A legacy message from the redundant ring protocol, which has no effect.
     case reenableLinks

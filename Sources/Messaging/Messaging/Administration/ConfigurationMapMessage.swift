@@ -21,7 +21,7 @@ struct ConfigurationMapMessage: Equatable, Sendable {
     var items: [Item]
 
     static let versionKey = "totem.config_version"
-    /// `MAX_REQ_EXEC_CMAP_MCAST_ITEMS` of cmap.c.
+    /// The maximum number of keys in one message: `MAX_REQ_EXEC_CMAP_MCAST_ITEMS` in cmap.c.
     private static let itemLimit: UInt8 = 32
     private static let headerLength = 48
     private static let itemLength = 280
@@ -85,7 +85,7 @@ struct ConfigurationMapMessage: Equatable, Sendable {
     }
 }
 
-/// `mar_name_t`: a 16-bit length, padding, and a 256-byte buffer.
+/// Decoding of Corosync's `mar_name_t`: a 16-bit length, padding, and a 256-byte buffer.
 extension WireReader {
     package mutating func mapName() throws(MessageFailure) -> ArraySlice<UInt8> {
         let length = try uint16()

@@ -7,7 +7,7 @@ internal import ClusterTypes
 ///
 /// - Source: `config_version` of corosync.conf(5); cmap.c.
 struct ConfigurationVersions: Sendable {
-    /// This node's version; 0 if the file has none, which never conflicts.
+    /// This node's `config_version`; 0 if the file has none, in which case the node is never considered outdated.
     var own: UInt64
     private(set) var highest: UInt64 = 0
     private var hasMetOthers = false

@@ -4,10 +4,11 @@ package import ClusterTypes
 package enum GroupRequest: Sendable, Equatable {
     case join(GroupName, processID: UInt32)
     case leave(GroupName, processID: UInt32)
-    /// The handle was closed without leaving the group. Other members see `processDown`.
+    /// The client closed its connection without leaving the group. Other members see it leave with the reason
+    /// `processDown`.
     case ended(GroupName, processID: UInt32)
     case multicast(GroupName, processID: UInt32, ByteStrings)
-    /// `messageSize` is the size of the complete message, in bytes.
+    /// Multicasts one fragment of a large message. `messageSize` is the size of the complete message, in bytes.
     case multicastFragment(
         GroupName, processID: UInt32, GroupMessageFragment.Place, messageSize: UInt32, payload: ArraySlice<UInt8>)
 }
@@ -33,7 +34,7 @@ package struct GroupDelivery: Sendable, Equatable {
 /// The fragments of a message are delivered in order, with no other message from that sender between them. The receiver
 /// reassembles them.
 package struct GroupMessageFragment: Sendable, Equatable {
-    /// `lib_cpg_partial_types` of ipc_cpg.h.
+    /// The fragment's position in its message: `lib_cpg_partial_types` in ipc_cpg.h.
     package enum Place: UInt32, Sendable { case first = 1, continued = 2, last = 3 }
 
     package var group: GroupName

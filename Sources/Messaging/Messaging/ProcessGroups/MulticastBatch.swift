@@ -33,8 +33,8 @@ extension ProcessGroupMessage {
         return MessageBatch(heads: heads, payloads: payloads)
     }
 
-    /// Returns the payload range of a message that has the same sender and group as `first`. Returns `nil` if it does
-    /// not, or if it must be fully decoded to find out.
+    /// Returns the range of a message's payload in `block` if the message has the same sender and group as `first`.
+    /// Returns `nil` if either differs, or if the message must be fully decoded to find out.
     ///
     /// - Parameters:
     ///   - message: the message's range in the block.
@@ -57,7 +57,7 @@ extension ProcessGroupMessage {
         return place..<place + count
     }
 
-    /// Compares eight bytes at a time.
+    /// Returns whether two messages have the same bytes in the range `field`. Compares eight bytes at a time.
     private static func isSame(
         _ field: Range<Int>, in message: UnsafeRawBufferPointer, as first: UnsafeRawBufferPointer
     ) -> Bool {
@@ -77,18 +77,20 @@ extension [UInt8] {
     }
 }
 
-/// Consecutive messages in one frame from one process to its group. The delivery decision for the first applies to all
-/// of them.
+/// Consecutive messages in one received frame, all from one process to its group. They have the same local recipients,
+/// so these are determined only for the first message.
 struct DeliveryBatch {
-    /// The frame.
+    /// The bytes of the received frame that contains the messages.
     let block: ArraySlice<UInt8>
-    /// The range of the run's first message in the frame.
+    /// The range of the batch's first message in `block`.
     let first: Range<Int>
     private(set) var count = 1
-    /// `nil` if no local process receives the messages.
+    /// The messages to deliver; `nil` if no local process receives them.
     private(set) var delivery: GroupDelivery?
     let processIDs: [UInt32]
 
+    /// Starts a batch with its first message.
+    ///
     /// - Parameters:
     ///   - first: the range of the first message in its frame.
     ///   - message: the decoded first message.
@@ -113,7 +115,7 @@ struct DeliveryBatch {
         self.block = block
     }
 
-    /// Adds the frame's next message to the run. Returns false if it does not belong to the run.
+    /// Adds the message at `range` in the frame to the batch. Returns false if it does not belong to the batch.
     mutating func take(_ range: Range<Int>) -> Bool {
         guard let payload = ProcessGroupMessage.payload(of: range, like: first, in: block) else { return false }
         delivery?.payloads.append(payload)

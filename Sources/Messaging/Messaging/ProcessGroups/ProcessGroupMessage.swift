@@ -29,7 +29,7 @@ enum ProcessGroupMessage: Equatable, Sendable {
         var processID: UInt32
     }
 
-    /// `PROCESSOR_COUNT_MAX` of corosync.
+    /// The maximum number of nodes in a down list: Corosync's `PROCESSOR_COUNT_MAX`.
     static let nodeLimit = 384
     private static let entryLength = 144
     private static let joinListHeader = 24
@@ -139,7 +139,8 @@ extension ProcessGroupMessage {
         }
     }
 
-    /// Encodes the message without its `tail`, so that the payload need not be copied.
+    /// Encodes everything before the client's payload (`tail`), so that the payload need not be copied. `source` is
+    /// this node's ID.
     func head(source: NodeID) -> [UInt8] {
         switch self {
         case .join(let group, let processID, let reason):

@@ -17,7 +17,7 @@ struct ProcessGroups: Sendable {
         case deliver(processID: UInt32, MessagingEvent)
         case deliverMessages(processIDs: [UInt32], GroupDelivery)
         case deliverFragment(processID: UInt32, GroupMessageFragment)
-        /// `pacemakerNodes` may have changed.
+        /// One of Pacemaker's process groups changed, so the list in `pacemakerNodes` may be different.
         case pacemakerGroupChanged
         case report(MessagingReport)
     }

@@ -8,8 +8,8 @@ package import ClusterTypes
 package struct SendBatching {
     /// The minimum time between packets once the burst allowance is used up.
     package static let pause = Duration.milliseconds(4)
-    /// The maximum idle time that counts toward the burst allowance. It allows more immediate packets than recovering a
-    /// few resources needs.
+    /// The maximum idle time that is saved up for sending a burst of packets without pauses. Each `pause` of idle time
+    /// allows one packet, so a burst is more than enough to recover a few resources.
     private static let arrears = Duration.milliseconds(128)
 
     /// The time at which the next packet is due. It is in the past while some burst allowance remains.

@@ -16,7 +16,7 @@ package enum QuorumRefusal: Error, Sendable, Equatable, CustomStringConvertible 
     /// No quorum provider is configured.
     case noProvider
     case unknownNode(NodeID)
-    /// The value is less than the votes present, or so high that this partition would lose quorum.
+    /// The requested expected votes are less than the votes present, or so high that this partition would lose quorum.
     case expectedVotesOutOfRange(UInt32, totalVotes: UInt32)
     /// The partition would have no quorum with these votes.
     case votesOutOfRange(UInt32, totalVotes: UInt32, quorum: UInt32)
@@ -29,7 +29,7 @@ package enum QuorumRefusal: Error, Sendable, Equatable, CustomStringConvertible 
             "cannot set expected votes to \(votes): the value must be at least the \(total) votes present, and must not "
                 + "make this partition lose quorum"
         case .votesOutOfRange(let votes, let total, let quorum):
-            "cannot set the node's votes to \(votes): quorum would need \(quorum) votes, with \(total) present"
+            "cannot set the node's votes to \(votes): the partition would have \(total) votes, and quorum would be \(quorum)"
         }
     }
 }

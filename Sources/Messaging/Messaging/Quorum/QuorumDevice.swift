@@ -1,7 +1,7 @@
 package import ClusterTypes
 
-/// A node's view of the quorum device. A client on each node, such as corosync-qdevice, asks an external arbitrator
-/// which partition gets the device's votes.
+/// One node's record of the quorum device's state. A client on each node, such as corosync-qdevice, asks an external
+/// arbitrator which partition gets the device's votes.
 ///
 /// - Source: votequorum(5), corosync-qdevice(8); the rules of corosync's votequorum.c.
 package struct QuorumDevice: Sendable, Equatable {
@@ -22,7 +22,7 @@ package struct QuorumDevice: Sendable, Equatable {
         }
     }
 
-    /// The device status that the client on one node has reported.
+    /// The quorum device's status flags on one node, as reported by that node's client (such as corosync-qdevice).
     package struct Word: OptionSet, Sendable, Equatable {
         package let rawValue: UInt8
         package init(rawValue: UInt8) { self.rawValue = rawValue }
@@ -39,10 +39,10 @@ package struct QuorumDevice: Sendable, Equatable {
         package var denies: Bool { contains(.isAlive) && !contains(.castsVote) }
     }
 
-    /// The name given by the first client that registered on any node; empty if none has.
+    /// The device's name, as given by the first client that registered it on any node; empty if none has.
     package var name = ""
     package var votes: UInt32
-    /// The status reported by the client on this node.
+    /// The device's status flags, as reported by the client on this node.
     package var word: Word = []
     /// Whether the new ring is waiting for the device's vote.
     var isAwaited = false

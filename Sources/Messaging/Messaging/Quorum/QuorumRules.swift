@@ -3,7 +3,7 @@ package import ClusterTypes
 
 /// This node's votequorum(5) settings.
 package struct QuorumRules: Sendable, Equatable {
-    /// False if no provider is configured, in which case every partition is quorate.
+    /// Whether a quorum provider is configured. If not, every partition is quorate.
     package var isEnabled = true
     /// This node's votes. A node with 0 votes never counts toward quorum.
     package var votes: UInt32 = 1
@@ -25,7 +25,7 @@ package struct QuorumRules: Sendable, Equatable {
     package var tracksExpectedVotes = false
     /// The expected votes stored on disk; 0 if there are none.
     package var trackedExpectedVotes: UInt32 = 0
-    /// `nil` if no quorum device is configured.
+    /// The quorum device's votes and timeouts; `nil` if no device is configured.
     package var device: QuorumDevice.Rules?
 
     /// Whether the other settings are compatible with a quorum device.

@@ -41,9 +41,9 @@ package struct QuorumStatus: Sendable, Equatable {
     /// The lowest and highest node IDs of the last quorate partition; `nil` if there has not been one.
     package var lowestNode: NodeID?
     package var highestNode: NodeID?
-    /// Empty if no quorum device is registered on any node.
+    /// The quorum device's name; empty if no device is registered on any node.
     package var deviceName: String
     package var deviceVotes: UInt32
-    /// False if other settings are incompatible with a quorum device.
+    /// Whether the other quorum settings are compatible with a quorum device.
     package var allowsDevice: Bool
 }

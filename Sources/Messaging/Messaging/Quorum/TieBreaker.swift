@@ -31,6 +31,7 @@ struct TieBreaker: Sendable, Equatable {
         }
     }
 
-    /// Returns whether the nodes that came together from the quorate partition include the tie-breaker node.
+    /// Returns whether `together`, the nodes that remain from the last quorate partition, includes the tie-breaker
+    /// node.
     func keepsQuorum(_ together: [NodeID]) -> Bool { node.map { together.contains($0) } ?? false }
 }

@@ -55,8 +55,8 @@ extension VoteQuorum {
         return max(highest.addingSaturated(2) / 2, sum(voters).addingSaturated(2) / 2)
     }
 
-    /// Returns whether exactly half of the votes keep quorum. They do if they include the tie-breaker node and the lost
-    /// nodes cannot be quorate on their own.
+    /// Returns whether this partition keeps quorum with exactly half of the expected votes. It does if it includes the
+    /// tie-breaker node and the lost nodes cannot be quorate on their own.
     private func winsTie(_ total: UInt32) -> Bool {
         guard tieBreaker.isOn, total == expectedVotes / 2, tieBreaker.keepsQuorum(heirs) else { return false }
         let inherited = voters.filter { $0.state == .member && heirs.contains($0.node) }

@@ -108,8 +108,10 @@ extension VoteQuorum {
         return takeEffects()
     }
 
-    /// Handles the delivery of this node's own device status. It may be outdated if the ring has changed since it was
-    /// sent, in which case the current status is sent again.
+    /// Returns the quorum device status to record for this node when its own announcement (`word`) is delivered.
+    ///
+    /// The announcement may be outdated if the ring has changed since it was sent. In that case, the current status is
+    /// announced again. A current denial takes precedence; otherwise, only the flags that are still set are recorded.
     mutating func heard(own word: QuorumDevice.Word) -> QuorumDevice.Word {
         if word != device.word, !isSynchronising { effects.append(announceDeviceStatus()) }
         return device.word.denies ? device.word : word.intersection(device.word)

@@ -7,14 +7,17 @@ package import ClusterTypes
 /// use the same numbers. Runtime changes are also messages, applied in agreed order.
 ///
 /// - Source: votequorum(5) for the rules, corosync's votequorum.c for messages and flags.
-/// - Deviation: (1) quorum is never decided from incomplete votes during a synchronisation; (2) see `TieBreaker`; (3)
-///   when expected votes shrink, votes are counted rather than nodes, and a node that leaves never lowers them below
-///   the configured value.
+/// - Deviation: unlike Corosync, this type
+///   - never decides quorum from incomplete votes during a synchronisation;
+///   - breaks a tie using only the nodes that came from the quorate partition (see `TieBreaker`);
+///   - counts votes rather than nodes when the expected votes shrink;
+///   - never lowers the expected votes below the configured value when a node leaves.
 package struct VoteQuorum: Sendable {
     package enum Effect: Equatable {
         case multicast(VoteQuorumMessage)
         case changed(QuorumView)
-        /// Starts or restarts the last_man_standing timer, after which only the votes present are expected.
+        /// Starts or restarts the last_man_standing timer. When it expires, the expected votes are lowered to the votes
+        /// present.
         case armLastManStanding(after: Duration)
         case cancelLastManStanding
         /// Starts or restarts the timer for the quorum device's next poll.
@@ -48,7 +51,7 @@ package struct VoteQuorum: Sendable {
     var voters: [Voter]
     /// The total votes of all nodes, as far as this node knows.
     var expectedVotes: UInt32
-    /// Expected votes do not shrink below this when nodes leave.
+    /// The lower limit for the expected votes when nodes leave with `allow_downscale`.
     var expectedVotesBarrier: UInt32
     var quorum: UInt32 = 0
     var isQuorate = false
@@ -60,8 +63,8 @@ package struct VoteQuorum: Sendable {
     private var isFirst = true
     private var isLeaving = false
     private(set) var isSynchronising = false
-    /// Whether a member of a quorate partition announced its numbers during this synchronisation, so quorum may
-    /// decrease.
+    /// Whether the number of votes needed for quorum may decrease at the end of this synchronisation, for example
+    /// because a member of a quorate partition announced its expected votes.
     private var mayDecrease = false
     private var isShrinkDue = false
     var effects: [Effect] = []
@@ -106,8 +109,8 @@ package struct VoteQuorum: Sendable {
         return device.name.isEmpty ? own : own + [.multicast(.deviceRegistration(isOn: true, name: device.name))]
     }
 
-    /// Decides quorum once all members have announced their votes. The driver announces `view` when every service is
-    /// done.
+    /// Decides quorum once all members have announced their votes. The caller reports the decision (`view`) once every
+    /// service has finished synchronising.
     package mutating func activate() -> [Effect] {
         decide(allowsDecrease: mayDecrease)
         isSynchronising = false

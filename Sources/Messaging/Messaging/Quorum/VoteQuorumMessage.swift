@@ -12,7 +12,7 @@ package enum VoteQuorumMessage: Equatable, Sendable {
     case deviceRenaming(String, to: String)
 
     package struct NodeInfo: Equatable, Sendable {
-        /// 0 stands for the quorum device.
+        /// The ID of the node that these votes belong to; 0 stands for the quorum device.
         var node: UInt32
         var votes: UInt32
         var expectedVotes: UInt32
@@ -37,7 +37,7 @@ package enum VoteQuorumMessage: Equatable, Sendable {
         static let cancelWaitForAll: UInt8 = 3
     }
 
-    /// The highest vote count accepted in a message: the limit of votequorum's own counters.
+    /// The highest number of votes or expected votes that is accepted in a message.
     static let voteLimit: UInt32 = 1_000_000
 }
 

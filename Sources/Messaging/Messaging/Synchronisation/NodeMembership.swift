@@ -5,7 +5,7 @@ package import ClusterTypes
 /// A node that left and returned in between appears in both `left` and `joined`.
 package struct NodeMembership: Sendable, Equatable {
     package var ring: RingID
-    /// Sorted by ID, as are `joined` and `left`.
+    /// The ring's members. This list, `joined` and `left` are all sorted by node ID.
     package var members: [NodeID]
     package var joined: [NodeID]
     package var left: [NodeID]

@@ -2,13 +2,14 @@ internal import ClusterTypes
 
 /// Synchronises the state of each service among the members of a new ring before normal operation resumes.
 ///
-/// Every member announces its services, and the union is processed in ascending order. For each service, every member
-/// sends its state and then a barrier. Once all barriers have been delivered, the service activates the new state.
-/// Barriers are ordered with all other messages, so every member activates at the same point in the order.
+/// Every member announces its services, and all announced services are then processed in order of ID. For each service,
+/// every member sends its state and then a barrier message. Once all barriers have been delivered, the service
+/// activates the new state. Barriers are ordered with all other messages, so every member activates at the same point
+/// in the order.
 ///
 /// - Source: corosync's sync.c; its messages.
-/// - Deviation: the set of nodes that stayed together is intersected over all rings since the last *completed*
-///   synchronisation. Corosync keeps only the last transitional configuration, so a node that completed a
+/// - Deviation: a node counts as having stayed with this one only if it was in every ring since the last *completed*
+///   synchronisation. Corosync looks only at the last transitional configuration, so a node that completed a
 ///   synchronisation elsewhere in between could appear never to have left.
 struct Synchronisation: Sendable {
     enum Event: Equatable {
@@ -45,7 +46,7 @@ struct Synchronisation: Sendable {
     private var services: [UInt32] = []
     private let ownServices: [UInt32]
 
-    /// - Parameter services: the IDs of this node's services that need synchronisation, in ascending order.
+    /// Creates an idle synchronisation for this node's services, whose IDs must be in ascending order.
     init(services: [UInt32]) { ownServices = services }
 
     var isRunning: Bool { state != .idle }

@@ -20,10 +20,10 @@ enum GroupEnvelope {
 
     private static let servicesName = Array("a".utf8)
     private static let synchronisationName = Array("sync".utf8)
-    /// The prefix of almost every message: a single one-byte name.
+    /// The encoded envelope of a service message, with which almost every message starts: one name, of length 1, `a`.
     private static let servicesPrefix: [UInt8] = [1, 0, 1, 0, UInt8(ascii: "a")]
 
-    /// The maximum number of names in a message. No known sender uses more.
+    /// The maximum number of stream names in one envelope. No known sender uses more.
     private static let nameLimit: UInt16 = 8
 
     /// Returns a writer that contains the envelope for a stream, ready for the payload to be appended.

@@ -7,7 +7,7 @@ package enum ServiceID {
     package static let voteQuorum: UInt16 = 5
 }
 
-/// The 16-byte header of every service message, which contains its service, function and length.
+/// The 16-byte header of every service message, which contains its service, message type (`function`) and length.
 ///
 /// It has two 8-byte fields: the ID (service × 65536 + function) and the size of the whole message.
 /// - Source: `struct qb_ipc_request_header` of libqb, `SERVICE_ID_MAKE` of corosync.

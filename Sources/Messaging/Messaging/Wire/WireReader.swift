@@ -2,11 +2,11 @@ package import ClusterTypes
 
 /// The reason why a message could not be decoded.
 package enum MessageFailure: Error, Sendable, Equatable {
-    /// The message ends before a field at this offset, in bytes.
+    /// The message is too short: it would need at least `offset` bytes.
     case truncated(offset: Int)
     /// A count or length exceeds what the format allows.
     case limitExceeded(field: String, value: UInt64, limit: UInt64)
-    /// A service or function that this node does not know.
+    /// The message has a service ID or message type (`function`) that this node does not know.
     case unknownFunction(service: UInt16, function: UInt16)
     /// A field has an invalid value.
     case invalidValue(field: String, value: UInt64)
@@ -15,9 +15,9 @@ package enum MessageFailure: Error, Sendable, Equatable {
 extension MessageFailure: CustomStringConvertible {
     package var description: String {
         switch self {
-        case .truncated(let offset): "the message is truncated before byte \(offset)"
+        case .truncated(let offset): "the message is truncated (expected at least \(offset) bytes)"
         case .limitExceeded(let field, let value, let limit): "\(field) is \(value), but the limit is \(limit)"
-        case .unknownFunction(let service, let function): "service \(service) has no function \(function)"
+        case .unknownFunction(let service, let function): "unknown message type \(function) for service \(service)"
         case .invalidValue(let field, let value): "\(value) is not a valid value for \(field)"
         }
     }
@@ -30,7 +30,7 @@ package struct WireReader {
     /// Bytes read so far.
     package var offset: Int { reader.offset }
 
-    /// - Parameter isSwapped: whether the sender uses the opposite byte order.
+    /// Creates a reader for `bytes`. `isSwapped` is true if the sender uses the opposite byte order.
     package init(_ bytes: ArraySlice<UInt8>, isSwapped: Bool) {
         reader = ByteReader(bytes)
         self.isSwapped = isSwapped
@@ -65,13 +65,13 @@ package struct WireReader {
         String(decoding: try take(room).prefix { $0 != 0 }, as: UTF8.self)
     }
 
-    /// `struct memb_ring_id`: representative and sequence, packed.
+    /// Reads a ring ID (`struct memb_ring_id`): the representative's node ID and the sequence number, without padding.
     package mutating func ring() throws(MessageFailure) -> RingID {
         let representative = NodeID(try uint32())
         return RingID(representative: representative, sequence: try uint64())
     }
 
-    /// `mar_cpg_name_t`: a length, padding, and a 128-byte buffer.
+    /// Reads a CPG group name (`mar_cpg_name_t`): a length, padding, and a 128-byte buffer.
     package mutating func groupName() throws(MessageFailure) -> GroupName {
         let length = try uint32()
         try align()

@@ -8,7 +8,7 @@ package struct WireWriter {
     /// Bytes written so far.
     package private(set) var count = 0
 
-    /// - Parameter capacity: the expected size in bytes. The actual size may be larger or smaller.
+    /// Creates an empty writer. `capacity` is the expected size in bytes; the actual size may be larger or smaller.
     package init(capacity: Int) {
         room = []
         room.reserveCapacity(max(0, capacity))
