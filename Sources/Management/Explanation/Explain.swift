@@ -26,7 +26,7 @@ package struct ExplanationRequest: Sendable, Equatable {
 /// An error for a request that cannot be answered, worded for the user.
 package struct ExplanationFailure: Error, Equatable, CustomStringConvertible {
     package var description: String
-    /// The valid names, for suggesting an alternative.
+    /// The names of the existing resources or nodes, for suggesting an alternative to an unknown name.
     package var known: [String]
 
     package init(_ description: String, known: [String] = []) {
@@ -72,7 +72,8 @@ package func explain(_ request: ExplanationRequest, _ input: SchedulerInput) thr
         triedCount: search.triedCount, remarks: cluster.remarks(mentionsQuorum: request.mentionsQuorum))
 }
 
-/// What the transition does to a node and why. `sentence` follows the node name and ends with a period.
+/// What the transition does to a node and why. `sentence` omits its subject, as in "will be fenced.", and is printed
+/// after the node name.
 package struct NodeExplanation: Sendable, Equatable {
     package var node: String
     package var sentence: String
@@ -96,7 +97,7 @@ package func explainNodes(_ input: SchedulerInput) -> [NodeExplanation] {
             return NodeExplanation(
                 node: name,
                 sentence: "needs fencing\(because). It cannot be fenced\(obstacle.map { " because \($0)" } ?? "").")
-        case "do_shutdown": return NodeExplanation(node: name, sentence: "will shut down, as it requested.")
+        case "do_shutdown": return NodeExplanation(node: name, sentence: "will shut down as requested.")
         default: return nil
         }
     }

@@ -12,9 +12,9 @@ package struct Explanation: Sendable {
     package var alterations: [WhatIfResult]
     /// A minimal set of changes that alter the decision together. Set only if no single change does.
     package var combination: FoundCombination?
-    /// The lowest location score that would move the resource to the other node.
+    /// The lowest location score that would move the resource to the `--why-not` node, or else to the second-best node.
     package var neededPreference: NeededPreference?
-    /// The number of changes that were tried.
+    /// The number of single changes that the what-if search simulated.
     package var triedCount: Int
     /// Notes on cluster-wide conditions, such as loss of quorum or maintenance mode.
     package var remarks: [String]
@@ -27,7 +27,8 @@ package struct SubjectExplanation: Sendable {
     /// The resource agent, such as `ocf:heartbeat:IPaddr2`, or `nil` if it is unknown.
     package var agent: String?
     package var outcome: Outcome
-    /// What happens to the resource. The text follows the resource name and has no final period.
+    /// What happens to the resource, such as "will move from n1 to n2". It is printed after the resource name and has
+    /// no final period.
     package var headline: String
     /// Why the node was chosen, or why no node was.
     package var place: [String]
@@ -40,7 +41,7 @@ package struct SubjectExplanation: Sendable {
     package var brief: [String]
     /// The candidate nodes, best first.
     package var candidates: [Candidate]
-    /// The group member that determines this resource's placement.
+    /// The previous group member, if it alone determines this resource's node; otherwise `nil`.
     package var follows: String?
 }
 
@@ -106,8 +107,8 @@ package struct WhatIfResult: Sendable, Equatable {
     package var result: String
     /// A command that makes the change, if there is one.
     package var command: String?
-    /// For a constraint with a finite score, the score closest to the current one that has the same effect as the
-    /// change.
+    /// If the change removes a constraint with a finite score, the score closest to the current one that would have the
+    /// same effect as removing it; otherwise `nil`.
     package var threshold: Score?
 }
 
@@ -122,6 +123,6 @@ package struct NeededPreference: Sendable, Equatable {
     /// The resource that needs the location constraint: the requested one, or one that it is colocated with.
     package var resource: String
     package var node: String
-    /// The score, or `nil` if even INFINITY is not enough.
+    /// The location score needed, or `nil` if even INFINITY is not enough.
     package var score: Score?
 }

@@ -24,29 +24,30 @@ package struct SchedulerOptions: Sendable, Equatable {
     package var transitionID: Int
     /// Whether to record the reasons for every decision in `SchedulerOutput.ledger`.
     package var explains: Bool
-    /// Whether to fill `SchedulerOutput.scores`. This is off by default, because formatting the lines costs more than
-    /// placement itself.
+    /// Whether to list each resource's node scores in `SchedulerOutput.scores`. This is off by default, because
+    /// formatting the list costs more than placement itself.
     package var collectsScores: Bool
 
     /// Whether to add node capacities and resource utilization to `SchedulerOutput.scores`.
     package var collectsUtilization: Bool
 
-    /// Whether to fill `SchedulerOutput.status`.
+    /// Whether to report the current cluster status in `SchedulerOutput.status`.
     package var reportsStatus: Bool
 
-    /// Whether to fill the parts of `ClusterStatus` that are shown only on request.
+    /// Whether the reported `ClusterStatus` also includes node attributes, operation history, tickets, bans, tags and
+    /// agents.
     package var reportsDetails: Bool
 
-    /// Whether to fill `SchedulerOutput.pictured`.
+    /// Whether to return a version of the graph for drawing in `SchedulerOutput.pictured`.
     package var drawsGraph: Bool
 
-    /// Whether the CIB's secrets were masked, as is common for simulations. If so, the digests without private
-    /// parameters are used.
+    /// Whether the CIB's secrets were masked, as is common for simulations. If so, changed parameters are detected with
+    /// `op-secure-digest`, which excludes private parameters.
     package var isSanitized: Bool
 
     /// Whether to reproduce Pacemaker's behavior even where it prevents progress, for comparison tests (see
-    /// docs/differences.md). Actions that can never run stay in the graph, stale history hides current history, and
-    /// actions are routed through dead hosts.
+    /// docs/differences.md). If true, actions that can never run stay in the graph, stale history can hide current
+    /// history, and actions on remote nodes can be routed through cluster nodes that are down.
     package var matchesPacemaker = false
 
     package init(

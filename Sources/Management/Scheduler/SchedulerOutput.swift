@@ -6,24 +6,25 @@ package import XMLTree
 package struct SchedulerOutput: Sendable {
     /// The assigned node and role of every resource instance, in configuration order.
     package var placement: [PlacedResource]
-    /// The actions needed to reach that placement.
+    /// The actions that move each resource to its assigned node and role.
     package var graph: TransitionGraph
     /// A human-readable summary of the changes.
     package var summary: TransitionSummary
-    /// Each resource's score on each node and the remaining capacities, in the order they were computed. Empty unless
-    /// requested.
+    /// Each resource's score on each node and the nodes' remaining capacities, in the order they were computed. Empty
+    /// unless `collectsScores` or `collectsUtilization` is set.
     package var scores: [ReportEntry]
     /// The earliest time at which a rule, failure timeout or shutdown lock may change the result, or `nil` if there is
     /// none.
     package var recheckAt: WallTime?
-    /// The cluster state before any decisions, or `nil` unless requested.
+    /// The cluster status before any decisions, or `nil` unless `SchedulerOptions.reportsStatus` is set.
     package var status: ClusterStatus?
-    /// The IDs and history IDs of all resources.
+    /// Every ID under which a resource's history may be recorded: the ID of each resource, and its `lrm_resource` ID if
+    /// that differs.
     package var recordedNames: Set<String>
     /// Configuration problems that did not prevent the rest from being scheduled.
     package var notices: [SchedulerNotice]
-    /// The series in which to save the input. `seriesLimit` is the number of inputs to keep: negative for all, or `nil`
-    /// if it is not configured.
+    /// The file series (`pe-input`, `pe-warn` or `pe-error`) in which to save the scheduler input. `seriesLimit` is the
+    /// number of files to keep in it: negative for all, or `nil` if it is not configured.
     package var series = SchedulerInputSeries.ordinary
     package var seriesLimit: Int?
     /// The names of unclean nodes that cannot be fenced.
@@ -33,7 +34,7 @@ package struct SchedulerOutput: Sendable {
 
     /// All actions that were considered, with their names and whether they are in the graph, for rendering.
     package var pictured: DrawableGraph
-    /// The reasons for every decision, or `nil` unless requested.
+    /// The reasons for every decision, or `nil` unless `SchedulerOptions.explains` is set.
     package var ledger: Ledger?
 
     init(
@@ -93,11 +94,11 @@ package enum Role: UInt8, Sendable, Comparable, CaseIterable, CustomStringConver
     }
 }
 
-/// The lines under "Transition Summary:".
+/// The lines that `crm_simulate` prints under "Transition Summary:".
 package struct TransitionSummary: Sendable, Equatable {
-    /// The lines without the leading `  * `. Empty if nothing changes.
+    /// The summary lines without the leading `  * `. Empty if the transition changes nothing.
     package var lines: [String]
-    /// One `node_action` or `rsc_action` element per line.
+    /// The summary as XML, with one `node_action` or `rsc_action` element per line.
     package var elements: [XMLElement]
 
     package init(lines: [String] = [], elements: [XMLElement] = []) {

@@ -1,4 +1,4 @@
-/// A map from action ID to position.
+/// A map from action ID to an array index, such as that of the action or its synapse.
 ///
 /// The scheduler numbers actions consecutively, so most IDs fit in an array. Other IDs go into a dictionary.
 struct ActionPositions {
@@ -6,7 +6,7 @@ struct ActionPositions {
     private var dense: [Int32]
     private var sparse: [TransitionGraph.ActionID: Int] = [:]
 
-    /// - Parameter count: The approximate number of actions.
+    /// Creates an empty map, sized for about `count` actions.
     init(count: Int) { dense = [Int32](repeating: -1, count: 4 * count + 1024) }
 
     subscript(id: TransitionGraph.ActionID) -> Int? {

@@ -6,14 +6,14 @@ extension TransitionGraph {
     package enum Obstacle: Sendable, Equatable {
         /// A dependency cycle. Each action waits for the next, and the last waits for the first.
         case circle([ActionID])
-        /// An input action that is not in any synapse.
+        /// The action `neededBy` waits for an action that is not in any synapse.
         case absent(ActionID, neededBy: ActionID)
         /// An action whose node cannot be reached.
         case unreachable(ActionID)
     }
 
-    /// Returns the positions of the synapses with an action on a guest or remote node that is routed through one of
-    /// these nodes.
+    /// Returns the indices of the synapses that have a guest or remote node action whose `router_node` is one of
+    /// `nodes`.
     package func synapses(routedThrough nodes: Set<String>) -> Set<Int> {
         if nodes.isEmpty { return [] }
         let holders = holders()

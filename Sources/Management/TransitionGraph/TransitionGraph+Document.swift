@@ -1,8 +1,8 @@
 internal import XMLTree
 
 extension TransitionGraph {
-    /// Serializes the graph directly, without building the `xml` tree, which would need several elements for every
-    /// input.
+    /// Returns the graph as `transition_graph` XML in UTF-8. This is cheaper than serializing `xml`, which builds
+    /// several elements for every input.
     package func document() -> [UInt8] {
         var output: [UInt8] = []
         writeDocument { (piece: inout [UInt8]) in

@@ -112,7 +112,7 @@ extension TransitionGraph.Action {
         return element
     }
 
-    /// The action's element in a trigger, which has no children.
+    /// The element that refers to this action inside a `trigger`. It has the identifying attributes but no children.
     package var reference: XMLElement {
         XMLElement(
             kind.rawValue,

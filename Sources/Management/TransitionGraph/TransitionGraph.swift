@@ -11,8 +11,8 @@ package struct TransitionGraph: Sendable, Equatable {
     /// All actions. An action's ID is not necessarily its index, so look actions up by `id`.
     package var actions: [Action]
     package var synapses: [Synapse]
-    /// Inputs that are not in any synapse, so that their dependents never fire. This is empty in a graph that will be
-    /// executed.
+    /// The actions that a synapse waits for but that no synapse contains, so that the waiting synapse never fires. This
+    /// is empty in a graph that will be executed.
     package var absentActions: [Action] = []
 
     package init(settings: [XMLElement.Attribute] = [], actions: [Action] = [], synapses: [Synapse] = []) {
@@ -56,9 +56,9 @@ package struct TransitionGraph: Sendable, Equatable {
 
         package var id: ActionID
         package var kind: Kind
-        /// `start`, `stop`, `monitor`, `stonith`, `do_shutdown`, …
+        /// The action name, such as `start`, `stop`, `monitor`, `stonith` or `do_shutdown`.
         package var operation: String
-        /// The operation key, such as `web_start_0`. Other kinds of action use the same keys as Pacemaker.
+        /// The `operation_key`, such as `web_start_0`, in the same format as Pacemaker's.
         package var operationKey: String
         package var internalOperationKey: String?
         /// The node that the action applies to, or `nil` for most pseudo-actions.
@@ -68,7 +68,7 @@ package struct TransitionGraph: Sendable, Equatable {
         package var resource: ResourceReference?
         /// When the resource was locked to this node by `shutdown-lock`, in seconds since the epoch.
         package var shutdownLock: Int64?
-        /// The contents of the `attributes` child, in order: agent parameters and `CRM_meta_*`.
+        /// The agent parameters and `CRM_meta_*` values, in the order they appear in the action's `attributes` element.
         package var attributes: [XMLElement.Attribute]
         /// Any other child elements, such as `downed`.
         package var extra: [XMLElement]
@@ -101,7 +101,7 @@ package struct TransitionGraph: Sendable, Equatable {
                 }
         }
 
-        /// The value of an entry of the `attributes` child.
+        /// The value of an agent parameter or `CRM_meta_*` entry in `attributes`, or `nil` if it is not set.
         package subscript(_ name: String) -> String? {
             for attribute in attributes where attribute.name == name { return attribute.value }
             return nil
@@ -112,7 +112,7 @@ package struct TransitionGraph: Sendable, Equatable {
     package struct ResourceReference: Sendable, Equatable {
         package var id: String
         package var longID: String?
-        /// `ocf`, `systemd`, `lsb`, `service`, `stonith`.
+        /// The agent's class, such as `ocf`, `systemd`, `lsb`, `service` or `stonith`.
         package var standard: String
         package var provider: String?
         package var type: String
@@ -125,8 +125,8 @@ package struct TransitionGraph: Sendable, Equatable {
             self.type = type
         }
 
-        /// Returns the resource's history ID on a node. An instance of a clone that used to be globally unique keeps
-        /// its instance number.
+        /// Returns the ID under which a node records this resource's history. This is `id`, unless the node has history
+        /// only under `longID`, as it does for an instance of a clone that used to be globally unique.
         ///
         /// - Parameter isRecorded: Returns whether the node has an `lrm_resource` with the given ID.
         package func recordedName(_ isRecorded: (String) -> Bool) -> String {

@@ -5,6 +5,8 @@ struct LayeredGraph {
     /// The layer of each vertex, starting at 0.
     private(set) var layer: [Int]
 
+    /// Computes the layers of a graph.
+    ///
     /// - Parameter inputs: The dependencies of each vertex. Edges that close a cycle are ignored.
     init(inputs: [[Int]]) {
         let count = inputs.count

@@ -1,4 +1,5 @@
-/// Merges similar vertices of a large graph into one box if they are on the same node and in the same layer.
+/// Merges similar actions of a large transition graph into one box if they run on the same cluster node and are drawn
+/// in the same column.
 ///
 /// For example, a thousand probes are drawn as a single box labeled "probe × 1000".
 struct MergedBoxes {
@@ -8,6 +9,8 @@ struct MergedBoxes {
     private(set) var inputs: [[Int]] = []
     private(set) var layer: [Int] = []
 
+    /// Groups the vertices of `graph` into boxes.
+    ///
     /// - Parameters:
     ///   - kind: Returns a key that similar vertices share, or `nil` for a vertex that is never merged.
     ///   - threshold: The minimum number of similar vertices to merge.

@@ -7,6 +7,8 @@ struct PseudoActionRemoval {
     /// The remaining vertices that each vertex waits for.
     private(set) var inputs: [[Int]]
 
+    /// Computes the graph that remains once pseudo-actions are removed.
+    ///
     /// - Parameters:
     ///   - inputs: The vertices that each vertex waits for.
     ///   - isPoint: Whether each vertex is a pseudo-action.

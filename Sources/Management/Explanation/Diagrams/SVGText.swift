@@ -12,7 +12,7 @@ struct SVGText {
         ]
     }
 
-    /// Adds an element. `content` and `tip` are escaped.
+    /// Adds an SVG element with optional text (`content`) and tooltip (`tip`), both of which are escaped.
     mutating func add(
         _ name: String, _ attributes: KeyValuePairs<String, String>, content: String? = nil, tip: String? = nil
     ) {

@@ -70,6 +70,8 @@ package struct TransitionDiagram {
     /// The minimum number of similar actions to merge into one box.
     private static let mergedCount = 4
 
+    /// Lays out the diagram of a transition graph.
+    ///
     /// - Parameters:
     ///   - title: The heading, such as the file name.
     ///   - showsOrderPoints: Whether to draw every action separately, including all pseudo-actions. By default, most

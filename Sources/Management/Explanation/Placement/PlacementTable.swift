@@ -14,7 +14,8 @@ package struct PlacementTable: Sendable {
         package var resource: String
         /// The outermost group, clone or bundle that contains the resource.
         package var whole: String?
-        /// The index of the assigned node in `nodes`. `active` uses the same indices.
+        /// The index in `nodes` of the assigned node, or `nil` if the resource will not run. `active` holds the indices
+        /// of the nodes where it is running now.
         package var chosen: Int?
         package var active: [Int]
         package var isPromoted: Bool
@@ -26,6 +27,8 @@ package struct PlacementTable: Sendable {
     package var nodes: [Node]
     package var rows: [Row]
 
+    /// Runs the scheduler on `input` and builds the table from its result.
+    ///
     /// - Parameter resource: Restricts the table to this resource and its members. Pass `nil` for all resources.
     package init(_ input: SchedulerInput, resource: String? = nil) throws(ExplanationFailure) {
         let cluster = ExplainedCluster(input)

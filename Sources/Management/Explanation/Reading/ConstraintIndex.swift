@@ -67,7 +67,8 @@ struct ConstraintIndex {
         namesOfConstraint.filter { !$0.isDisjoint(with: names) }.reduce(into: names) { $0.formUnion($1) }
     }
 
-    /// Returns the ID of a constraint of the given kind between two resources, each given with its parents' names.
+    /// Returns the ID of a constraint between two resources, or `nil` if there is none. `kind` is the element name,
+    /// such as `rsc_order`. `first` and `second` each hold the IDs of one resource and its ancestors.
     func constraint(_ kind: String, _ first: Set<String>, _ second: Set<String>) -> String? {
         for (constraint, names) in zip(constraints, namesOfConstraint)
         where constraint.name == kind && !names.isDisjoint(with: first) && !names.isDisjoint(with: second) {

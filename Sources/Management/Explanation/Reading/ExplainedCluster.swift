@@ -2,7 +2,7 @@ import ClusterTypes
 import Scheduler
 import XMLTree
 
-/// A scheduler result with its ledger, and lookups into the CIB that it was computed from.
+/// A scheduler result with the recorded reasons for its decisions, and lookups into the CIB that it was computed from.
 struct ExplainedCluster {
     let input: SchedulerInput
     let output: SchedulerOutput
@@ -11,7 +11,7 @@ struct ExplainedCluster {
     let history: FailureHistory
     /// The score contributions of each resource, in the order they were applied.
     private let contributions: [[Ledger.Contribution]]
-    /// The ledger indices of each resource's actions.
+    /// Each resource's actions, as indices into `ledger.actions`.
     private let actions: [[Int]]
 
     init(_ input: SchedulerInput) {
@@ -63,7 +63,8 @@ struct ExplainedCluster {
         contributions[resource].filter { $0.node == node }
     }
 
-    /// Returns the ledger indices of a resource's non-recurring actions for one task, optionally on one node only.
+    /// Returns a resource's non-recurring actions for one task, optionally on one node only, as indices into
+    /// `ledger.actions`.
     func actions(of resource: Int, _ task: String, on node: Int? = nil) -> [Int] {
         actions[resource].filter {
             ledger.actions[$0].task == task && ledger.actions[$0].interval == 0
@@ -71,7 +72,7 @@ struct ExplainedCluster {
         }
     }
 
-    /// Returns the ledger indices of all actions of a resource, including optional ones.
+    /// Returns all actions of a resource, including optional ones, as indices into `ledger.actions`.
     func actions(of resource: Int) -> [Int] { actions[resource] }
 
     /// Returns the resource and its ancestors, innermost first.

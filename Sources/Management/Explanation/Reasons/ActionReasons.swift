@@ -73,7 +73,7 @@ extension Reasoning {
         return result + waits(planned("start"))
     }
 
-    /// Returns why a node was rejected, without the prefix that gives the severity.
+    /// Returns why a node was rejected, without the prefix "not allowed: " or "negative score: ".
     func plainRejection(_ node: Int) -> String {
         let text = rejection(of: node)
         for start in ["not allowed: ", "negative score: "] where text.hasPrefix(start) {
@@ -190,7 +190,7 @@ extension Reasoning {
             let what = interruptedMigration ?? "A migration was interrupted."
             return [what + " Its state is uncertain, so it will be stopped and started again."]
         }
-        return ["Its start has to be repeated."]
+        return ["The scheduler recorded no specific reason for this action."]
     }
 
     /// Describes the failure of a resource inside this container that causes the container to restart.

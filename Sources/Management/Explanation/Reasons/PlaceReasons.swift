@@ -88,7 +88,8 @@ extension Reasoning {
         return " (" + groups.map { "\(Self.joined($0.nodes)): \($0.text)" }.joined(separator: "; ") + ")"
     }
 
-    /// Returns one sentence per rejection reason, if the reasons were too long for `exclusions`.
+    /// Returns one sentence per reason for rejecting the other nodes. The result is empty if the reasons are short
+    /// enough for the suffix that `exclusions` returns.
     private func furtherExclusions(_ chosen: Int) -> [String] {
         exclusions(chosen).isEmpty ? rejections(otherThan: chosen).prefix(4).map(Self.sentence) : []
     }
@@ -190,7 +191,8 @@ extension Reasoning {
         return result + unmovedPrimaries
     }
 
-    /// Describes the mandatory colocations whose primary does not move for this resource's sake.
+    /// Describes the mandatory colocations that have no influence, so that their primary does not move to a node where
+    /// this resource could run.
     private var unmovedPrimaries: [String] {
         var seen: Set<String> = []
         return cluster.contributions(to: index).compactMap { contribution in
@@ -199,7 +201,7 @@ extension Reasoning {
             else { return nil }
             return
                 "\(cluster.name(colocation.primary)) will not move to accommodate it, because colocation constraint \(colocation.id) has no "
-                + "influence (influence or critical is false)."
+                + "influence (influence=false on the constraint, or critical=false on this resource)."
         }
     }
 

@@ -4,7 +4,8 @@ import Scheduler
 // Explains why an instance of a promotable clone is or is not promoted.
 
 extension Reasoning {
-    /// The promotable clone that contains the resource, and the clone instance. A cloned group is promoted as a whole.
+    /// The promotable clone that contains the resource and the instance that it belongs to (for a cloned group, the
+    /// group), or `nil` if it is not in a promotable clone.
     private var promotable: (clone: Int, instance: Int)? {
         let lineage = cluster.lineage(index)
         guard
@@ -57,7 +58,7 @@ extension Reasoning {
         ]
     }
 
-    /// Describes the instances that lose the promoted role, for an instance that gains it.
+    /// Describes what happens to the currently promoted instances that this instance replaces.
     func predecessors() -> [String] {
         guard let (clone, instance) = promotable else { return [] }
         return siblings(clone).filter { sibling in
@@ -87,7 +88,8 @@ extension Reasoning {
         return own + others
     }
 
-    /// Names an unpromoted instance with the same priority, as a sentence suffix.
+    /// Returns a sentence suffix such as ", tied with db:1" if an unpromoted instance has the same promotion priority,
+    /// or else an empty string.
     private func rivals(_ clone: Int, _ instance: Int, than priority: Score) -> String {
         let equal = siblings(clone).filter {
             $0 != instance && cluster.ledger.resources[$0].promotionPriority == priority

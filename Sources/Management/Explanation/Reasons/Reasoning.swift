@@ -4,7 +4,7 @@ import Scheduler
 /// Works out why the scheduler treats one primitive or clone instance as it does.
 struct Reasoning {
     let cluster: ExplainedCluster
-    /// The resource's index in the ledger.
+    /// The resource's index in `Ledger.resources`.
     let index: Int
     let resource: Ledger.Resource
     let choice: Ledger.Choice?
@@ -47,7 +47,7 @@ struct Reasoning {
         }
     }
 
-    /// The group member that determines this resource's placement.
+    /// The previous group member, if it alone determines this resource's node; otherwise `nil`.
     private var follows: String? {
         guard next != nil, choice?.rule == .onlyNode else { return nil }
         return tie.flatMap { $0.id == "#group-members" ? cluster.name($0.primary) : nil }
@@ -76,12 +76,13 @@ struct Reasoning {
         cluster.actions(of: index, task, on: node).map { cluster.ledger.actions[$0] }.first { $0.isRequired }
     }
 
-    /// The start action that is needed but blocked.
+    /// The resource's start action on its assigned node if that action is not in the transition graph, for example
+    /// because it is blocked; otherwise `nil`.
     var unstarted: Ledger.Action? {
         cluster.actions(of: index, "start", on: next).map { cluster.ledger.actions[$0] }.first { !$0.isInGraph }
     }
 
-    /// The promote action that is needed after the start but is blocked.
+    /// The resource's promote action if it should be promoted but the promotion is blocked; otherwise `nil`.
     var unpromoted: Ledger.Action? {
         guard resource.nextRole == .promoted, !done("promote") else { return nil }
         return cluster.actions(of: index, "promote", on: next).map { cluster.ledger.actions[$0] }.first {

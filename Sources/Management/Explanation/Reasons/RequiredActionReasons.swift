@@ -60,6 +60,6 @@ extension Reasoning {
     private func monitorReason(_ action: Ledger.Action) -> String {
         if action.node != next { return " because it is configured for the Stopped role" }
         return action.requiredBy != nil
-            ? " because the action before it is being repeated" : " because it is not active there yet"
+            ? " because it must follow another scheduled action" : " because it is not active there yet"
     }
 }

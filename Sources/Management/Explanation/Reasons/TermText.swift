@@ -203,17 +203,17 @@ extension ExplainedCluster {
     private func failureText(_ kind: ScoreCause.Failure, _ resource: Int, _ node: Int) -> String {
         let failures = failing(resource).flatMap { history.failures(of: name($0), on: nodeName(node)) }
         let operation = failures.last { kind != .stop || $0.operation == "stop" }
-        let what = operation.map { failure in
-            (FailureHistory.isSame(failure.resource, name(resource)) ? "its " : "\(failure.resource)'s ") + failure.text
-                + (failure.reason.map { ": \($0)" } ?? "")
+        let what = operation.map { failure -> String in
+            let owner = FailureHistory.isSame(failure.resource, name(resource)) ? "its" : "\(failure.resource)'s"
+            return "\(owner) \(failure.text) there\(failure.reason.map { " (\($0))" } ?? "")"
         }
         switch kind {
-        case .stop: return "\(what ?? "its stop failed") there"
-        case .hardError: return "\(what ?? "an operation failed") there, a hard error that bans it from that node"
+        case .stop: return what ?? "its stop failed there"
+        case .hardError: return "\(what ?? "an operation failed there"), a hard error that bans it from that node"
         case .fatalError:
             return anywhere(resource) ?? "an operation failed with a fatal error, which bans it from all nodes"
-        case .maskedProbe: return "\(what ?? "its probe failed") there"
-        case .banned: return "\(what ?? "an operation failed") there (on-fail)"
+        case .maskedProbe: return what ?? "its probe failed there"
+        case .banned: return "\(what ?? "an operation failed there"), and on-fail bans it from that node"
         case .stopped: return (anywhere(resource) ?? "an operation failed") + " (on-fail=stop)"
         }
     }

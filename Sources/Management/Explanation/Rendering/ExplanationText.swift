@@ -9,6 +9,8 @@ package struct ExplanationText {
     private let style: (String, ExplanationStyle) -> String
     private let width: Int
 
+    /// Prepares an explanation for rendering.
+    ///
     /// - Parameters:
     ///   - width: The terminal width in columns.
     ///   - style: Adds color to a piece of text, or returns it unchanged if color is disabled.
@@ -35,7 +37,8 @@ package struct ExplanationText {
         return lines.joined(separator: "\n") + "\n"
     }
 
-    /// Returns the subjects to show. Stopped ones are omitted; if all are stopped, only the first is shown.
+    /// Returns the members or instances to show. Those that stay stopped are omitted; if all do, only the first is
+    /// shown.
     private func distinct() -> [SubjectExplanation] {
         guard explanation.subjects.count > 1 else { return explanation.subjects }
         let active = explanation.subjects.filter { $0.outcome != .staysStopped }
@@ -114,7 +117,8 @@ package struct ExplanationText {
         return lines
     }
 
-    /// Returns the verdict, without a reason that the list of contributions below it repeats.
+    /// Returns the text printed next to a node's score. If several score contributions are listed below it, the reason
+    /// is omitted so that it does not appear twice.
     private func verdict(_ candidate: Candidate) -> String {
         guard candidate.terms.count > 1 else { return candidate.verdict }
         for start in ["not allowed", "negative score"] where candidate.verdict.hasPrefix(start + ": ") { return start }

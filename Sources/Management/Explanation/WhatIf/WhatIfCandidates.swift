@@ -2,7 +2,8 @@ import ClusterTypes
 import Scheduler
 import XMLTree
 
-/// Lists the changes worth simulating for some resources: first those that the ledger points to, then related ones.
+/// Lists the configuration changes that are worth simulating for some resources: first those that affected their
+/// scores, then related ones.
 struct WhatIfCandidates {
     private let cluster: ExplainedCluster
     private let leaves: [Int]
@@ -113,7 +114,8 @@ struct WhatIfCandidates {
         return unique(subjects + competitors + others.prefix(30).map(\.configurationID))
     }
 
-    /// The resources that use capacity, if one of the resources being explained lacks it.
+    /// The resources that use node capacity, or an empty list if none of the resources being explained is short of
+    /// capacity.
     private var competitors: [String] {
         let isShort = cluster.ledger.contributions.contains {
             if case .utilization = $0.cause { leaves.contains($0.resource) } else { false }

@@ -35,7 +35,7 @@ struct WhatIfChange: Sendable {
     var command: String?
     /// How invasive the change is. Lower weights are tried first.
     var weight: Int
-    /// Whether the ledger lists the changed object as a contribution to a score.
+    /// Whether the constraint being changed contributed to a score of the resources being explained.
     var isRecorded = false
 
     init(_ edit: Edit, _ kind: String, _ object: String, _ text: String, command: String? = nil, weight: Int) {

@@ -151,8 +151,8 @@ struct WhatIfSearch {
 
     // MARK: - Score thresholds
 
-    /// For a constraint with a finite score whose removal alters the decision, returns the closest score that also
-    /// alters it.
+    /// If removing a constraint with a finite score alters the decision, returns the score closest to the configured
+    /// one that alters it too; otherwise `nil`.
     private mutating func threshold(of alteration: WhatIfChange) -> Score? {
         guard case .removeConstraint(let id) = alteration.edits.first,
             let constraint = cluster.configuration[id]?.constraint
@@ -229,7 +229,8 @@ struct WhatIfSearch {
         }
     }
 
-    /// Returns the lowest score that has the same effect as INFINITY, or `nil` if the search budget is used up.
+    /// Returns the lowest location score for resource `id` on `node` that moves the resources being explained there, or
+    /// `nil` if the limit on scheduler runs is reached first.
     private mutating func smallest(for id: String, on node: String) -> Score? {
         var fails: Int32 = 0
         var works: Int32 = 1_000_000
@@ -261,7 +262,8 @@ struct WhatIfSearch {
 
     // MARK: - Combinations
 
-    /// Applies all promising changes at once, then drops those that are not needed to reach the goal.
+    /// Finds changes that reach the goal only together, by applying all promising ones at once and then dropping those
+    /// that are not needed. Returns `nil` if none are found.
     private mutating func combination(_ candidates: [WhatIfChange]) -> FoundCombination? {
         var chosen = candidates.count <= 40 ? candidates : candidates.filter { $0.isRecorded || $0.weight <= 1 }
         guard chosen.count > 1, chosen.count <= 60, let all = altered(by: chosen), meetsGoal(all) else { return nil }

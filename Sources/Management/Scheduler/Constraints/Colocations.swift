@@ -92,8 +92,8 @@ extension ConstraintReader {
         }
     }
 
-    /// Colocates the first set with the second. A sequential first set uses only its first member, and a sequential
-    /// second set only its last.
+    /// Colocates the resource set `first` (the dependents) with `second` (the primaries). If `first` is sequential,
+    /// only its first member is used; if `second` is sequential, only its last.
     private mutating func colocateSets(
         _ first: XMLElement, _ second: XMLElement, _ score: Score, _ id: String, _ influenceText: String?
     ) {

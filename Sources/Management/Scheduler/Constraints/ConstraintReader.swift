@@ -1,7 +1,7 @@
 import ClusterTypes
 
-/// The second phase. It reads the configured constraints, adds the implicit ones of groups, clones and bundles, and
-/// computes the initial scores.
+/// The scheduler's second phase: reads the configured constraints, adds the implicit ones of groups, clones and
+/// bundles, and computes the initial scores.
 func readConstraints(_ state: ClusterState, _ notes: inout Notes) -> ConstraintSet {
     var reader = ConstraintReader(state: state, placement: state.present, notes: notes)
     reader.readConstraints()

@@ -24,7 +24,7 @@ extension ConstraintReader {
             for reference in set.children("resource_ref") {
                 guard let resource = constraintResource(reference.id) else {
                     notes.complain(
-                        "Ignoring the rest of \(element.id ?? "") because \(reference.id ?? "") is not a resource")
+                        "Ignoring the rest of constraint \(element.id ?? ""): \(reference.id ?? "") is not a resource")
                     return
                 }
                 readLocation(element, resource, role: set["role"], score: set["score"], captures: [])

@@ -9,7 +9,7 @@ private enum OrderingKind { case optional, mandatory, serialize }
 private enum OrderingDirection { case asymmetric, symmetric, inverse }
 
 extension OrderingPhase {
-    /// Orders all actions of one resource and task before those of another.
+    /// Orders all `firstTask` actions of the resource `first` before all `thenTask` actions of the resource `then`.
     mutating func order(
         _ first: ResourceIndex, _ firstTask: Task, _ then: ResourceIndex, _ thenTask: Task, _ relation: Relation
     ) {
@@ -56,8 +56,8 @@ extension OrderingPhase {
 }
 
 extension ConstraintReader {
-    /// Returns an ordering end for a named action that belongs to no resource, and records the required action that
-    /// creates it.
+    /// Returns the cluster-wide action called `name` (such as an unfencing) as one side of an ordering, and records
+    /// `requiredAction` so that the planner creates that action.
     mutating func point(_ name: String, _ requiredAction: RequiredAction) -> OrderingEnd {
         let task = notes.task(named: name)
         constraints.requiredActions.append(requiredAction, point: task)
@@ -156,7 +156,8 @@ extension ConstraintReader {
         order(then, inverseThen, first, inverseFirst, self.relation(kind, inverseFirst, .inverse))
     }
 
-    /// Returns the number of clone instances that must be active before dependents start, or 0 for all.
+    /// Returns how many instances of the clone `first` must be runnable to satisfy an ordering constraint (`clone-min`,
+    /// or 1 for `require-all=false`). Returns 0 if the ordering applies to the resource as a whole.
     private func minimumInstances(of first: ResourceIndex, _ element: XMLElement) -> Int {
         guard state.resources[first].isClone else { return 0 }
         if let minimum = state.resources[first].meta["clone-min"] { return TextValue.integer(minimum, default: 0) }

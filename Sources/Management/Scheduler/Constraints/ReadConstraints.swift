@@ -26,7 +26,8 @@ extension ConstraintReader {
         return holds
     }
 
-    /// Returns the resource that a constraint refers to. A history-only ID resolves to its outermost parent.
+    /// Returns the resource that a constraint refers to by `id`, or `nil` if there is none. If the ID occurs only in a
+    /// resource's operation history, returns that resource's outermost parent.
     func constraintResource(_ id: String?) -> ResourceIndex? {
         guard let id else { return nil }
         if let index = state.resourceByID[id] { return index }
@@ -64,10 +65,11 @@ extension ConstraintReader {
         return result
     }
 
-    /// Replaces a resource attribute with a set. The set holds a tag's members or, if `always` is true, the resource
-    /// itself.
+    /// Replaces the constraint attribute that names a tag or template (such as `rsc`) with a resource set of its
+    /// members. If `always` is true, a plain resource is also replaced, with a set of one.
     ///
-    /// - Returns: `nil` if the constraint is unusable. Otherwise the index of the appended set, if one was added.
+    /// - Returns: The index of the new set among the constraint's children, `.some(nil)` if nothing was replaced, or
+    ///   `nil` if the attribute names something unknown.
     mutating func replaceByTagSet(_ constraint: inout XMLElement, _ attribute: String, always: Bool) -> Int?? {
         guard let id = constraint[attribute] else { return .some(nil) }
         let isResource = constraintResource(id) != nil

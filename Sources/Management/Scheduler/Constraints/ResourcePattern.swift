@@ -6,14 +6,15 @@ package struct ResourcePattern: ~Copyable {
     private let expression: PatternExpression
     private let isInverted: Bool
 
-    /// Returns `nil` if the text is not a valid regular expression.
+    /// Compiles an `rsc-pattern`. Returns `nil` if the text is not a valid regular expression.
     package init?(_ text: String) {
         isInverted = text.hasPrefix("!")
         guard let expression = PatternExpression(isInverted ? String(text.dropFirst()) : text) else { return nil }
         self.expression = expression
     }
 
-    /// Returns the submatches for use in rules, or `nil` if the resource does not match.
+    /// Matches a resource ID against the pattern. Returns the submatches (`%0` to `%9` in rules), or `nil` if it does
+    /// not match.
     package func captures(in id: String) -> [String]? {
         let captures = expression.captures(in: id)
         if isInverted { return captures == nil ? [] : nil }

@@ -23,7 +23,7 @@ extension ConstraintReader {
             let set = state.references.resolve(child)
             for reference in set.children("resource_ref") {
                 guard let resource = constraintResource(reference.id) else {
-                    notes.complain("Ignoring the rest of \(id) because \(reference.id ?? "") is not a resource")
+                    notes.complain("Ignoring the rest of constraint \(id): \(reference.id ?? "") is not a resource")
                     return
                 }
                 addTicket(name, resource, set["role"], element["loss-policy"])

@@ -15,8 +15,8 @@ extension SchedulerContext {
         left == right || left?.lowercased() == right?.lowercased()
     }
 
-    /// Returns the attribute target, which determines whether a colocation uses the attributes of a guest node or of
-    /// its host.
+    /// Returns the resource's effective `container-attribute-target`, which determines whether a colocation uses the
+    /// attributes of a guest node or those of its host.
     func placeTarget(_ node: NodeIndex, _ resource: ResourceIndex?) -> String? {
         guard let resource else { return nil }
         if state.isBundleNode(node), state.isBundled(resource) {
@@ -27,8 +27,8 @@ extension SchedulerContext {
         return state.resources[resource].meta["container-attribute-target"]
     }
 
-    /// Returns the value of a node attribute. For a guest node with target `host`, uses the node that runs its
-    /// container.
+    /// Returns the value of a node attribute. If `node` is a guest node and `target` is `host`, the value comes from
+    /// the node that runs its container: the assigned node if `assigned` is true, or else the current one.
     func attribute(_ name: String, of node: NodeIndex, target: String? = nil, assigned: Bool = false) -> String? {
         guard target?.lowercased() == "host", let launcher = state.guestLauncher(of: node) else {
             return state.nodes[node].attributes[name]

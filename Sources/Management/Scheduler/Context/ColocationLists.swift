@@ -42,7 +42,8 @@ extension SchedulerContext {
         }
     }
 
-    /// A fast path, because most primitives have no parent and no colocations.
+    /// Returns whether a primitive has no colocations of its own (`own`) and inherits none. This fast path covers most
+    /// primitives.
     private func hasNoColocations(_ index: ResourceIndex, _ original: ResourceIndex, _ own: [Int]) -> Bool {
         own.isEmpty && state.resources[index].isPrimitive
             && (index != original || state.resources[index].parent == nil)
@@ -144,8 +145,8 @@ extension SchedulerContext {
         return colocation.flags.contains(.influence) || subject.activeNodes.isEmpty
     }
 
-    /// Returns whether a bundle's colocations apply to one of its parts. They apply to containers, and to the promotion
-    /// of the bundled resource.
+    /// Returns whether a bundle's colocations apply to its part `original`. They apply to containers, and to the
+    /// promotion of the bundled resource.
     func bundleTakesPart(_ bundle: ResourceIndex, for original: ResourceIndex) -> Bool {
         if original == bundle || state.resources[original].flags.contains(.replicaContainer) { return true }
         guard let child = state.bundleTraits(bundle).child, state.resources[child].flags.contains(.promotable),

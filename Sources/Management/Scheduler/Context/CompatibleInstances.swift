@@ -7,7 +7,8 @@ extension SchedulerContext {
         state.resources[index].isBundle ? state.bundleContainers(index) : children(of: index)
     }
 
-    /// Returns the instance on the other resource's node or, if that resource has no node, on its best allowed node.
+    /// Returns the instance of the clone or bundle `collective` that is on the same node as the resource `index`. If
+    /// that resource has no node, its allowed nodes are tried, best first. Returns `nil` if no instance matches.
     func compatibleInstance(
         of collective: ResourceIndex, for index: ResourceIndex, role: Role, current: Bool, attribute: String? = nil
     ) -> ResourceIndex? {

@@ -103,8 +103,8 @@ extension SchedulerContext {
         return result
     }
 
-    /// Returns the digest without private parameters, calculated as by the version that recorded the entry. `digest` is
-    /// the digest of all parameters.
+    /// Returns the `op-secure-digest`, which excludes private parameters. It is calculated the same way as by the
+    /// Pacemaker version that recorded the history entry. `digest` is the digest of all parameters.
     private mutating func secureDigest(
         _ resource: ResourceIndex, _ node: NodeIndex, _ element: XMLElement?, _ all: [String: String], _ digest: String
     ) -> String {

@@ -58,8 +58,8 @@ extension DecidingPhase {
 }
 
 extension SchedulerContext {
-    /// Returns whether `rest` has the form `NAME#OPERATION_INTERVAL`. For anonymous instances, any instance number may
-    /// follow the name.
+    /// Returns whether `rest`, a failure attribute's name without its prefix, has the form `NAME#OPERATION_INTERVAL`.
+    /// For anonymous clone instances, any instance number may follow the name.
     fileprivate func matches(_ rest: Substring, _ name: String, _ isUnique: Bool) -> Bool {
         guard rest.hasPrefix(name) else { return false }
         var tail = rest.dropFirst(name.count)
@@ -116,7 +116,8 @@ extension SchedulerContext {
 }
 
 extension DecidingPhase {
-    /// Returns the resource to ban from the node if the fail count has reached `migration-threshold`.
+    /// Checks whether a resource's fail count on a node has reached `migration-threshold`. If so, returns the resource
+    /// to ban from the node (the whole clone, for an anonymous instance); otherwise `nil`.
     mutating func thresholdReached(_ index: ResourceIndex, on node: NodeIndex) -> ResourceIndex? {
         let resource = state.resources[index]
         guard resource.banAfterFailures != .zero, !resource.flags.contains(.ignoreFailure),

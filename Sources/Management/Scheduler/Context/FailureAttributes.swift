@@ -29,7 +29,8 @@ struct FailureAttributes: Sendable {
 
     subscript(resource: String) -> [Entry] { entries[resource] ?? [] }
 
-    /// Returns the possible resource names: the text before each `#`, with and without an instance number.
+    /// Returns the resource names that a failure attribute could belong to: the text before each `#` in `rest`, with
+    /// and without an instance number.
     private static func resources(_ rest: String) -> [String] {
         var result: [String] = []
         for position in rest.utf8.indices where rest.utf8[position] == UInt8(ascii: "#") {

@@ -1,7 +1,7 @@
-/// The iteration order of nodes in a GLib hash table.
+/// Reproduces the order in which Pacemaker iterates over nodes in a GLib hash table.
 ///
-/// If nodes tie on free capacity, or the comparison is not transitive, the result depends on the order in which they
-/// are compared. Pacemaker uses hash table order.
+/// If nodes tie on free capacity, or the comparison is not transitive, the chosen node depends on the order in which
+/// they are compared. Using the same order gives the same choice as Pacemaker.
 ///
 /// - Source: GLib's open addressing (power-of-two sizes, the largest prime below the size as modulus, growing steps),
 ///   with the multiply-by-31 string hash.

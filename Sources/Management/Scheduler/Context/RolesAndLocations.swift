@@ -3,14 +3,16 @@ import ClusterTypes
 // The current and next locations and roles of resources. For groups, clones and bundles, these are derived from their
 // children.
 
-/// The number of nodes on which a resource is active, and the one that is considered its current node.
+/// Where a resource is active: its current node, the number of nodes it is active on (`all`), and how many of those are
+/// online and not unclean (`clean`).
 struct Activity {
     var node: NodeIndex?
     var all = 0
     var clean = 0
 }
 
-/// Selects a resource's current, assigned, or current and pending locations.
+/// Which of a resource's nodes to look up: where it is active, where it is assigned, or where it is active or has a
+/// pending operation.
 enum LocationKind { case current, assigned, currentOrPending }
 
 extension SchedulerContext {
@@ -26,8 +28,9 @@ extension SchedulerContext {
         return false
     }
 
-    /// Returns the node on which a resource is considered to run: the first clean one, or the source of a partial
-    /// migration.
+    /// Returns the node on which a resource is considered to run, or `nil` if it is inactive. If it is active on
+    /// several, this is the source of a partial migration or else the first node. A resource that does not require
+    /// fencing prefers a node that is online and not unclean.
     func currentNode(of resource: ResourceIndex) -> NodeIndex? { activity(of: resource).node }
 
     func activity(of index: ResourceIndex) -> Activity {
@@ -86,7 +89,7 @@ extension SchedulerContext {
         }
     }
 
-    /// Returns the resource's node if there is exactly one.
+    /// Returns the resource's current or assigned node, or `nil` if it has no such node or more than one.
     func location(of index: ResourceIndex, _ place: LocationKind) -> NodeIndex? {
         if state.resources[index].isPrimitive {
             if place == .assigned { return placement[index].assignedNode }

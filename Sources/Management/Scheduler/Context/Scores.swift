@@ -42,7 +42,8 @@ extension SchedulerContext {
         placement[index, node].isPresent && placement[index, node].score >= .zero && placement.isAvailable(node)
     }
 
-    /// Returns whether any node in a row is available with a non-negative score.
+    /// Returns whether a resource with these node scores can run anywhere, meaning that an available node has a
+    /// non-negative score.
     func anyAvailable(_ row: ScoreRow) -> Bool {
         state.nodeOrder.contains { row[$0.int].isPresent && row[$0.int].score >= .zero && placement.isAvailable($0) }
     }

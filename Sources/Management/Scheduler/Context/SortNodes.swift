@@ -28,7 +28,8 @@ private struct Candidate {
     }
 }
 
-/// Returns a negative number if `left` has the larger amount for more of the utilization attributes.
+/// Compares two sets of utilization values attribute by attribute. The result is negative if `left` is larger in more
+/// attributes than `right`, positive for the reverse, and 0 for a tie.
 func compareAmounts(_ left: [String: Int], _ right: [String: Int]) -> Int {
     if left.isEmpty, right.isEmpty { return 0 }
     var result = 0
@@ -40,7 +41,7 @@ func compareAmounts(_ left: [String: Int], _ right: [String: Int]) -> Int {
 }
 
 extension SchedulerContext {
-    /// Returns the nodes of a row, best first.
+    /// Returns the candidate nodes in a resource's row of scores, best first.
     ///
     /// - Parameter active: The node on which the resource is running.
     func sortedNodes(_ row: ScoreRow, active: NodeIndex?) -> [NodeIndex] {

@@ -3,10 +3,10 @@ import ClusterTypes
 // Unclean nodes, on which the state of resources is unknown.
 
 extension DecidingPhase {
-    /// Marks a node unclean or, if fencing it means recovering its container or connection, marks that resource as
-    /// failed.
+    /// Marks a node unclean. If fencing the node means recovering its container or connection resource, marks that
+    /// resource as failed instead.
     ///
-    /// - Returns: Whether fencing must now be scheduled for the node itself.
+    /// - Returns: Whether the caller must schedule fencing of the node.
     mutating func markUnclean(_ node: NodeIndex) -> Bool {
         if let launcher = state.guestLauncher(of: node) {
             if !placement[launcher].flags.contains(.failed), placement[launcher].isManaged {

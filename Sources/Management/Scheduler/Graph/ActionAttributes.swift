@@ -2,7 +2,7 @@ import Agents
 import ClusterTypes
 import XMLTree
 
-/// The action attributes that are used in more than one place.
+/// Constants for the XML attributes of transition graph actions.
 enum GraphAttribute {
     /// The `crm_feature_set` written into every action.
     static let featureSet = "3.16.1"
@@ -10,8 +10,8 @@ enum GraphAttribute {
 }
 
 extension PlanReader {
-    /// Returns an action's agent parameters and `CRM_meta_*` attributes, sorted by name. The first source of each name
-    /// wins.
+    /// Returns an action's agent parameters and `CRM_meta_*` attributes, sorted by name. Parameters whose names start
+    /// with a digit cannot be XML attributes, so they are appended to `extra` as `param` elements.
     mutating func attributes(
         of index: ActionIndex, node: NodeIndex?, isTemplate: Bool, _ extra: inout [XMLElement]
     ) -> [XMLElement.Attribute] {

@@ -8,7 +8,8 @@ extension PlanReader {
         templatedAction(index) ?? singleAction(index)
     }
 
-    /// Builds a graph action from scratch. A template omits the node and the expected result.
+    /// Builds a graph action without using a cached `GraphTemplate`. If `isTemplate` is true, the node and the expected
+    /// result are omitted, so that the action can serve as a template.
     mutating func singleAction(_ index: ActionIndex, isTemplate: Bool = false) -> TransitionGraph.Action {
         let action = plan.actions[index]
         let isPseudo = action.flags.contains(.pseudo)
@@ -41,8 +42,9 @@ extension PlanReader {
         return result
     }
 
-    /// Returns when a resource was locked to the action's node, so that the action's result can preserve the lock.
-    /// While the node is shutting down, only the stop carries the time, because any other action would end the lock.
+    /// Returns the `shutdown-lock` time to put in an action, so that its result preserves the lock, or `nil` if the
+    /// resource is not locked to the action's node. While the node is shutting down, only the stop carries the time,
+    /// because any other action would end the lock.
     private func shutdownLock(of resource: ResourceIndex, _ task: Task, on node: NodeIndex) -> Int64? {
         guard placement[resource].lockNode == node else { return nil }
         return task == .stop || !placement[node].flags.contains(.shutdown) ? placement[resource].lockTime : nil
@@ -67,7 +69,8 @@ extension PlanReader {
         }
     }
 
-    /// Returns the key of an anonymous instance's action under its history ID.
+    /// Returns an action's operation key, using the ID under which the clone instance's history is recorded (`history`)
+    /// in place of the instance's own ID.
     private func historyKey(_ index: ActionIndex, _ history: String) -> String {
         let action = plan.actions[index]
         if action.task == .notify {

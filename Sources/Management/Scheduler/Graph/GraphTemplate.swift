@@ -8,14 +8,16 @@ import XMLTree
 final class GraphTemplate: Sendable {
     /// The action without its ID, node and node-specific attributes.
     private let action: TransitionGraph.Action
-    /// The insertion points for the node attributes and for the expected exit status.
+    /// The indices in the action's sorted attributes at which to insert the node attributes and the expected exit
+    /// status.
     private let nodePosition: Int
     private let statusPosition: Int
 
     private static let nodeName = "CRM_meta_on_node"
     private static let nodeID = "CRM_meta_on_node_uuid"
 
-    /// Returns `nil` if the configuration already sets an attribute that the template would add.
+    /// Creates a template from an action that has no node. Returns `nil` if the configuration already sets an attribute
+    /// that the template would add.
     init?(_ action: TransitionGraph.Action) {
         self.action = action
         func position(of name: String) -> Int {
@@ -30,7 +32,7 @@ final class GraphTemplate: Sendable {
         }
     }
 
-    /// Returns the action for a specific ID and node.
+    /// Returns the complete action, with its ID, node and expected result filled in.
     func filled(
         _ id: TransitionGraph.ActionID, node: String, nodeID: String, expected: ResultCode
     ) -> TransitionGraph.Action {
@@ -73,7 +75,8 @@ struct GraphTemplates {
         }
     }
 
-    /// Stores an operation's template and returns its index.
+    /// Stores an operation's template and returns its index. If `template` is `nil`, records that the operation cannot
+    /// have one and returns -1.
     mutating func add(_ template: GraphTemplate?, for metaIndex: Int) -> Int {
         while entries.count <= metaIndex { entries.append(.unmade) }
         guard let template else {

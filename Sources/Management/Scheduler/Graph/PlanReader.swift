@@ -1,7 +1,7 @@
 import ClusterTypes
 import TransitionGraph
 
-/// The fifth phase. It turns the required, runnable actions into the transition graph.
+/// The scheduler's fifth phase: turns the required, runnable actions into the transition graph.
 func buildGraph(_ state: ClusterState, _ plan: ActionPlan, _ notes: inout Notes) -> TransitionGraph {
     var reader = PlanReader(state: state, placement: plan.outcome, notes: notes, plan: plan)
     let graph = reader.buildGraph()

@@ -1,6 +1,7 @@
 package import TransitionGraph
 
-/// The last phase: makes restarts and promotions wait for the probes that could show them to be wrong.
+/// The scheduler's last phase: makes restarts and promotions wait for the probes whose results could make them
+/// unnecessary or unsafe.
 ///
 /// Pacemaker has neither ordering, so `SchedulerOptions.matchesPacemaker` skips this phase.
 func orderAfterProbes(_ graph: TransitionGraph, _ options: SchedulerOptions) -> TransitionGraph {

@@ -5,8 +5,8 @@ import TransitionGraph
 // would then never finish, so such actions are removed with a warning.
 
 extension PlanReader {
-    /// Removes the actions that can never run. With `matchesPacemaker`, keeps them and adds their missing inputs
-    /// instead.
+    /// Removes the actions that can never run from the graph, with a warning. If `matchesPacemaker` is set, keeps them
+    /// and lists the inputs that they lack in `absentActions`.
     mutating func settleStalled(_ graph: inout TransitionGraph) {
         let unreachable = state.input.options.matchesPacemaker ? [] : graph.synapses(routedThrough: deadRouters)
         let stalled = graph.stalledSynapses(unreachable: unreachable)
@@ -33,7 +33,7 @@ extension PlanReader {
                 .map { state.nodes[$0].name })
     }
 
-    /// The maximum number of warnings. More would not help with diagnosis.
+    /// The maximum number of warnings about actions that can never run. More would not help with diagnosis.
     private static let reportedObstacles = 5
 
     private func sentence(for obstacle: TransitionGraph.Obstacle) -> String {

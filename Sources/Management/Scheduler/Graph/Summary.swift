@@ -117,7 +117,7 @@ extension PlanReader {
         }
     }
 
-    /// Returns the same details as XML attributes.
+    /// Returns the source and destination nodes and the roles as attributes of an `rsc_action` element.
     private func detailAttributes(
         _ standing: ResourceWorkingState, _ from: NodeIndex?, _ to: NodeIndex?
     ) -> KeyValuePairs<String, String?> {

@@ -1,7 +1,7 @@
 import ClusterTypes
 
 extension PlanReader {
-    /// Returns the finished ledger, or `nil` if none was requested.
+    /// Returns the record of the scheduler's reasoning, or `nil` if no explanation was requested.
     func buildLedger() -> Ledger? {
         guard let ledger = notes.ledger else { return nil }
         let causes = Set(ledger.implications.values)

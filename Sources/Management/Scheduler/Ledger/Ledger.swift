@@ -33,7 +33,8 @@ package struct Ledger: Sendable {
         package var id: String
         package var state: NodeState
         package var isRemote: Bool
-        /// The resource that hosts this guest or bundle node.
+        /// For a guest or bundle node, the index of the virtual machine or container resource that hosts it; otherwise
+        /// `nil`.
         package var host: Int?
         /// The capacity remaining after all resources were placed.
         package var capacity: [String: Int]
@@ -77,7 +78,7 @@ package struct Ledger: Sendable {
         package var migrationSource: Int?
         package var migrationTarget: Int?
         package var promotionPriority: Score
-        /// The `promoted-max` and maximum instance count of a clone or bundle.
+        /// The `promoted-max` of a clone. `instanceMaximum` is its `clone-max`, or a bundle's number of replicas.
         package var promotedMaximum: Int
         package var instanceMaximum: Int
     }
@@ -105,7 +106,7 @@ package struct Ledger: Sendable {
 
     /// An action that will run, or would run if it were not blocked.
     package struct Action: Sendable, Equatable {
-        /// `start`, `stop`, `monitor`, `migrate_to`, `stonith`, …
+        /// The action name, such as `start`, `stop`, `monitor`, `migrate_to` or `stonith`.
         package var task: String
         /// The interval in milliseconds, or 0 for a non-recurring action.
         package var interval: UInt32
@@ -115,12 +116,13 @@ package struct Ledger: Sendable {
         package var isRunnable: Bool
         package var isInGraph: Bool
         package var isPseudo: Bool
-        /// The reason as worded in the transition summary, or a `RequiredActionReason` raw value.
+        /// Why the action is scheduled or blocked, as worded in the transition summary or by a `RequiredActionReason`.
+        /// It is `nil` if no reason was recorded.
         package var reason: String?
         /// The fencing action (`reboot`, `off` or `on`), or the operation that a cancellation applies to.
         package var detail: String?
-        /// The indices in `actions` of the actions that make this one required, unrunnable and unmigratable,
-        /// respectively.
+        /// The index in `actions` of the action that makes this one required, if any. Likewise, `blockedBy` makes it
+        /// unrunnable, and `unmigratableBy` prevents its live migration.
         package var requiredBy: Int?
         package var blockedBy: Int?
         package var unmigratableBy: Int?
@@ -132,7 +134,7 @@ package struct Ledger: Sendable {
         package var quorumPolicy = ""
         package var isSymmetric = true
         package var isFencingEnabled = true
-        /// The name under which the CIB sets that option.
+        /// The option name that this CIB uses to enable fencing: `stonith-enabled` or `fencing-enabled`.
         package var fencingOption = "stonith-enabled"
         package var hasFencing = false
         package var isInMaintenance = false
@@ -148,7 +150,7 @@ package struct Ledger: Sendable {
     /// The resources that have no parent.
     package var topLevel: [Int]
     package var contributions: [Contribution]
-    /// The final choice for each resource, or `nil` for a collective resource.
+    /// How each resource's node was chosen, by resource index. The entry is `nil` for a group, clone or bundle.
     package var choices: [Choice?]
     package var actions: [Action]
 }

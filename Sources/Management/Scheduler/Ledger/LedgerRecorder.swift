@@ -1,7 +1,7 @@
 import ClusterTypes
 
-/// Collects the ledger during a scheduler run. It exists only if an explanation was requested, so normal runs pay only
-/// for a nil check.
+/// Records the reasons for the scheduler's decisions during a run. It exists only if an explanation was requested, so
+/// normal runs pay only for a `nil` check.
 struct LedgerRecorder: Sendable {
     private(set) var contributions: [Ledger.Contribution] = []
     private(set) var choices: [ResourceIndex: Ledger.Choice] = [:]
@@ -39,7 +39,7 @@ struct LedgerRecorder: Sendable {
         record(resource, node, amount, .colocation(ColocationCause(colocation)))
     }
 
-    /// Records a preference of `source` that was passed on to `recipient`.
+    /// Records that the node preference of the dependent resource `source` changed the score of `recipient`.
     mutating func recordSpread(
         _ source: ResourceIndex, _ node: NodeIndex, _ amount: Score, _ colocation: Colocation, _ factor: Float
     ) {
@@ -61,7 +61,8 @@ struct LedgerRecorder: Sendable {
 
     var mark: Int { contributions.count }
 
-    /// Removes the contributions recorded for some resources since a mark, because their scores were restored.
+    /// Removes the score contributions recorded for `resources` since `mark` (an earlier value of the `mark` property),
+    /// because their scores were rolled back.
     mutating func withdraw(since mark: Int, of resources: [ResourceIndex]) {
         let positions = resources.map(\.int)
         let kept = contributions[mark...].filter { !positions.contains($0.resource) }
@@ -69,7 +70,8 @@ struct LedgerRecorder: Sendable {
         contributions.append(contentsOf: kept)
     }
 
-    /// Marks the contributions recorded since a mark as affecting only promotion.
+    /// Marks the score contributions recorded since `mark` (an earlier value of the `mark` property) as affecting only
+    /// promotion.
     mutating func countForPromotion(since mark: Int) {
         for position in contributions.indices[mark...] { contributions[position].isForPromotion = true }
     }

@@ -14,7 +14,8 @@ package enum ScoreCause: Sendable, Hashable {
     case stickiness
     /// A colocation or anti-colocation with a resource that was placed earlier.
     case colocation(ColocationCause)
-    /// A dependent resource prefers or avoids the node. `source` is the resource with that preference.
+    /// A resource that is colocated with this one prefers or avoids the node. `source` is that resource's index, and
+    /// `factor` is the weight given to its preference.
     case dependent(ColocationCause, source: Int, factor: Float)
     /// The fail count reached `migration-threshold`.
     case failureThreshold
@@ -22,7 +23,7 @@ package enum ScoreCause: Sendable, Hashable {
     case failure(Failure)
     /// The named ticket is revoked, missing or in standby.
     case ticket(String)
-    /// `target-role`, or the role that follows from a failure, is Stopped.
+    /// The resource must be stopped, because of its `target-role` or a failure.
     case targetRole
     /// The resource is unmanaged, so it stays where it is.
     case unmanaged
@@ -74,7 +75,8 @@ package struct ColocationCause: Sendable, Hashable {
     /// The constraint ID. It starts with `#` for the implicit colocation of a group or container.
     package var id: String
     package var score: Score
-    /// The indices of the two resources in the ledger.
+    /// The index of the dependent resource in `Ledger.resources`. `primary` is the index of the resource that it is
+    /// placed relative to.
     package var dependent: Int
     package var primary: Int
     /// The role that the primary must have, or `unknown` for any role.
@@ -103,14 +105,16 @@ package enum ChoiceRule: Sendable, Equatable {
     /// No other node can run the resource.
     case onlyNode
     case score
-    /// The scores were equal, and the current node won.
+    /// The scores were equal, and the node already running the resource was chosen.
     case stays
-    /// The scores were equal, and the target of a migration in progress, or the node with the most capacity, won.
+    /// The scores were equal, and a preferred node was chosen, such as the target of a migration in progress or the
+    /// node with the most capacity.
     case preferred
-    /// The scores were equal, and the node with more free capacity won.
+    /// The scores were equal, and the node with more free capacity was chosen.
     case capacity
-    /// The scores were equal, and the node with fewer resources won.
+    /// The scores were equal, and the node with fewer resources was chosen. The values are the two nodes' resource
+    /// counts.
     case load(chosen: Int, other: Int)
-    /// The scores were equal, and the node whose name sorts first won.
+    /// The scores were equal, and the node whose name sorts first was chosen.
     case name
 }

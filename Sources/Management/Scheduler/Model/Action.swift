@@ -4,7 +4,8 @@ import ClusterTypes
 typealias ActionIndex = Index<Action>
 typealias EdgeIndex = Index<ActionEdge>
 
-/// An interned action name. Well-known names are constants, and others are added as they appear.
+/// An action name such as `start`, stored as an index into a table of names. Standard names are constants, and others
+/// are added to the table as they appear.
 struct Task: Hashable, Sendable {
     let rawValue: UInt32
 
@@ -39,7 +40,8 @@ struct Task: Hashable, Sendable {
     static let shutdown = Task(19)
     static let maintenanceNodes = Task(20)
 
-    /// The task that marks the completion of a collective action, such as `running` for `start`.
+    /// The pseudo-action that marks this task as complete for a group, clone or bundle, such as `running` for `start`,
+    /// or `nil` if there is none.
     var completion: Task? {
         switch self {
         case .start, .stop, .promote, .demote, .notify: Task(rawValue + 1)
@@ -47,7 +49,7 @@ struct Task: Hashable, Sendable {
         }
     }
 
-    /// The task that a completion belongs to, or the task itself if it is not a completion.
+    /// The task whose completion this one marks, such as `start` for `running`. Any other task maps to itself.
     var origin: Task {
         switch self {
         case .running, .stopped, .promoted, .demoted: Task(rawValue - 1)
@@ -99,7 +101,7 @@ struct ActionKey: Hashable, Sendable {
 /// The condition that must be met before an action may run.
 enum ActionRequirement: UInt8, Sendable { case nothing, quorum, fencing }
 
-/// An action that may be needed. Many turn out to be optional.
+/// An action that the scheduler considers. Many turn out to be unnecessary and never enter the transition graph.
 struct Action: Sendable {
     struct Flags: OptionSet, Sendable {
         let rawValue: UInt16
@@ -128,18 +130,19 @@ struct Action: Sendable {
     var priority = Score.zero
     /// The index of the operation's meta-attributes in `Notes.operationMeta`, or a negative value if there are none.
     var metaIndex: Int32 = -1
-    /// The exit code that means success.
+    /// The agent exit code that the scheduler expects from this action.
     var expected = ResultCode.ok
     /// Meta-attributes set by the scheduler.
     var meta: [MetaEntry] = []
     /// The operation that a `cancel` action applies to.
     var cancelledTask: Task?
-    /// How many of the preceding actions must be runnable, or 0 for all.
+    /// How many of the actions ordered before this one must be runnable for it to run (as for `clone-min`), or 0 if
+    /// there is no such minimum.
     var requiredRunnable: Int32 = 0
     var runnableBefore: Int32 = 0
 
     var nextOfResource: ActionIndex?
-    /// The next newer action with the same key.
+    /// The next action in the same `ActionGroup`, in order of creation.
     var nextOfGroup: ActionIndex?
     var firstBefore: EdgeIndex?
     var firstAfter: EdgeIndex?
@@ -175,22 +178,23 @@ struct Action: Sendable {
 /// The ways in which a "then" action can depend on a "first" action.
 struct Relation: OptionSet, Sendable, Hashable {
     let rawValue: UInt32
-    /// If both actions run, first runs before then.
+    /// If both actions run, the "first" action runs before the "then" action.
     static let ordered = Relation(rawValue: 1 << 0)
     static let ifSameNode = Relation(rawValue: 1 << 1)
-    /// The ordering applies only if then is on first's node or migrates to it.
+    /// The ordering applies only if the "then" action is on the same node as the "first" action, or is a migration to
+    /// that node.
     static let ifSameNodeOrTarget = Relation(rawValue: 1 << 2)
     static let ifFirstUnmigratable = Relation(rawValue: 1 << 3)
     static let ifRequiredOnSameNode = Relation(rawValue: 1 << 4)
     static let guestAllowed = Relation(rawValue: 1 << 5)
-    /// If first is required, then is required too.
+    /// If the "first" action is required, the "then" action is required too.
     static let firstImpliesThen = Relation(rawValue: 1 << 6)
     static let thenImpliesFirst = Relation(rawValue: 1 << 7)
     static let promotedThenImpliesFirst = Relation(rawValue: 1 << 8)
     static let firstImpliesSameNodeThen = Relation(rawValue: 1 << 9)
     static let firstImpliesThenGraphed = Relation(rawValue: 1 << 10)
     static let thenImpliesFirstGraphed = Relation(rawValue: 1 << 11)
-    /// If first is unrunnable, then is unrunnable too.
+    /// If the "first" action is unrunnable, the "then" action is unrunnable too.
     static let unrunnableFirstBlocks = Relation(rawValue: 1 << 12)
     static let nestedRemoteProbe = Relation(rawValue: 1 << 13)
     static let minimumRunnable = Relation(rawValue: 1 << 14)
@@ -207,13 +211,13 @@ struct Relation: OptionSet, Sendable, Hashable {
 struct ActionEdge: Sendable {
     let first: ActionIndex
     let then: ActionIndex
-    /// The relation as seen by the later action. It is cleared if the ordering turns out not to apply.
+    /// How `then` currently depends on `first`. It is cleared if the ordering turns out not to apply.
     var relation: Relation
-    /// The relation as seen by the earlier action.
+    /// The relation that the edge was created with, which never changes.
     let original: Relation
     var isGraphed = false
-    /// The next edge into the same later action.
+    /// The next edge in the list of edges that end at `then`.
     var nextBefore: EdgeIndex?
-    /// The next edge out of the same earlier action.
+    /// The next edge in the list of edges that start at `first`.
     var nextAfter: EdgeIndex?
 }

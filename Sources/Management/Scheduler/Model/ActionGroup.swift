@@ -12,16 +12,17 @@ struct ActionGroup: Sendable {
     /// The oldest action on each node, by node index. It is built only for larger groups, and may be shorter than the
     /// node list.
     private(set) var byNode: [ActionIndex?] = []
-    /// The resource's next group.
+    /// The next action group of the same resource, or `nil` if this is the last.
     var next: Index<ActionGroup>?
 
-    /// Whether all actions have the task in the key. Recurring operations may have been turned into cancellations.
+    /// Whether every action in the group is certain to have the key's task. That is not so for notifications, or for
+    /// recurring operations, which may have been turned into cancellations.
     var isUniform: Bool { key.interval == 0 && key.notification == .none }
 
-    /// Whether `byNode` has been built.
+    /// Whether the per-node index `byNode` has been built.
     var isIndexed: Bool { !byNode.isEmpty }
 
-    /// The group size at which the index becomes faster than a linear search.
+    /// The group size at which the per-node index `byNode` becomes faster than a linear search.
     static let indexedCount = 5
 
     func oldest(on node: NodeIndex) -> ActionIndex? { node.int < byNode.count ? byNode[node.int] : nil }
@@ -92,7 +93,8 @@ extension ActionPlan {
 
     // MARK: - Finding
 
-    /// Returns the oldest action with a key. If a node is given, actions without a node are first assigned to it.
+    /// Returns a resource's oldest action with the given key, or `nil` if there is none. If `node` is given, only that
+    /// node is searched, and matching actions that have no node yet are assigned to it as a side effect.
     mutating func findOne(_ resource: ResourceIndex, _ key: ActionKey, on node: NodeIndex? = nil) -> ActionIndex? {
         guard let group = group(resource, key) else { return nil }
         guard let node else { return groups[group].oldest }
@@ -105,7 +107,7 @@ extension ActionPlan {
         return nil
     }
 
-    /// Returns the action at which a search on a node starts.
+    /// Returns the first action of the group that could be on `node`, using the per-node index if it has been built.
     private func firstCandidate(_ group: Index<ActionGroup>, on node: NodeIndex?) -> ActionIndex? {
         guard let node, groups[group].isIndexed else { return groups[group].oldest }
         return groups[group].oldest(on: node)
@@ -116,15 +118,16 @@ extension ActionPlan {
         group(resource, key).map { groups[$0].oldest }
     }
 
-    /// Returns the actions with a key, oldest first. If a node is given, actions without a node are first assigned to
-    /// it.
+    /// Returns a resource's actions with the given key, oldest first. If `node` is given, only that node is searched,
+    /// and matching actions that have no node yet are assigned to it as a side effect.
     mutating func find(_ resource: ResourceIndex, _ key: ActionKey, on node: NodeIndex? = nil) -> [ActionIndex] {
         guard let group = group(resource, key) else { return [] }
         if let node { settle(group, on: node) }
         return collect(group, on: node)
     }
 
-    /// Returns only the actions that are already assigned to the node.
+    /// Returns a resource's actions with the given key on `node`. Unlike `find`, it ignores actions that have no node
+    /// yet.
     func findExact(_ resource: ResourceIndex, _ key: ActionKey, on node: NodeIndex?) -> [ActionIndex] {
         guard let node, let group = group(resource, key) else { return [] }
         return collect(group, on: node)

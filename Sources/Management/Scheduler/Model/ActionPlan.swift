@@ -11,10 +11,11 @@ struct ActionPlan: Sendable {
     var firstGroupOfResource: [Index<ActionGroup>?] = []
     /// The actions that belong to no resource, by full name.
     var singletons: [Task: ActionIndex] = [:]
-    /// The orderings that have not been turned into edges yet.
+    /// The orderings between resources, which are later turned into `edges` between their actions.
     var orderings: [Ordering] = []
     var delayedChecks: [DelayedCheck] = []
-    /// The resources whose agent changed. `reloads` holds those that only need a reload.
+    /// The resources whose agent has changed since they were started. `reloads` holds the resources that are to be
+    /// reloaded instead of restarted.
     var changedAgents: Set<ResourceIndex> = []
     var reloads: Set<ResourceIndex> = []
     /// The notification actions of each clone.
@@ -54,10 +55,11 @@ struct ActionPlan: Sendable {
 
     // MARK: - Edges
 
-    /// Adds an edge unless one with an overlapping relation exists, and returns whether it was added.
+    /// Orders `first` before `then`, and returns whether an edge was added. None is added if the two already have an
+    /// edge that shares a flag with `relation`.
     ///
-    /// It searches the shorter of the two edge lists, so that actions with many edges (fencing, a clone's start) stay
-    /// cheap.
+    /// The search for such an edge uses the shorter of the two edge lists, so that actions with many edges (fencing, a
+    /// clone's start) stay cheap.
     @discardableResult
     mutating func order(_ first: ActionIndex, _ then: ActionIndex, _ relation: Relation) -> Bool {
         if relation.isEmpty { return false }
@@ -91,9 +93,9 @@ struct ActionPlan: Sendable {
 
     func firstEdge(after action: ActionIndex) -> EdgeIndex? { actions[action].firstAfter }
 
-    /// Returns the next edge into the same later action.
+    /// Returns the next edge that ends at the same action as `edge`, or `nil` after the last.
     func nextBefore(_ edge: EdgeIndex) -> EdgeIndex? { edges[edge].nextBefore }
 
-    /// Returns the next edge out of the same earlier action.
+    /// Returns the next edge that starts at the same action as `edge`, or `nil` after the last.
     func nextAfter(_ edge: EdgeIndex) -> EdgeIndex? { edges[edge].nextAfter }
 }

@@ -22,7 +22,7 @@ struct ClusterOptions: Sendable {
     var quorumPolicy = QuorumPolicy.stop
     var isSymmetric = true
     var isFencingEnabled = true
-    /// Which of its two names the CIB uses for that option.
+    /// The option name that this CIB uses to enable fencing: `stonith-enabled` or `fencing-enabled`.
     var fencingOption = "stonith-enabled"
     /// Whether a fence device or watchdog is configured.
     var hasFencing = false
@@ -31,7 +31,7 @@ struct ClusterOptions: Sendable {
     var needsUnfencing = false
     var fencingAction = "reboot"
     var concurrentFencing = true
-    /// The delay in milliseconds, or 0 if it is disabled.
+    /// The `priority-fencing-delay` in milliseconds, or 0 if it is disabled.
     var priorityFencingDelay: UInt32 = 0
     var startupFencing = true
     var startupProbes = true
@@ -52,7 +52,8 @@ struct ClusterOptions: Sendable {
     var fencingTimeout = "60s"
     var batchLimit = "0"
     var migrationLimit: String?
-    /// The number of inputs to keep per series (`pe-error-series-max` and so on). Unset options have no entry.
+    /// The number of scheduler input files to keep in each series (`pe-error-series-max` and so on). Unset options have
+    /// no entry.
     var seriesLimits: [SchedulerInputSeries: Int] = [:]
     /// The `cluster-name` option, if it is set.
     var clusterName: String?

@@ -8,7 +8,8 @@ extension ClusterState {
         return traits
     }
 
-    /// Returns the instance itself, or the member of a cloned group, with the given configuration ID.
+    /// Returns the resource with the given ID within a clone instance: the instance itself or, for a cloned group, one
+    /// of its members.
     func member(of instance: ResourceIndex, named id: String) -> ResourceIndex? {
         if resources[instance].configurationID == id || resources[instance].id == id { return instance }
         for child in resources[instance].children {
@@ -37,7 +38,8 @@ extension ClusterState {
         return bundleTraits(bundle).replicas.first { $0.container == index }?.child
     }
 
-    /// Returns the resource whose role counts. For a bundle's container, this is the resource inside it.
+    /// Returns the resource whose role a colocation checks: the resource itself or, for a bundle's container, the
+    /// resource inside it.
     func resourceForRole(_ index: ResourceIndex) -> ResourceIndex {
         guard resources[index].flags.contains(.replicaContainer) else { return index }
         return resourceInContainer(index) ?? index

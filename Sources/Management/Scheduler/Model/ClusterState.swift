@@ -1,13 +1,13 @@
 import ClusterTypes
 import XMLTree
 
-/// The result of the first phase: the configuration and the current state, as flat tables.
+/// The cluster's configuration and current state, as unpacked from the CIB by the scheduler's first phase.
 struct ClusterState: Sendable {
     let input: SchedulerInput
     let references: References
     /// The current state of all resources and nodes.
     var present = Placement()
-    /// The actions that the current state requires.
+    /// The actions that are needed regardless of placement, such as stopping a failed resource or fencing a lost node.
     var requiredActions = RequiredActions()
     var options = ClusterOptions()
     var nodes = Table<Node>()
@@ -26,7 +26,8 @@ struct ClusterState: Sendable {
     var failedOperations: [FailedOperation] = []
     /// The resources left running, unmonitored, on nodes in maintenance mode whose daemons were stopped.
     var leftRunning: [(resource: ResourceIndex, node: NodeIndex)] = []
-    /// For each clone, which of those nodes have a promoted instance.
+    /// For each promotable clone, the nodes in maintenance mode whose daemons were stopped while they had a promoted
+    /// instance.
     var leftPromoted: [ResourceIndex: Set<NodeIndex>] = [:]
     /// The bundle containers to stop once all history has been read.
     var stopNeeded: [ResourceIndex] = []

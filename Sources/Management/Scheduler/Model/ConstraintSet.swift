@@ -1,6 +1,7 @@
 import ClusterTypes
 
-/// The result of the second phase: all configured and implicit constraints, with resources and nodes as indices.
+/// All configured and implicit constraints, with resources and nodes as indices. This is the result of the scheduler's
+/// second phase.
 struct ConstraintSet: Sendable {
     var locations: [LocationConstraint] = []
     /// The location constraints of each resource, in reverse order of reading.
@@ -37,7 +38,8 @@ enum ProbeMode: UInt8, Sendable, Comparable {
 struct LocationConstraint: Sendable {
     var id: String
     var resource: ResourceIndex
-    /// If set, the constraint applies only to a resource with this next role.
+    /// The role that the constraint applies to, or `unknown` for every role. It is compared with the role that the
+    /// resource will have.
     var role = Role.unknown
     var probeMode = ProbeMode.always
     var nodes: [(node: NodeIndex, score: Score)] = []
@@ -53,7 +55,7 @@ struct Colocation: Sendable {
     }
 
     var id: String
-    /// The attribute that defines "the same place". Nodes with equal values count as colocated.
+    /// The colocation's `node-attribute`. Nodes with the same value for it count as the same location.
     var nodeAttribute = "#uname"
     var score: Score
     var dependent: ResourceIndex
@@ -85,7 +87,7 @@ struct ColocationTable: Sendable {
 
 /// One end of an ordering: either a specific action, or all actions of a resource with a given key.
 struct OrderingEnd: Sendable {
-    /// The resource, or `nil` for an action without one. The key is then the action's name.
+    /// The resource, or `nil` for a cluster-wide action such as fencing, which `key` then identifies by name.
     var resource: ResourceIndex?
     var key: ActionKey
     var task: Task

@@ -10,9 +10,11 @@ struct Node: Sendable {
     let id: String
     let name: String
     let kind: Kind
-    /// The initial score for this node: the entry's `score`, or -INFINITY once the node is known to be down.
+    /// The score that every resource starts with on this node: the `score` of its `node` element, or -INFINITY if the
+    /// node is down or shutting down.
     var score: Score
-    /// The initial probe mode for this node. Only the bundled resource is ever probed inside a bundle's container.
+    /// The default `resource-discovery` mode on this node. It is `never` for a bundle node, where only the bundled
+    /// resource is probed.
     var probeMode = ProbeMode.always
     var attributes: [String: String] = [:]
     /// The node's fail count attributes.

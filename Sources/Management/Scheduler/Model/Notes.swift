@@ -1,6 +1,6 @@
 import ClusterTypes
 
-/// The state shared by all phases: output collected for the caller, and caches.
+/// The state shared by all scheduler phases: caches, and output collected for the caller.
 struct Notes: Sendable {
     /// The current time. This and `recheckAt` are in seconds since the epoch.
     private let now: Int64
@@ -10,12 +10,12 @@ struct Notes: Sendable {
     var scoreLines: [ReportEntry] = []
     /// The number of actions omitted from the graph because they could never run.
     var stalledCount = 0
-    /// The ledger being recorded, or `nil` if no explanation was requested.
+    /// The recorder of the reasons for decisions, or `nil` if no explanation was requested.
     var ledger: LedgerRecorder?
 
     /// The cache of agent parameters.
     var parameters: [ParameterKey: [String: String]] = [:]
-    /// The cache of operation meta-attributes, and its index.
+    /// The cache of operation meta-attributes. `operationMetaIndex` gives each operation's position in it.
     var operationMeta: [[String: String]] = []
     var operationMetaIndex: [OperationMetaKey: Int32] = [:]
     var digests: [DigestKey: OperationDigests] = [:]

@@ -3,13 +3,13 @@ import ClusterTypes
 /// A resource's score on one node.
 struct NodeScore: Sendable, Equatable {
     var score = Score.zero
-    /// In a clone's row, the number of instances already assigned to the node.
+    /// For a clone or bundle, the number of its instances already assigned to the node.
     var count: Int32 = 0
     var probeMode = ProbeMode.always
     /// Whether the node is a candidate for the resource at all.
     var isPresent = false
-    /// Whether the cell is excluded from further additions, because its sum became negative when only non-negative
-    /// results were allowed.
+    /// Whether the score is frozen while colocation scores are added. This happens when a positive score would turn
+    /// negative but only non-negative results are allowed.
     var isHeld = false
 }
 
@@ -31,7 +31,7 @@ struct Placement: Sendable {
     /// The score matrix (resources × nodes) as one flat array.
     private var cells: [NodeScore] = []
     private var stride = 0
-    /// The rows whose next change is to be recorded.
+    /// For each resource, whether the next change to its scores is to be reported by `takeChanges`.
     private var isWatched: [Bool] = []
     private var changedRows: [ResourceIndex] = []
 
@@ -98,7 +98,7 @@ struct Placement: Sendable {
         }
     }
 
-    /// Copies or replaces a resource's row of scores.
+    /// A resource's scores on all nodes.
     subscript(row resource: ResourceIndex) -> ScoreRow {
         get { Array(cells[(resource.int * stride)..<((resource.int + 1) * stride)]) }
         set {
@@ -111,13 +111,13 @@ struct Placement: Sendable {
 
     // MARK: - Changes
 
-    /// Starts watching a row for its next change.
+    /// Requests that the next change to a resource's scores be reported by `takeChanges`.
     mutating func watch(_ resource: ResourceIndex) {
         while isWatched.count <= resource.int { isWatched.append(false) }
         isWatched[resource.int] = true
     }
 
-    /// Returns the watched rows that have changed since the last call. They are no longer watched.
+    /// Returns the watched resources whose scores have changed since the last call. They are no longer watched.
     mutating func takeChanges() -> [ResourceIndex] {
         defer { changedRows.removeAll(keepingCapacity: true) }
         return changedRows

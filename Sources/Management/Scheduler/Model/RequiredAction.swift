@@ -1,5 +1,5 @@
-/// An action that the current state requires regardless of placement. The reading phase finds it, and the planning
-/// phase creates it.
+/// An action that the current state requires regardless of placement. It is recorded while the CIB is unpacked, and
+/// created later by the planner.
 enum RequiredAction: Sendable {
     case stop(ResourceIndex, on: NodeIndex)
     /// A previously requested stop is not needed.
@@ -8,13 +8,13 @@ enum RequiredAction: Sendable {
     /// A recurring operation is already active and need not be scheduled again.
     case keepRecurring(ResourceIndex, Task, interval: UInt32, on: NodeIndex)
     case fence(NodeIndex, because: String, isPrioritised: Bool)
-    /// `afterFencing` is a remote node that must be fenced before the fail count is cleared.
+    /// Clears a resource's fail count on a node. If `afterFencing` is set, that remote node must be fenced first.
     case clearFailCount(ResourceIndex, on: NodeIndex, because: RequiredActionReason, afterFencing: NodeIndex?)
     case clearHistory(ResourceIndex, on: NodeIndex)
 
     // Named actions that orderings refer to.
 
-    /// A pseudo-action that is runnable once `minimum` of its predecessors are.
+    /// A named pseudo-action that is runnable once at least `minimum` of the actions ordered before it are runnable.
     case reachPoint(Task, minimum: Int)
     case unfence(NodeIndex)
     /// The pseudo-action that marks the point when all resources leaving a node have stopped (`load_stopped`).
@@ -48,7 +48,8 @@ struct RequiredActions: Sendable {
         all.append(requiredAction)
     }
 
-    /// Adds a required action that creates a named action, unless one with that name already exists.
+    /// Adds a required action that creates the cluster-wide action named `point`, unless that name has already been
+    /// added.
     mutating func append(_ requiredAction: RequiredAction, point: Task) {
         if points.insert(point).inserted { append(requiredAction) }
     }

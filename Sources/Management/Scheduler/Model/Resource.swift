@@ -33,7 +33,7 @@ struct OperationDefinition: Sendable {
 
 /// The configuration and recorded state of a resource of any type, or of one clone instance.
 struct Resource: Sendable {
-    /// The resource types. Each phase has one switch over them.
+    /// The type of a resource, with the settings specific to that type.
     enum Variant: Sendable {
         case primitive
         case group(GroupTraits)
@@ -120,7 +120,8 @@ struct Resource: Sendable {
     var isAnonymousClone: Bool { isClone && !flags.contains(.unique) }
 }
 
-/// The ordering and colocation of a group's members. Deprecated meta-attributes can disable either.
+/// Whether a group's members are ordered and colocated. The deprecated meta-attributes `ordered` and `collocated` can
+/// turn these off.
 struct GroupTraits: Sendable {
     var isOrdered = true
     var isColocated = true

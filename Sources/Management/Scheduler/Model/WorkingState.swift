@@ -41,7 +41,8 @@ struct ResourceWorkingState: Sendable {
     /// `failure-timeout` in milliseconds, or 0 once a failure has been seen that does not expire.
     var failureExpiration: UInt32 = 0
 
-    /// The index of a clone's instance order in `Placement`, or a negative value for the configured order.
+    /// Where `Placement` stores this clone's sorted list of instances, or a negative value if they are in the
+    /// configured order.
     var sortedPosition: Int32 = -1
 
     var isManaged: Bool { flags.contains(.managed) }
@@ -70,7 +71,7 @@ struct NodeWorkingState: Sendable {
         /// The remote node's executor has been notified that it is in maintenance mode.
         static let remoteMaintenance = Flags(rawValue: 1 << 12)
         static let historyRead = Flags(rawValue: 1 << 13)
-        /// The node is in the cluster layer's membership, regardless of its resource manager.
+        /// The node is a member at the messaging (Corosync) layer, whether or not its resource manager is running.
         static let member = Flags(rawValue: 1 << 14)
     }
 

@@ -49,8 +49,8 @@ extension Planner {
         }
     }
 
-    /// Returns the stops and demotes of the resources that restart because of the probed resource. They must wait for
-    /// its probes.
+    /// Returns the stops and demotes of the resources that would restart as a result of `after`, an action that follows
+    /// a probe of `probed`. They must wait for that probe.
     private mutating func undone(because probed: ResourceIndex, after: ActionIndex) -> [ActionIndex] {
         var undone: [ActionIndex] = []
         var visited: [ActionIndex] = []
@@ -100,7 +100,8 @@ extension Planner {
         }
     }
 
-    /// Orders everything that follows a stop after the probes too, because a probe may find the resource active.
+    /// Makes every action that is ordered after a resource's stop also wait for that resource's probes, because a probe
+    /// may find it active.
     private mutating func addStopOrderings() {
         for ordering in orderings {
             guard !ordering.relation.isEmpty, let first = ordering.first.resource, first != ordering.then.resource

@@ -1,6 +1,6 @@
 import ClusterTypes
 
-/// The ends of an edge that an update changed.
+/// Which of an ordering's two actions had its flags changed when the ordering was applied.
 struct EdgeChange: OptionSet {
     let rawValue: UInt8
     static let first = EdgeChange(rawValue: 1)
@@ -10,10 +10,11 @@ struct EdgeChange: OptionSet {
 // Propagates the required and unrunnable flags along the edges until nothing changes.
 
 extension Planner {
-    /// The maximum recursion depth. Deeper updates are postponed until the outermost call.
+    /// The maximum recursion depth of flag propagation. Deeper updates are queued and run by the outermost call.
     private static let propagationDepthLimit = 400
 
-    /// Updates an action from all its predecessors, and then propagates any changes.
+    /// Updates whether an action is required and runnable, based on the actions ordered before it, and passes any
+    /// change on to its neighbors.
     mutating func propagate(to then: ActionIndex) {
         guard propagationDepth < Self.propagationDepthLimit else {
             postponedPropagation.append(then)
@@ -58,7 +59,7 @@ extension Planner {
         propagateBeyond(then)
     }
 
-    /// Updates all successors of an action.
+    /// Updates the flags of all actions that are ordered directly after `action`.
     mutating func propagateBeyond(_ action: ActionIndex) {
         var next = plan.firstEdge(after: action)
         while let edge = next {
@@ -67,7 +68,8 @@ extension Planner {
         }
     }
 
-    /// Applies one edge, and stores the action that stands for its first end in `edgeFirst`.
+    /// Applies one ordering to the flags of its two actions. Sets `edgeFirst` to the effective "first" action, which
+    /// for a group or clone may be its completion pseudo-action.
     private mutating func applyEdge(_ edge: EdgeIndex, _ then: ActionIndex) -> EdgeChange {
         let original = plan.edges[edge].first
         var first = original
@@ -109,7 +111,8 @@ extension Planner {
         return location(of: resource, .assigned)
     }
 
-    /// For a collective action, returns the pseudo-action that marks its completion, including any notifications.
+    /// For an action of a group, clone or bundle, returns the pseudo-action that marks its completion, including any
+    /// notifications. Returns any other action unchanged.
     private func completion(of action: ActionIndex, _ resource: ResourceIndex) -> ActionIndex {
         let key = plan.actions[action].key
         guard !state.resources[resource].isPrimitive, key.notification == .none, key.interval == 0 else {
@@ -123,7 +126,8 @@ extension Planner {
         return plan.newest(resource, key: wanted) ?? action
     }
 
-    /// Returns an action's flags as seen by an ordering with an action on the given node.
+    /// Returns the flags of `action` to use in an ordering whose other action runs on `node`. For a clone, they depend
+    /// on the instance on that node.
     private mutating func orderingFlags(_ action: ActionIndex, _ node: NodeIndex?) -> Action.Flags {
         guard let resource = plan.actions[action].resource else { return plan.actions[action].flags }
         let flags = actionFlags(action, nil)

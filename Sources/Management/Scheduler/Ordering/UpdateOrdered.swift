@@ -1,7 +1,8 @@
 import ClusterTypes
 
 extension Planner {
-    /// Returns an action's flags. Those of a collective action are derived from its members or instances.
+    /// Returns an action's flags. For a group, clone or bundle, they are derived from the actions of its members or
+    /// instances.
     mutating func actionFlags(_ action: ActionIndex, _ node: NodeIndex?) -> Action.Flags {
         guard let resource = plan.actions[action].resource else { return plan.actions[action].flags }
         switch state.resources[resource].variant {
@@ -35,7 +36,8 @@ extension Planner {
         return flags
     }
 
-    /// Applies one kind of relation to two actions, according to the type of the given resource.
+    /// Updates the flags of `first` and `then` for one ordering flag (`kind`), including the actions of the members or
+    /// instances of `resource`.
     mutating func updateOrdered(
         _ resource: ResourceIndex, _ first: ActionIndex, _ then: ActionIndex, _ node: NodeIndex?, _ flags: Action.Flags,
         _ filter: Action.Flags, _ kind: Relation
@@ -61,7 +63,11 @@ extension Planner {
         return changed
     }
 
-    /// Applies one kind of relation to two actions.
+    /// Updates the flags of `first` and `then` for one ordering flag (`kind`), and returns which of the two changed.
+    ///
+    /// - Parameters:
+    ///   - flags: The effective flags of `first`.
+    ///   - filter: Limits which flags (`optional`, `runnable`) are passed on.
     mutating func updatePair(
         _ first: ActionIndex, _ then: ActionIndex, _ flags: Action.Flags, _ filter: Action.Flags, _ kind: Relation
     ) -> EdgeChange {
@@ -145,7 +151,8 @@ extension Planner {
         clear(.runnable, of: then, because: first)
     }
 
-    /// Applies a restart ordering. A required or unrunnable start makes the stop required.
+    /// Applies the stop-before-start ordering of a restart, where `first` is the stop and `then` is the start. The stop
+    /// becomes required if the start is required or cannot run. If a required stop cannot run, neither can the start.
     private mutating func applyRestart(_ first: ActionIndex, _ then: ActionIndex, _ filter: Action.Flags) {
         var applies = filter.contains(.optional) && !plan.actions[then].flags.contains(.optional)
         if filter.contains(.runnable), !plan.actions[then].flags.contains(.runnable),

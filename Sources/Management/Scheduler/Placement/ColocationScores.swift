@@ -1,15 +1,16 @@
 import ClusterTypes
 
-/// What a colocation can affect for its dependent at the current stage of placement.
+/// What a colocation can still affect: its dependent's node, only its dependent's role, or nothing.
 private enum ColocationEffect { case nothing, role, location }
 
 /// Options for propagating scores along colocations.
 struct ScorePropagationOptions: OptionSet {
     let rawValue: UInt8
-    /// Follow the resource's primaries instead of its dependents.
+    /// Add the scores of the resources that this one is colocated with (its primaries), instead of those colocated with
+    /// it (its dependents).
     static let thisWith = ScorePropagationOptions(rawValue: 1)
     static let nonNegative = ScorePropagationOptions(rawValue: 2)
-    /// Discard the scores if no node would be left.
+    /// Discard the added scores if they would leave the resource with no node to run on.
     static let active = ScorePropagationOptions(rawValue: 4)
 }
 

@@ -4,9 +4,10 @@ import ClusterTypes
 // cannot matter, they are summed once and cached. If it can (a sum reaches infinity along the way, or a row runs out of
 // nodes), the chain is traversed each time.
 
-/// The total that one colocation adds to its primary: the preferences of its direct and indirect dependents.
+/// The scores that one colocation adds to its primary on each node: the summed preferences of all direct and indirect
+/// dependents.
 struct DependentScoreSum: Sendable {
-    /// The total for one node.
+    /// The summed score contributions for one node.
     struct Cell: Sendable {
         /// The sums of the positive and of the negative contributions.
         private(set) var raised = 0
@@ -46,7 +47,7 @@ struct DependentScoreSum: Sendable {
             return Score(start + raised + lowered)
         }
 
-        /// Whether a score stays non-negative in any order of addition.
+        /// Returns whether `score` stays non-negative no matter in which order the contributions are added.
         func keepsAllowed(_ score: Score) -> Bool { !isForbidden && Int(score.value) + lowered >= 0 }
     }
 
@@ -65,7 +66,8 @@ struct DependentScoreSum: Sendable {
     }
 }
 
-/// The cached sums by colocation index, and their dependencies.
+/// A cache of each colocation's `DependentScoreSum`. It tracks what each sum was computed from, so that stale sums can
+/// be dropped.
 struct DependentScoreSums: Sendable {
     private enum Entry {
         /// The sum is being computed, so a request for it indicates a cycle.
@@ -75,7 +77,8 @@ struct DependentScoreSums: Sendable {
     }
 
     private var entries: [Int: Entry] = [:]
-    /// The sums that depend on each row, and on each other sum.
+    /// For each resource, the cached sums that include its scores. `readers` lists the sums that include each other
+    /// sum.
     private var rowReaders: [ResourceIndex: [Int]] = [:]
     private var readers: [Int: [Int]] = [:]
 
@@ -88,7 +91,8 @@ struct DependentScoreSums: Sendable {
 
     mutating func begin(_ position: Int) { entries[position] = .underWay }
 
-    /// - Parameter sum: The sum, or `nil` if the chain must be traversed.
+    /// Caches the sum for the colocation with index `position`. A `nil` sum means that the colocation chain cannot be
+    /// summed in advance and must be traversed each time.
     mutating func keep(_ sum: DependentScoreSum?, for position: Int) {
         entries[position] = sum.map(Entry.made) ?? .mustBeWalked
     }
@@ -97,7 +101,7 @@ struct DependentScoreSums: Sendable {
 
     mutating func note(_ part: Int, isPartOf position: Int) { readers[part, default: []].append(position) }
 
-    /// Invalidates every sum that depends on a changed row.
+    /// Drops every cached sum that includes the scores of one of these resources, directly or indirectly.
     mutating func forget(_ changedRows: [ResourceIndex]) {
         var pending = changedRows.flatMap { rowReaders.removeValue(forKey: $0) ?? [] }
         while let position = pending.popLast() {
@@ -108,7 +112,8 @@ struct DependentScoreSums: Sendable {
 }
 
 extension Placer {
-    /// Adds a colocation's cached sum to a row. Returns false if the chain must be traversed instead.
+    /// Adds the cached preferences of a colocation's dependents to the node scores in `row`. Returns `false` if the
+    /// cache cannot be used, so that the caller must traverse the colocation chain.
     mutating func addSpreadSum(_ position: Int, factor: Float, to row: inout ScoreRow) -> Bool {
         if notes.ledger != nil { return false }  // An explanation needs each contribution separately.
         spreadSums.forget(placement.takeChanges())
@@ -124,7 +129,8 @@ extension Placer {
         return true
     }
 
-    /// Whether some node stays allowed in any order of addition. Otherwise, propagation could stop partway.
+    /// Returns whether at least one node keeps a non-negative score no matter in which order `sum` is added to `row`.
+    /// If none does, traversing the colocation chain could stop partway and give a different result.
     private func keepsNode(_ row: ScoreRow, _ sum: DependentScoreSum) -> Bool {
         state.nodeOrder.contains {
             row[$0.int].isPresent && placement.isAvailable($0) && sum.cells[$0.int].keepsAllowed(row[$0.int].score)

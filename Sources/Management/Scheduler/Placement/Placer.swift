@@ -1,6 +1,6 @@
 import ClusterTypes
 
-/// The third phase. It assigns every resource a role and a node, or no node.
+/// The scheduler's third phase: assigns every resource a role and, if it can run, a node.
 func place(_ state: ClusterState, _ constraints: ConstraintSet, _ notes: inout Notes) -> Placement {
     var placer = Placer(state: state, constraints: constraints, placement: constraints.outset, notes: notes)
     placer.place()

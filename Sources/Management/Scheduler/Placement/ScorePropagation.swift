@@ -25,8 +25,8 @@ extension Placer {
         if let row { placement[row: primary] = row }
     }
 
-    /// Adds the scores of a resource and its colocated resources to a row. A `nil` row starts as the resource's own
-    /// scores.
+    /// Adds the node scores of `source` and of the resources colocated with it to `row`, scaled by `factor`. If `row`
+    /// is `nil`, it starts as the scores of `source`.
     mutating func addColocatedScores(
         _ source: ResourceIndex, target: ResourceIndex?, _ row: inout ScoreRow?, _ colocation: Colocation?,
         factor: Float,
@@ -132,7 +132,8 @@ extension Placer {
         }
     }
 
-    /// Returns the source's scores. A group member other than the first also includes the group's location constraints.
+    /// Returns the node scores that `source` passes on through a colocation. For a group member other than the first,
+    /// they include the group's location constraints.
     private func scoresForSpreading(_ colocation: Colocation, _ source: ResourceIndex) -> ScoreRow {
         var row = placement[row: source]
         guard let group = groupSpokenFor(by: source, colocation) else { return row }
@@ -150,7 +151,8 @@ extension Placer {
         return row
     }
 
-    /// Returns the group whose location constraints are included in the source's scores, if any.
+    /// Returns the group of `source` if the group's location constraints must be added to the scores that `source`
+    /// passes on through a colocation; otherwise `nil`.
     func groupSpokenFor(by source: ResourceIndex, _ colocation: Colocation) -> ResourceIndex? {
         guard source == colocation.dependent, colocation.flags.contains(.explicit),
             let parent = state.resources[source].parent, state.resources[parent].isGroup,

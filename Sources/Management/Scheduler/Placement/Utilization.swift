@@ -3,7 +3,8 @@ import ClusterTypes
 // Placement by utilization, which compares resource requirements with the nodes' remaining capacity.
 
 extension Placer {
-    /// Returns a negative number if the left node has more free capacity for more of the attributes.
+    /// Compares the free capacity of two nodes. The result is negative if `left` has more in more utilization
+    /// attributes than `right`, positive for the reverse, and 0 for a tie.
     func compareCapacity(_ left: NodeIndex, _ right: NodeIndex) -> Int {
         compareAmounts(placement[left].utilization, placement[right].utilization)
     }
@@ -12,10 +13,10 @@ extension Placer {
         need.allSatisfy { $0.value <= placement[node].utilization[$0.key] ?? 0 }
     }
 
-    /// Bans the nodes that lack capacity for a resource and its mandatory colocations. If that is all of them, bans
-    /// only those that lack capacity for the resource alone.
+    /// Bans a resource from the nodes that lack capacity for it together with the resources that must be colocated with
+    /// it. If no node has that much, bans only the nodes that lack capacity for the resource alone.
     ///
-    /// - Returns: The node with the most free capacity, if none has enough for all the resources.
+    /// - Returns: The node with the most free capacity if no node has enough for all the resources; otherwise `nil`.
     mutating func banInsufficientCapacity(_ index: ResourceIndex) -> NodeIndex? {
         guard state.options.placementStrategy != .standard else { return nil }
         var together: [ResourceIndex] = []

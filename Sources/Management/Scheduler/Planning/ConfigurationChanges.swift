@@ -39,7 +39,7 @@ extension Planner {
         }
     }
 
-    /// Returns the bundled instance for a bundle node.
+    /// If `node` is a bundle node, returns the instance of the bundled resource that runs on it; otherwise `nil`.
     private func replica(among resources: [ResourceIndex], on node: NodeIndex) -> ResourceIndex? {
         guard state.nodes[node].isRemoteKind else { return nil }
         for index in resources {

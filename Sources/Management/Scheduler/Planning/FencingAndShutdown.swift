@@ -105,8 +105,8 @@ extension Planner {
         orderStops(index, after: fencing, of: target)
     }
 
-    /// Orders starts after fencing. A resource that requires fencing always waits; one that requires only quorum waits
-    /// if its state on the target is unknown.
+    /// Orders a resource's start and promotion after the fencing of `target`. A resource with `requires=fencing` always
+    /// waits. With `requires=quorum`, only the start waits, and only if the resource's state on `target` is unknown.
     private mutating func orderStarts(_ index: ResourceIndex, after fencing: ActionIndex, of target: NodeIndex) {
         for action in plan.actions(of: index) {
             switch plan.actions[action].needs {

@@ -26,8 +26,8 @@ extension Planner {
         return index
     }
 
-    /// Returns the meta-attribute index of the same operation on another node. Fence devices are excluded, because
-    /// theirs may differ by node.
+    /// Returns the `metaIndex` of an existing action for the same operation, so that its meta-attributes can be reused,
+    /// or `nil` if there is none. Fence devices never reuse them, because theirs may differ by node.
     private func knownMeta(_ resource: ResourceIndex, _ key: ActionKey, _ task: Task) -> Int32? {
         guard task != .cancel, !state.resources[resource].flags.contains(.fenceDevice),
             let other = plan.newest(resource, key: key), plan.actions[other].task == task
@@ -190,7 +190,8 @@ extension Planner {
         return index
     }
 
-    /// Returns the `priority-fencing-delay` in seconds, which protects the higher-priority node in a split brain.
+    /// Returns how many seconds to delay the fencing of a node: `priority-fencing-delay` if the node has the highest
+    /// priority in a possible split brain, or else 0.
     private func priorityDelay(of node: NodeIndex) -> Int64 {
         guard state.nodes[node].kind == .cluster, !placement[node].flags.contains(.online) else { return 0 }
         let members = state.nodeOrder.filter { state.nodes[$0].kind == .cluster }

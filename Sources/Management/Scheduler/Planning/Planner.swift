@@ -12,8 +12,8 @@ func planRequiredActions(_ state: ClusterState, _ constraints: ConstraintSet, _ 
     return planner.plan
 }
 
-/// The fourth phase: schedules the actions that move each resource to its assigned node and role, and decides which of
-/// them are required.
+/// The scheduler's fourth phase: schedules the actions that move each resource to its assigned node and role, and
+/// decides which of them are required.
 ///
 /// - Parameter requiredPlan: The part of the plan that does not depend on placement.
 func planActions(
@@ -30,7 +30,8 @@ func planActions(
 
 struct Planner: OrderingPhase {
     let state: ClusterState
-    /// Mutable because planning finalizes each resource's role, and may find that a resource cannot run after all.
+    /// The assigned nodes and roles. Planning can still change them, because it finalizes each resource's role and may
+    /// find that a resource cannot run after all.
     var placement: Placement
     var notes: Notes
     var plan: ActionPlan

@@ -25,7 +25,7 @@ enum RoleTransitions {
 
     static func step(from role: Role, towards goal: Role) -> Role { steps[Int(role.rawValue)][Int(goal.rawValue)] }
 
-    /// Returns the action for a step, or `nil` if it needs none.
+    /// Returns the action that takes a resource from `role` directly to `next`, or `nil` if there is none.
     static func change(from role: Role, to next: Role) -> RoleChange? {
         changes[Int(role.rawValue)][Int(next.rawValue)]
     }

@@ -48,6 +48,8 @@ package enum TableOrder {
         sorted(entries: table.sorted { $0.key < $1.key })
     }
 
+    /// Returns the entries in the order in which Pacemaker's tools would list them.
+    ///
     /// - Parameter entries: The entries in insertion order, with unique names.
     package static func sorted<Value>(entries table: [(key: String, value: Value)]) -> [(key: String, value: Value)] {
         var shift = 0

@@ -20,7 +20,7 @@ package struct ClusterStatus: Sendable, Equatable {
     package var histories: [NodeHistory] = []
     /// The tickets sorted by name, including those that appear only in constraints.
     package var tickets: [Ticket] = []
-    /// The bans, in reverse configuration order.
+    /// The location constraints with a negative score, in reverse configuration order.
     package var bans: [Ban] = []
     /// The IDs that each tag refers to.
     package var tags: [String: [String]] = [:]
@@ -56,18 +56,18 @@ package struct ClusterStatus: Sendable, Equatable {
         /// Whether a lost node is assumed to have been reset by its watchdog after a timeout.
         package var countsOnWatchdogs = false
         package var isSymmetric = true
-        /// `stop`, `freeze`, `ignore`, `demote` or `suicide`.
+        /// The `no-quorum-policy`: `stop`, `freeze`, `ignore`, `demote` or `suicide`.
         package var quorumPolicy = "stop"
         package var isInMaintenance = false
         package var stopsAllResources = false
-        /// In milliseconds, like `priorityFencingDelay`.
+        /// The fencing timeout in milliseconds. `priorityFencingDelay` is also in milliseconds.
         package var fencingTimeout: UInt32 = 60_000
         package var priorityFencingDelay: UInt32 = 0
         /// Whether a single failed start bans a resource from a node.
         package var startFailureIsFatal = true
     }
 
-    /// The DC.
+    /// The node that is the DC, or `nil` if there is none.
     package var controller: NodeCondition? { nodes.first(where: \.isController) }
 
     /// All primitives, with each clone instance listed separately.
@@ -99,7 +99,7 @@ package struct FailedAction: Sendable, Equatable {
     package var exitReason: String?
     /// The time at which the result was first seen, in seconds since the epoch.
     package var changed: Int64?
-    /// The queue time in milliseconds. `duration` is the execution time in milliseconds.
+    /// How long the operation was queued, in milliseconds. `duration` is how long it ran, also in milliseconds.
     package var queued: String?
     package var duration: String?
     /// The recorded operation name, which may differ from the one in the key.

@@ -36,7 +36,8 @@ package struct NodeCondition: Sendable, Equatable {
     package struct Attribute: Sendable, Equatable {
         package var name: String
         package var value: String
-        /// The value of a connectivity attribute when every ping target responds, or `nil` for other attributes.
+        /// For an attribute set by a `ping` resource, the value that it has when every ping target responds; otherwise
+        /// `nil`.
         package var expected: Int?
     }
 

@@ -83,7 +83,7 @@ extension StatusReader {
             operations: operations.compactMap(ResourceHistory.Operation.init))
     }
 
-    /// Returns the names that select a resource: its own and its ancestors'.
+    /// Returns the IDs of a resource and its ancestors. Filtering the status by any of them includes the resource.
     private func names(of index: ResourceIndex) -> Set<String> {
         var names: Set<String> = []
         var current: ResourceIndex? = index
@@ -94,8 +94,8 @@ extension StatusReader {
         return names
     }
 
-    /// Returns the names that select a resource's history. In a clone or bundle, the name of any part selects all
-    /// parts.
+    /// Returns the IDs by which a status filter can select a resource's history. In a clone or bundle, the ID of any
+    /// part selects all parts.
     private mutating func namesOfHistory(of index: ResourceIndex) -> Set<String> {
         let top = state.outermost(of: index)
         guard !state.resources[top].isGroup, top != index else { return names(of: index) }
@@ -146,7 +146,7 @@ extension ResourceHistory.Operation {
 }
 
 extension FailedAction {
-    /// Returns `nil` if the entry's operation key cannot be parsed.
+    /// Converts a failed history entry for display. Returns `nil` if its operation key cannot be parsed.
     fileprivate init?(_ failure: FailedOperation) {
         guard let name = OperationName(failure.key) else { return nil }
         let record = failure.element

@@ -20,7 +20,7 @@ package struct ResourceCondition: Sendable, Equatable {
 
     package struct IdleNode: Sendable, Equatable {
         package var name: String
-        /// The result of a probe that could not run the agent on this node.
+        /// The exit code of the probe on this node if it could not run the agent; otherwise `nil`.
         package var probeFailure: ResultCode?
     }
 
@@ -68,7 +68,7 @@ package struct ResourceCondition: Sendable, Equatable {
     package var owners: [String] = []
     /// The role. For a group or clone, this is the highest role of its children.
     package var role = Role.stopped
-    /// The pending operation, unless it is a probe.
+    /// The name of the operation in progress, or `nil` if there is none. Probes are not reported.
     package var pending: String?
     package var places: [Place] = []
     /// The node on which the resource is considered to be running or about to run.

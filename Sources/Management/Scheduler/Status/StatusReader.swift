@@ -2,7 +2,7 @@ import Agents
 import ClusterTypes
 import XMLTree
 
-/// Builds the cluster status from the tables of the first phase.
+/// Builds the cluster status from the unpacked CIB.
 func clusterStatus(of state: ClusterState, _ notes: Notes) -> ClusterStatus { StatusReader(state, notes).read() }
 
 struct StatusReader: DecidingPhase {

@@ -1,6 +1,6 @@
 import ClusterTypes
 
-/// The first phase: unpacks the CIB into the scheduler's tables.
+/// The scheduler's first phase: unpacks the CIB into tables of nodes and resources.
 func readCluster(_ input: SchedulerInput, _ notes: inout Notes) -> ClusterState {
     var reader = ClusterReader(state: ClusterState(input), notes: notes)
     reader.readCluster()

@@ -72,7 +72,8 @@ extension ClusterReader {
         }
     }
 
-    /// Handles an expired result, and returns whether it needs no further processing.
+    /// Handles a history entry that is older than `failure-timeout`. Returns `true` if the caller should skip the
+    /// entry, or `false` if it must be applied as usual.
     mutating func settleExpired(_ entry: HistoryEntry, _ reading: HistoryUnpackState, _ recorded: ResultCode) -> Bool {
         let index = reading.resource
         if !state.isBundled(index), entry.isMaskedProbeFailure,

@@ -18,7 +18,8 @@ struct HistoryEntry: Sendable {
     /// Whether the entry, as recorded, is a probe that found no usable agent.
     let isMaskedProbeFailure: Bool
 
-    /// Returns `nil` if a required attribute is missing or malformed.
+    /// Parses an `lrm_rsc_op` element. Returns `nil` if the operation was cancelled, or if a required attribute is
+    /// missing or malformed.
     init?(_ element: XMLElement) {
         guard let id = element.id, let operation = element["operation"] else { return nil }
         guard let statusText = element["op-status"], let statusNumber = TextValue.leadingInteger(statusText),
@@ -126,7 +127,7 @@ func activeRange(_ history: [XMLElement]) -> (start: Int, stop: Int) {
     return (start, stop)
 }
 
-/// Returns the operations of a resource history in reverse XML order.
+/// Returns the `lrm_rsc_op` children of an `lrm_resource` element, last first.
 func newestFirst(_ entry: XMLElement) -> [XMLElement] {
     var operations: [XMLElement] = []
     operations.reserveCapacity(entry.children.count)

@@ -214,7 +214,9 @@ extension ClusterReader {
 
     // MARK: - Histories
 
-    /// Unpacks the node histories that are ready, and returns whether there were any.
+    /// Unpacks the resource history of each node whose history can be interpreted by now (a remote node's connection
+    /// must be known to be active), or of all remaining nodes if `includingAll` is true. Returns whether any was
+    /// unpacked.
     private mutating func readHistories(_ status: XMLElement, includingAll: Bool) -> Bool {
         var any = false
         for element in status.children where element.name == "node_state" {

@@ -190,8 +190,8 @@ extension ClusterReader {
         }
     }
 
-    /// Marks an unseen node as unclean if `startup-fencing` is enabled. Remote nodes without a connection resource are
-    /// exempt.
+    /// Marks a node as unclean until its `node_state` is read, if `startup-fencing` is enabled. Remote nodes without a
+    /// connection resource are exempt.
     mutating func markUnseen(_ node: NodeIndex) {
         if state.nodes[node].isRemoteKind, state.nodes[node].connection == nil { return }
         if state.options.startupFencing {

@@ -155,7 +155,8 @@ enum ComparisonKind {
         }
     }
 
-    /// Returns a negative number, zero or a positive number. A missing value is less than any other.
+    /// Compares two values as this type. The result is negative if `left` is less, 0 if they are equal, and positive if
+    /// it is greater. A missing value is less than any other.
     func compare(_ left: String?, _ right: String?) -> Int {
         guard let right else { return left == nil ? 0 : 1 }
         guard let left else { return -1 }

@@ -6,6 +6,8 @@ package struct StandaloneRuleEvaluator {
     private let clock: CivilClock
     private let references: References
 
+    /// Creates an evaluator for the time given by `clock`.
+    ///
     /// - Parameter configuration: The element that contains the rules, used to resolve `id-ref` references.
     package init(_ configuration: XMLElement, clock: CivilClock) {
         self.clock = clock

@@ -16,8 +16,8 @@ extension ConstraintReader {
         orderPair(index, child, .promote, .promoted)
     }
 
-    /// Orders the bundled resource's action after the bundle's begins, and the bundle's completion after the bundled
-    /// resource's.
+    /// Orders a bundle's `task` (such as start) before the same task of the bundled clone `child`, and the clone's
+    /// `done` (such as running) before the bundle's.
     private mutating func orderPair(_ bundle: ResourceIndex, _ child: ResourceIndex, _ task: Task, _ done: Task) {
         order(bundle, task, child, task, .thenImpliesFirstGraphed)
         order(child, done, bundle, done, .firstImpliesThenGraphed)

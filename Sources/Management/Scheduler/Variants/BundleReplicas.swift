@@ -151,7 +151,8 @@ extension Placer {
         return delta
     }
 
-    /// Returns the container on the dependent's node, or else on its best allowed node.
+    /// Returns the bundle's container on the node assigned to `dependent`. If `dependent` has no node yet, its allowed
+    /// nodes are tried, best first.
     private func compatibleContainer(of bundle: ResourceIndex, for dependent: ResourceIndex) -> ResourceIndex? {
         func container(on node: NodeIndex) -> ResourceIndex? {
             guard let host = hostOfBundleNode(node) else { return nil }

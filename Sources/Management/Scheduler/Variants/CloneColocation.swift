@@ -50,7 +50,8 @@ extension Placer {
         }
     }
 
-    /// Bans a dependent from all nodes except `nodes`, and optionally adds the primary's scores on those nodes.
+    /// Bans `dependent` from all nodes except `nodes`. If `source` is given, its scores are added on the remaining
+    /// nodes.
     mutating func restrict(
         _ dependent: ResourceIndex, to nodes: [NodeIndex], mergingScoresOf source: [NodeIndex: Score]?
     ) {

@@ -20,7 +20,7 @@ struct CollectiveFlags: Sendable {
 }
 
 extension Planner {
-    /// The minimum number of instances for which caching is worthwhile.
+    /// The minimum number of instances at which the flags of a clone or bundle action are cached.
     private static let rememberedCount = 8
 
     /// Returns the flags of a clone or bundle action, derived from its instances' actions.
@@ -60,7 +60,8 @@ extension Planner {
         return flags
     }
 
-    /// Returns the instance task that corresponds to a clone or bundle action.
+    /// Returns the task to look for in the instances of a clone or bundle action, such as `start` for the clone's
+    /// `running`.
     func instanceTask(of action: ActionIndex) -> Task {
         var task = plan.actions[action].task
         if task == .notify || task == .notified { task = plan.actions[action].key.task }

@@ -19,8 +19,8 @@ extension Planner {
         return changed
     }
 
-    /// Returns whether an ordering cannot change any action, given the first action's flags, so that the instances can
-    /// be skipped.
+    /// Returns whether an ordering of this `kind` has no effect, given the `flags` of its "first" action. A clone's
+    /// instances then need not be visited.
     private func isIdle(_ kind: Relation, _ flags: Action.Flags) -> Bool {
         kind == .ordered || kind == .firstImpliesThen && flags.contains(.optional)
             || kind == .unrunnableFirstBlocks && flags.contains(.runnable)

@@ -7,7 +7,7 @@ struct NotificationData: Sendable {
     var preDone: ActionIndex?
     var post: ActionIndex?
     var postDone: ActionIndex?
-    /// The resources and nodes, grouped by current role or upcoming action.
+    /// The clone instances and their nodes, grouped by current role or upcoming action, for the `notify_*` variables.
     var lists: [NotificationList: [NotificationEntry]] = [:]
     var values: [(name: String, value: String)] = []
     var allowedNodes: [NodeIndex]?

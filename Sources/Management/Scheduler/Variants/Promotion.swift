@@ -29,15 +29,16 @@ extension Placer {
         for instance in children(of: clone) { setInstanceRole(instance, &promoted) }
     }
 
-    /// Returns how much of `promoted-max` is used by instances left promoted on nodes in maintenance mode. The result
-    /// is capped so that no currently promoted instance has to be demoted.
+    /// Returns how many instances left promoted on nodes in maintenance mode count toward `promoted-max`. The result is
+    /// capped so that no other promoted instance has to be demoted.
     private func promotedOnAbsentNodes(_ clone: ResourceIndex) -> Int {
         guard let nodes = state.leftPromoted[clone] else { return 0 }
         let present = children(of: clone).count { role(of: $0, current: true) == .promoted }
         return max(0, min(nodes.count, state.cloneTraits(clone).promotedMaximum - present))
     }
 
-    /// Prevents promotion by setting a score, so that `lockstep explain` can report the reason.
+    /// Prevents any instance from being promoted by giving each a promotion priority of -INFINITY, which `lockstep
+    /// explain` can then report.
     private mutating func forbidPromotion(_ clone: ResourceIndex) {
         for instance in children(of: clone) {
             guard let node = location(of: instance, .assigned) else { continue }

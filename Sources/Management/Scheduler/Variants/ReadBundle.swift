@@ -12,7 +12,7 @@ extension ClusterReader {
     mutating func readBundle(_ index: ResourceIndex) -> Bool {
         let element = state.resources[index].element
         guard let launcher = element.child("docker") ?? element.child("podman") else {
-            notes.complain("\(state.resources[index].id) does not specify a container technology")
+            notes.complain("Ignoring bundle \(state.resources[index].id) because it has no docker or podman element")
             return false
         }
         var description = BundleDescription(prefix: state.resources[index].id, launcher: launcher, element)
@@ -263,7 +263,8 @@ private struct BundleDescription {
 
     var hasNetwork: Bool { firstAddress != nil || controlPort != nil }
 
-    /// Limits the bundle to one replica per host if it uses a control port on the host.
+    /// Limits the bundle to one replica per host if it has a `control-port` but no IP range, because replicas would
+    /// compete for the port. Always returns `true`.
     mutating func limitForControl() -> Bool {
         if firstAddress == nil, controlPort != nil { replicasPerHost = 1 }
         return true

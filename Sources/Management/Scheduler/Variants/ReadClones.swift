@@ -71,7 +71,8 @@ extension ClusterReader {
 
     // MARK: - History of anonymous instances
 
-    /// Returns the instance to which a node's history of an anonymous clone belongs.
+    /// Returns the instance of an anonymous clone to which the history recorded under `id` on `node` is attributed. If
+    /// no existing instance fits, one is added.
     mutating func anonymousInstance(of clone: ResourceIndex, named id: String, on node: NodeIndex) -> ResourceIndex? {
         var found: ResourceIndex?
         var inactive: ResourceIndex?
