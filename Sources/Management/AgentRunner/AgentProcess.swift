@@ -15,7 +15,7 @@ final class AgentProcess {
         /// The run was aborted before the process started. The outcome has yet to be delivered.
         case cancelled
         case running(pid_t, descriptor: Int32)
-        /// SIGTERM or SIGKILL was sent, for the given reason.
+        /// The run is being aborted with SIGTERM or SIGKILL. `as` is the ending that its outcome will report.
         case ending(pid_t, descriptor: Int32, as: AgentOutcome.Ending)
         /// The outcome was delivered, but the process has survived SIGKILL so far and must still be reaped.
         case lingering(pid_t, descriptor: Int32)
@@ -42,7 +42,7 @@ final class AgentProcess {
         errorOutput = OutputCapture(limit: job.invocation.outputLimit)
     }
 
-    /// The process ID, until the process is reaped.
+    /// The agent's process ID, or `nil` before the process has started and after it has been reaped.
     var processID: pid_t? {
         switch state {
         case .starting, .cancelled, .over: nil
@@ -50,7 +50,9 @@ final class AgentProcess {
         }
     }
 
-    /// - Parameter spawner: `nil` to start the program on this thread.
+    /// Starts the agent's process.
+    ///
+    /// - Parameter spawner: Starts the process on a worker thread. Pass `nil` to start it on the current thread.
     func start(with spawner: Spawner?) {
         guard let spawner else { return started(job.perform()) }
         arm(invocation.timeout) { $0.terminate(as: .timedOut) }

@@ -11,6 +11,8 @@ package final class AgentRunner<Key: Hashable> {
     private let spawner: Spawner?
     private var processes: [Key: AgentProcess] = [:]
 
+    /// Creates a runner that watches its agents on `loop`.
+    ///
     /// - Parameters:
     ///   - startsInBackground: Whether processes are started on other threads, so that a hung file system cannot block
     ///     the loop. `processIDs` then omits a process until the loop has been notified of its start.

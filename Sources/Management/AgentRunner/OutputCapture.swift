@@ -13,7 +13,7 @@ final class OutputCapture {
     /// The captured output, with invalid UTF-8 replaced.
     var text: String { String(decoding: bytes, as: UTF8.self) }
 
-    /// Takes ownership of the non-blocking read end of a pipe.
+    /// Starts capturing from the non-blocking read end of a pipe, and takes ownership of the descriptor.
     func open(_ descriptor: Int32, on loop: EventLoop) {
         self.descriptor = descriptor
         do {
@@ -26,7 +26,8 @@ final class OutputCapture {
         }
     }
 
-    /// Reads the pending output, but no more than a full pipe holds, because a remaining writer may never stop.
+    /// Reads the output that is still in the pipe. It reads at most one pipe's capacity, because a child of the agent
+    /// may keep writing forever.
     func drain() {
         for _ in 0..<32 where readOnce() != .more { return }
     }

@@ -3,9 +3,10 @@ internal import EventLoop
 internal import Glibc
 internal import Synchronization
 
-/// Completes an invocation just before its process starts. It may block, and may run on another thread.
+/// A callback that makes last changes to an agent invocation, such as inserting secrets, just before the process
+/// starts. It may block, and may run on another thread.
 ///
-/// Returns the reason why the process must not start, or `nil` if it may.
+/// It returns the reason why the process must not start, or `nil` if it may.
 package typealias AgentPreparation = @Sendable (inout AgentInvocation) -> AgentOutcome.StartFailure?
 
 /// A request to start a process, which can be cancelled from another thread.
@@ -57,8 +58,10 @@ final class Spawner {
 
     init(loop: EventLoop) { self.loop = loop }
 
-    /// - Parameter completion: Called on the loop. It is called before this method returns only if no thread can be
-    ///   created.
+    /// Starts a job's process on a worker thread.
+    ///
+    /// - Parameter completion: Called on the event loop with the result. If no thread can be created, the process is
+    ///   started on the current thread and `completion` is called at once.
     func start(_ job: SpawnJob, completion: @escaping (Result<SpawnedProcess, SpawnFailure>) -> Void) {
         let files = Files(executables: job.invocation.executables, readsSecrets: job.invocation.secretsOwner != nil)
         guard let queue = queue(for: files) else { return completion(job.perform()) }

@@ -16,6 +16,8 @@ package struct AgentCatalog: Sendable, Equatable {
     /// Every agent, sorted by standard, provider and type.
     package let agents: [AgentReference]
 
+    /// Builds the catalog from directory listings.
+    ///
     /// - Parameters:
     ///   - providers: The files in each provider's directory (`…/resource.d/heartbeat`). The last path component is the
     ///     provider name.

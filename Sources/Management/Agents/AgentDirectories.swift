@@ -6,11 +6,13 @@ package struct AgentDirectories: Sendable, Equatable {
     package var fenceDirectories: [String]
     package var initScriptDirectory: String
     package var systemctlPaths: [String]
-    /// The standard that `service` resolves to on this host.
+    /// The resource class (`systemd` or `lsb`) that the `service` class stands for on this host.
     package var serviceStandard: AgentStandard
     /// The value of `OCF_ROOT` for agents.
     package var ocfRoot: String
 
+    /// Creates the search paths for agents.
+    ///
     /// - Parameter ownDirectory: Lockstep's `resource-agents` directory, if it is not installed under `ocfRoot`. It
     ///   contains OCF agents in `lockstep/` and fence agents in `fence/`, and is searched first.
     package init(

@@ -1,4 +1,4 @@
-/// A complete description of one agent run. The runner adds nothing to it.
+/// Everything needed to run an agent once: its executable, arguments, environment, input and timeout.
 package struct AgentInvocation: Sendable, Equatable {
     package struct Variable: Sendable, Equatable {
         package var name: String
@@ -24,7 +24,7 @@ package struct AgentInvocation: Sendable, Equatable {
     /// The `PATH` in which agents find system programs.
     package static let standardPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
-    /// Absolute paths in order of preference; the first that exists is run.
+    /// The candidate paths of the agent, absolute and in order of preference. The first one that exists is run.
     package var executables: [String]
     /// The arguments, excluding the program name.
     package var arguments: [String]
@@ -39,11 +39,13 @@ package struct AgentInvocation: Sendable, Equatable {
     /// The account to run as, without supplementary groups, or `nil` for the daemon's own user. Changing it requires
     /// root.
     package var account: Account?
-    /// The maximum number of bytes kept of standard output and of standard error. The rest is read and discarded.
+    /// The maximum number of bytes to keep from each of standard output and standard error. The rest is read and
+    /// discarded.
     package var outputLimit: Int
-    /// The resource whose secrets replace parameters with the value `lrm://`, or `nil` if there are no such parameters.
+    /// The ID of the resource whose secrets replace the `lrm://` placeholders among the parameters, or `nil` if there
+    /// are no placeholders.
     package var secretsOwner: String?
-    /// Whether the agent may run even if a secret is missing, as it may for a stop.
+    /// Whether to run the agent even if one of its secrets is missing. This is set for stop operations.
     package var runsWithoutSecrets = false
 
     package init(
@@ -62,7 +64,7 @@ package struct AgentInvocation: Sendable, Equatable {
     }
 }
 
-/// Identifies an agent run. It is unique within the core that requested the run.
+/// Identifies an agent run. It is unique only within the executor or fencer that requested the run.
 package struct AgentRunID: Hashable, Sendable, Comparable, CustomStringConvertible {
     package let rawValue: UInt64
 

@@ -38,8 +38,8 @@ extension AgentMetadata {
         return supports(name) ? name : nil
     }
 
-    /// The parameters whose values must be hidden: those marked `private` or, if there are none, those with typical
-    /// credential names.
+    /// The names of the parameters whose values must be hidden: those marked `private`. If none is marked, `password`,
+    /// `passwd` and `user` are hidden instead.
     package var privateParameters: [String] {
         let marked = parameters.filter(\.isPrivate).map(\.name)
         if !marked.isEmpty { return marked }

@@ -8,7 +8,8 @@ package struct AgentMetadata: Sendable, Equatable {
         package var type: String
         package var defaultValue: String?
         package var isRequired: Bool
-        /// Whether no two resources may have the same value (`unique="1"` in API 1.0, or a `unique-group`).
+        /// Whether each resource must have a different value for this parameter (`unique="1"` in OCF 1.0, or a
+        /// `unique-group`).
         package var isUnique: Bool
         /// Whether a change can be applied with `reload-agent` instead of a restart (`reloadable` in API 1.1).
         package var isReloadable: Bool

@@ -15,7 +15,7 @@ package struct AgentOutcome: Sendable, Equatable {
 
     /// Why a program could not be started.
     package enum StartFailure: Sendable, Equatable {
-        /// None of the executables exists. The value is the last path tried.
+        /// The agent is not installed: none of its candidate paths exists. The value is the last path tried.
         case missing(String)
         /// The file exists but is not executable.
         case notExecutable(String)
@@ -28,7 +28,7 @@ package struct AgentOutcome: Sendable, Equatable {
     package var ending: Ending
     /// Standard output, truncated to the invocation's limit, with invalid UTF-8 replaced.
     package var output: String
-    /// Standard error, treated in the same way.
+    /// Standard error, truncated to the invocation's limit, with invalid UTF-8 replaced.
     package var errorOutput: String
     /// Whether any output was discarded.
     package var isTruncated: Bool

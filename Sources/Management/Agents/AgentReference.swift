@@ -1,7 +1,7 @@
 /// The full name of an agent, such as `ocf:heartbeat:IPaddr2`, `systemd:nginx` or `stonith:fence_ipmilan`.
 package struct AgentReference: Hashable, Sendable, CustomStringConvertible {
     package var standard: AgentStandard
-    /// The provider, which only OCF agents have.
+    /// The OCF provider, such as `heartbeat`, or `nil` for other resource classes.
     package var provider: String?
     package var type: String
 

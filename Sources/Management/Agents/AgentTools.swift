@@ -1,9 +1,9 @@
 internal import ClusterTypes
 
-/// The cluster tools that agents call, for example to set node attributes and promotion scores or to list members.
+/// The command-line tools that agents call, for example to set node attributes and promotion scores or to list members.
 ///
-/// They come first in an agent's `PATH` and are in `HA_SBIN_DIR`. Agents therefore reach the daemon that runs them,
-/// even if another cluster stack is installed or several nodes share a host.
+/// Their directory comes first in an agent's `PATH` and is also its `HA_SBIN_DIR`. Agents therefore reach the daemon
+/// that runs them, even if another cluster stack is installed or several nodes share a host.
 package enum AgentTools {
     package static let names = CompatibleTool.allCases.filter(\.servesAgents).map(\.rawValue)
 

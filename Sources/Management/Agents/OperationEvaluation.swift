@@ -18,8 +18,8 @@ package struct OperationEvaluation: Sendable, Equatable {
         self.isProbe = isProbe
     }
 
-    /// Whether the agent returned no valid result or an unexpected one, so that dependent actions must not run. A
-    /// degraded result counts as its normal equivalent.
+    /// Whether the operation did not complete or returned an unexpected exit code, so that dependent actions must not
+    /// run. A degraded code counts as the matching healthy one.
     package var isUnexpected: Bool {
         switch status {
         case .pending, .cancelled: false

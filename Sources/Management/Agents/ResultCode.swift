@@ -27,7 +27,7 @@ package struct ResultCode: Hashable, Sendable, RawRepresentable, CustomStringCon
     /// The code that older Pacemaker versions recorded for a timeout.
     package static let timedOut = ResultCode(rawValue: 198)
 
-    /// The normal equivalent of a degraded code. Other codes are unchanged.
+    /// This code with `degraded` mapped to `ok` and `degradedPromoted` to `runningPromoted`. Other codes are unchanged.
     package var withoutDegradation: ResultCode {
         switch self {
         case .degraded: .ok

@@ -9,7 +9,8 @@ package struct Secret: Sendable, Equatable, CustomStringConvertible {
     package var parameter: String
     /// The secret value, or `nil` if it was deleted.
     package var value: String?
-    /// The time of the last change, by the clock of the node that made it. The later of two versions wins.
+    /// When the secret was last changed, by the clock of the node that changed it. If two nodes have different values,
+    /// the one with the later time is kept.
     package var changed: WallTime
 
     package init(resource: String, parameter: String, value: String?, changed: WallTime) {
@@ -19,11 +20,11 @@ package struct Secret: Sendable, Equatable, CustomStringConvertible {
         self.changed = changed
     }
 
-    /// A description without the value, because it may be logged.
+    /// Names the secret for log messages. It never includes the value.
     package var description: String { "the secret \(parameter) of \(resource)" }
 
-    /// Replaces the values in a text with asterisks. Values of one or two characters are not replaced, because the gaps
-    /// in ordinary words would reveal them.
+    /// Replaces every occurrence of the secret `values` in `text` with asterisks. Values of one or two characters are
+    /// not replaced: they also occur in ordinary words, where the asterisks would give them away.
     package static func conceal(_ values: [String], in text: String) -> String {
         // Replace longer values first, because one may contain another.
         values.filter { $0.count > 2 }.sorted { $0.count > $1.count }.reduce(text) { $0.replacing($1, with: "******") }

@@ -23,7 +23,7 @@ package struct PeerUser: Sendable, Equatable {
     package var name: String
     /// Whether the user may connect at all.
     package var isAllowed: Bool
-    /// The ACL subject, without its groups, or `nil` for a user with full access.
+    /// The user as ACLs see it, with no groups filled in yet, or `nil` for a user with full access.
     package var subject: AccessSubject?
 }
 
@@ -33,7 +33,7 @@ package struct PeerUser: Sendable, Equatable {
 package struct Rights {
     private let group: String
     private let ownUser = geteuid()
-    /// The `hacluster` user, for whom connections are reserved.
+    /// The user ID of `hacluster`. Some of the connection limit is reserved for this user.
     package let clusterUser = Account.clusterUser
     private var findings: [UInt32: (peerUser: PeerUser, isValidUntil: Int)] = [:]
     private var memberships: [String: (groups: [String], isValidUntil: Int)] = [:]
@@ -73,8 +73,8 @@ package struct Rights {
         return identity
     }
 
-    /// Returns whether the request must be sent again, because the response shows that `present` now has to add the
-    /// user's groups.
+    /// Handles the resource manager's response to a request. Returns `true` if the request must be sent again with the
+    /// user's groups, which `present` adds from now on.
     package mutating func learn(from response: ClientResponse, to identity: ClientIdentity) -> Bool {
         guard case .groupsRequired = response, !identity.hasGroups else { return false }
         needsGroups = true

@@ -28,6 +28,8 @@ package enum CIBSource: Sendable, Equatable {
 package struct ShadowDirectory: Sendable, Equatable {
     package let path: String
 
+    /// Determines the shadow directory for the current user.
+    ///
     /// - Parameters:
     ///   - system: The directory for root and `hacluster`. Other users use `~/.cib`.
     ///   - environment: Looks up a variable. `CIB_shadow_dir` overrides both locations.

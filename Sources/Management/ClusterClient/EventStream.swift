@@ -1,8 +1,8 @@
 package import JSONText
 
-/// An entry of the cluster's timeline.
+/// A cluster event, from the live event stream or from a node's timeline file.
 package struct TimelineEvent: Sendable, Equatable {
-    /// Seconds since 1970-01-01T00:00:00Z.
+    /// The time of the event, in seconds since the Unix epoch.
     package var seconds: Double
     /// The kind of event, such as `node-joined` or `action-finished`.
     package var name: String

@@ -36,22 +36,26 @@ extension NodeClient {
         return response
     }
 
-    /// Sends a query and returns the XML text of the response: by default the whole CIB, otherwise an `elements` element.
+    /// Sends a query and returns the XML text of the response. The default query returns the whole CIB; any other
+    /// returns its matches wrapped in an `elements` element.
     package func xml(_ request: ClientRequest = .queryCIB(xpath: nil)) throws(RequestFailure) -> [UInt8] {
         var connection = try open(request)
         return try connection.readBody()
     }
 
-    /// Returns the node's current view of the cluster.
+    /// Returns the live cluster status as the node sees it.
     package func status() throws(RequestFailure) -> NodeStatus {
-        guard case .status(let status) = try send(.status) else { throw RequestFailure(.badAnswer, "no status") }
+        guard case .status(let status) = try send(.status) else {
+            throw RequestFailure(.badAnswer, "the response has no status")
+        }
         return status
     }
 
     /// Subscribes to the cluster events that occur from now on.
     package func events() throws(RequestFailure) -> EventStream { EventStream(connection: try open(.followEvents)) }
 
-    /// Sends the request and reads the head of a successful response.
+    /// Sends a request and reads the HTTP status and headers. Returns the connection, ready to read the body, or throws
+    /// the error that the daemon reported.
     private func open(_ request: ClientRequest) throws(RequestFailure) -> HTTPConnection {
         guard let encoded = EncodedRequest(request) else {
             throw RequestFailure(.invalid, "this request is not part of the local API")

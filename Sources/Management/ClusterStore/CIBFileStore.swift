@@ -12,9 +12,9 @@ internal import XMLTree
 package struct CIBFileStore: Sendable {
     /// The result of loading the CIB from disk.
     package struct Loaded: Sendable, Equatable {
-        /// `nil` when there is no intact copy.
+        /// The newest intact CIB on disk, or `nil` if there is none.
         package var document: CIBDocument?
-        /// The lineage that was stored after the CIB; `.none` if the latest copy is lost.
+        /// The lineage stored with the CIB. Its number is 0 if the newest copy of the CIB was lost.
         package var lineage = CIBLineage.none
         /// Messages for the administrator about damaged files and the backup that was used instead.
         package var notes: [String] = []
@@ -24,9 +24,11 @@ package struct CIBFileStore: Sendable {
     private let historyLimit: Int
     /// The number of the next backup; `nil` until the first write has scanned the directory.
     private var nextNumber: Int?
-    /// The content of `cib.lineage`; `nil` until this store has written it.
+    /// The lineage last written to `cib.lineage`, or `nil` if this store has not written that file yet.
     private var storedLineage: CIBLineage?
 
+    /// Creates a store for the CIB files in a directory.
+    ///
     /// - Parameters:
     ///   - directory: An existing directory that only the daemon uses.
     ///   - historyLimit: How many numbered backups to keep, at least 2. More backups cost only disk space. The default

@@ -3,8 +3,8 @@ internal import ClusterTypes
 internal import Synchronization
 package import SystemAccess
 
-/// A write-back cache for a `SecretDirectory`. It lets agents get a new value while the disk is frozen or full, and
-/// ensures that they never see a secret when only one of its two files has been replaced.
+/// A write-back cache for a `SecretDirectory`. It lets agents get a new value while the disk is frozen or full. It also
+/// hides the moment in a write when a secret's value file and digest file do not match.
 ///
 /// `stage` never blocks. The other methods access the disk; `flush` must be called from one thread only.
 package final class SecretCache: Sendable {
@@ -25,7 +25,10 @@ package final class SecretCache: Sendable {
 
     package init(_ directory: SecretDirectory) { self.directory = directory }
 
-    /// Puts a secret into effect without writing it. `isCopy` has the same meaning as in `SecretDirectory.store`.
+    /// Makes a secret available to agents at once; `flush` writes it to disk later.
+    ///
+    /// - Parameter isCopy: Whether the secret was copied from another node. A copy does not replace a newer local
+    ///   secret.
     package func stage(_ secret: Secret, isCopy: Bool) {
         let key = [secret.resource, secret.parameter]
         state.withLock { state in

@@ -25,7 +25,8 @@ enum ClusterControlledUnit {
             exec "$program" --no-pager stop "$0"
             """
 
-    /// Locates systemctl. If it is missing, exits with the status that systemctl uses for a unit that is not installed.
+    /// A script fragment that locates systemctl. If it is missing, the script exits with status 5, which systemctl uses
+    /// for a unit that is not installed.
     private static let find = """
         directory=/run/systemd/system/$0.d
         for program; do [ ! -x "$program" ] || break; done

@@ -1,6 +1,7 @@
 package import Agents
 
-/// The already interpreted result of an operation that was run by another component, such as a remote node.
+/// The result of an operation that another component ran, such as the daemon on a remote node. It is already expressed
+/// as an execution status and an OCF exit code.
 package struct DelegatedOutcome: Sendable, Equatable {
     package var status: ExecutionStatus
     package var code: ResultCode

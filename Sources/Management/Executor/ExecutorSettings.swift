@@ -11,11 +11,12 @@ package struct ExecutorSettings: Sendable, Equatable {
     package var root: String?
     /// Additional environment variables for every agent, such as `PATH`. They never include `OCF_RESKEY_*`.
     package var extraEnvironment: [AgentInvocation.Variable]
-    /// Whether the node is a remote node. If so, every operation is passed on with a `delegate` effect.
+    /// Whether this executor manages a Pacemaker Remote node. If so, it runs no agents itself and passes every
+    /// operation on with a `delegate` effect.
     package var isRemote = false
-    /// Whether operations are requested by an external client rather than by the controller. If so, actions and
-    /// parameters are used as given, metadata is not read, only a stop cancels recurring operations, and every
-    /// recurring run is reported.
+    /// Whether this executor serves external IPC clients rather than the controller. If so, it uses actions and
+    /// parameters exactly as given and reads no metadata. It also reports every run of a recurring operation, and
+    /// cancels recurring operations only for a stop, not for other state changes.
     package var isLiteral = false
 
     package init(

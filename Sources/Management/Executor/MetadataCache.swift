@@ -17,8 +17,8 @@ struct MetadataCache: Sendable {
         return nil
     }
 
-    /// Whether to read the metadata now. It is read at the agent's first operation and, if that failed, again at each
-    /// start.
+    /// Whether the agent's metadata should be read for this request. It is read at the agent's first operation and, if
+    /// that failed, again at each start.
     func isWanted(for request: OperationRequest) -> Bool {
         switch entries[request.agent] {
         case nil: true
@@ -29,7 +29,8 @@ struct MetadataCache: Sendable {
 
     mutating func fetchBegan(_ agent: AgentReference) { entries[agent] = .fetching }
 
-    /// Holds a result until its agent's metadata arrives. Returns false if there is no need to wait.
+    /// Queues a result if its agent's metadata is still being read. Returns `false` if the result can be reported at
+    /// once.
     mutating func hold(_ result: OperationResult) -> Bool {
         guard case .fetching = entries[result.request.agent] else { return false }
         held[result.request.agent, default: []].append(result)

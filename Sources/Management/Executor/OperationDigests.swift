@@ -12,17 +12,18 @@ package struct OperationDigests: Sendable, Equatable {
     /// The digest of the parameters whose change requires a restart (`op-restart-digest`), or `nil` if the agent cannot
     /// reload.
     package var restart: String?
-    /// The names of those parameters, formatted for `op-force-restart`.
+    /// The names of the parameters whose change requires a restart, formatted for `op-force-restart`, or `nil` if the
+    /// agent cannot reload.
     package var restartParameters: String?
     /// The digest of the non-private parameters (`op-secure-digest`), or `nil` if no parameter is private.
     package var secure: String?
-    /// The names of the private parameters, formatted for `op-secure-params`.
+    /// The names of the private parameters, formatted for `op-secure-params`, or `nil` if there are none.
     package var secureParameters: String?
 
     package init() {}
 
-    /// Forces a restart for the next parameter change. An empty digest never matches the configuration, whereas an
-    /// absent one would leave the previously recorded digest in effect.
+    /// Makes the next parameter change cause a restart instead of a reload. The restart digest is set to an empty
+    /// string, which never matches; omitting it would leave the previously recorded digest in the CIB.
     mutating func forgetReload() { restart = "" }
 }
 
@@ -48,7 +49,8 @@ extension OperationDigests {
         }
     }
 
-    /// Whether an operation's history entry records the restart and secure digests too.
+    /// Whether the history entry of this operation includes `op-restart-digest` and `op-secure-digest` in addition to
+    /// `op-digest`.
     static func recordsDetails(_ operation: String) -> Bool {
         [
             "start", "monitor", "promote", "demote", "reload", "reload-agent", "migrate_to", "migrate_from", "notify",

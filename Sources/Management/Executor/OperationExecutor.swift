@@ -32,7 +32,7 @@ package struct OperationExecutor: Sendable {
 
     package enum Effect: Sendable, Equatable {
         case run(AgentRunID, AgentInvocation)
-        /// Kills a run. Its outcome is still delivered.
+        /// Kills a running agent. An `agentFinished` event still follows.
         case terminate(AgentRunID)
         /// Passes an operation on a `stonith` resource to the fencer.
         case operateDevice(AgentRunID, OperationRequest)
@@ -72,6 +72,8 @@ package struct OperationExecutor: Sendable {
     private var lastRun: UInt64 = 0
     private var lastCall: Int32
 
+    /// Creates an executor with no operations.
+    ///
     /// - Parameter lastCall: The highest call ID in the existing operation history.
     package init(settings: ExecutorSettings, lastCall: Int32 = 0) {
         self.settings = settings
@@ -169,7 +171,9 @@ package struct OperationExecutor: Sendable {
 
     private func isDelegated(_ request: OperationRequest) -> Bool { settings.isRemote || request.agent.isConnection }
 
-    /// - Parameter known: The interpretation of the outcome, if the delegate has already provided it.
+    /// Handles the end of an agent run, and starts the resource's next operation.
+    ///
+    /// - Parameter known: The status and exit code that a delegate reported, or `nil` to derive them from `outcome`.
     private mutating func finish(
         _ run: AgentRunID, _ outcome: AgentOutcome, _ moment: Moment, known: OutcomeTranslation? = nil
     ) -> [Effect] {

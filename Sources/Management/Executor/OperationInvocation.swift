@@ -27,7 +27,8 @@ struct OperationInvocation {
         return settings.directories.serviceStandard == .lsb ? .lsb : .systemd
     }
 
-    /// Returns the invocation that prints an OCF agent's metadata.
+    /// Returns the invocation that prints an OCF agent's metadata, or `nil` for other classes and for invalid agent
+    /// names.
     func metadata(of agent: AgentReference) -> AgentInvocation? {
         guard agent.standard == .ocf, agent.isWellFormed else { return nil }
         let request = OperationRequest(

@@ -45,8 +45,8 @@ package struct OperationRecord: Sendable, Equatable {
         }
     }
 
-    /// The operation name to record. A completed reload is recorded as a start or promote, and any other reload as a
-    /// monitor.
+    /// The operation name to record in the history. A reload is recorded as a start or promote if the agent returned a
+    /// result, and otherwise as a monitor.
     private var operation: String {
         guard result.request.isReload else { return result.request.operation }
         return result.status == .done ? result.renewedOperation : "monitor"

@@ -4,14 +4,14 @@ package import XMLTree
 
 /// An operation that the controller asks this node to run. It corresponds to an `rsc_op` in the transition graph.
 package struct OperationRequest: Sendable, Equatable {
-    /// The resource's history ID, such as `web` or `web:0`.
+    /// The resource's ID in the operation history, such as `web`, or `web:0` for a clone instance.
     package var resource: String
     package var agent: AgentReference
-    /// `start`, `stop`, `monitor`, `promote`, `demote`, `notify`, `migrate_to`, `migrate_from`, `reload-agent`, …
+    /// The agent action, such as `start`, `stop`, `monitor`, `promote`, `notify` or `migrate_to`.
     package var operation: String
     /// The graph action's attributes: parameters under their own names, and meta-attributes as `CRM_meta_*`.
     package var attributes: [XMLElement.Attribute]
-    /// `ACTION:TRANSITION:EXPECTED-RC:UUID`.
+    /// The transition key, which links the result to the scheduler's action: `ACTION:TRANSITION:EXPECTED-RC:UUID`.
     package var transitionKey: String
     /// When the resource was locked to this node by `shutdown-lock`, in seconds since the epoch, or `nil` if it is not
     /// locked.
@@ -28,7 +28,7 @@ package struct OperationRequest: Sendable, Equatable {
         self.transitionKey = transitionKey
     }
 
-    /// The value of an attribute.
+    /// The value of a parameter or `CRM_meta_*` attribute, or `nil` if it is not set.
     package subscript(_ name: String) -> String? {
         for attribute in attributes where attribute.name == name { return attribute.value }
         return nil
@@ -43,7 +43,7 @@ package struct OperationRequest: Sendable, Equatable {
     /// The recurrence interval, or zero for a non-recurring operation.
     package var interval: Duration { duration("CRM_meta_interval") ?? .zero }
 
-    /// `CRM_meta_timeout`, or 20 s if that is missing or not positive.
+    /// The operation's timeout (`CRM_meta_timeout`), or 20 s if that is missing or not positive.
     package var timeout: Duration {
         guard let value = duration("CRM_meta_timeout"), value > .zero else { return .seconds(20) }
         return value
@@ -52,12 +52,12 @@ package struct OperationRequest: Sendable, Equatable {
     /// The delay before the first run.
     package var startDelay: Duration { duration("CRM_meta_start_delay") ?? .zero }
 
-    /// Whether it is a recurring operation whose first run is more than five minutes away (`start-delay`, `interval-origin`). The
-    /// transition does not wait for that run. Pacemaker 2.1 uses the same threshold.
+    /// Whether this is a recurring operation whose first run is more than five minutes away, because of `start-delay`
+    /// or `interval-origin`. The transition does not wait for that run. Pacemaker 2.1 uses the same threshold.
     package var startsLate: Bool { interval > .zero && startDelay > .seconds(300) }
 
-    /// Whether the operation is recorded as pending before it finishes (`record-pending`, true by default). An
-    /// operation that starts late is always recorded, or every transition would schedule it again.
+    /// Whether the operation is recorded as pending before it finishes (`record-pending`, true by default). One that
+    /// `startsLate` is always recorded; otherwise every transition would schedule it again.
     var isRecordedFromTheBeginning: Bool {
         startsLate || self["CRM_meta_record_pending"].map { Bool(flagText: $0) == true } ?? true
     }

@@ -23,11 +23,11 @@ package struct OperationResult: Sendable, Equatable {
     /// How long the operation was queued behind other operations of the same resource.
     package var queueTime: Duration
     package var digests: OperationDigests
-    /// For a reload, the operation whose history entry it replaces: `start` or `promote`, depending on the resource's
-    /// role.
+    /// For a reload, the operation name under which it is recorded in the history: `promote` if the resource is
+    /// promoted, and otherwise `start`.
     package var renewedOperation = "start"
-    /// Whether the agent advertises reload but does not implement it. The resource keeps running with the parameters in
-    /// this result's request until it is restarted.
+    /// Whether this reload did nothing because the agent advertises the action but does not implement it. The resource
+    /// keeps its old parameters, which this result's request contains, until it is restarted.
     package var needsRestart = false
 
     package init(
@@ -49,7 +49,7 @@ package struct OperationResult: Sendable, Equatable {
         self.digests = digests
     }
 
-    /// The result compared with what the controller expected.
+    /// The evaluation of this result against the exit code that the transition expected.
     package var judgement: OperationEvaluation {
         OperationEvaluation(
             status: status, code: code, expected: request.expectedCode,

@@ -14,7 +14,9 @@ struct OutcomeTranslation {
         self.exitReason = String(decoding: exitReason.utf8.prefix(1000), as: UTF8.self)
     }
 
-    /// - Parameter standard: The agent's standard, with `service` already resolved.
+    /// Translates the outcome of the agent run for `request`.
+    ///
+    /// - Parameter standard: The agent's resource class, with `service` already resolved to `lsb` or `systemd`.
     init(_ outcome: AgentOutcome, of request: OperationRequest, standard: AgentStandard) {
         switch outcome.ending {
         case .exited(let status):

@@ -81,8 +81,8 @@ struct ResourceOperations: Sendable {
 
     // MARK: - Requests
 
-    /// Adds an operation. If a recurring or delayed operation with the same key exists, it takes over the new request
-    /// instead. Other operations run once per request.
+    /// Queues an operation. If a recurring or delayed operation with the same key exists, the new request replaces that
+    /// operation's request instead of adding a second one.
     mutating func insert(_ operation: Operation) -> [Effect] {
         var effects: [Effect] = []
         var operation = operation
@@ -128,7 +128,8 @@ struct ResourceOperations: Sendable {
 
     // MARK: - Running
 
-    /// Returns the operation that has waited longest, or `nil` if an operation is running.
+    /// Returns the index of the operation that has been queued longest, or `nil` if none is queued or one is still
+    /// running.
     func nextToRun() -> Int? {
         var next: (index: Int, since: Instant)?
         for (index, operation) in operations.enumerated() {

@@ -17,7 +17,8 @@ struct RunningResource: Sendable {
         request.attributes = parameters + request.attributes.filter { $0.name.hasPrefix("CRM_meta_") }
     }
 
-    /// Updates the state from a result, and adjusts the result of a reload, promote or demote to match.
+    /// Updates the known parameters and role from an operation's result. For a promote, a demote or an unimplemented
+    /// reload, it also rewrites `result` to show the parameters that the resource is really running with.
     mutating func learn(from result: inout OperationResult) {
         if result.request.isReload {
             result.renewedOperation = roleOperation

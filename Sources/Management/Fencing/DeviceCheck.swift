@@ -7,7 +7,7 @@ package struct DeviceCheck: Sendable, Equatable {
     package var target: String
     /// The node that runs the fence agent.
     package var executor: String
-    /// The requesting node. `number` identifies the request on that node.
+    /// The node that requested the check. `number` identifies the request on that node.
     package var origin: String
     package var number: UInt64
 

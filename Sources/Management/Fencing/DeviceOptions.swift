@@ -43,8 +43,8 @@ struct DeviceOptions {
     /// Returns the device's name for a node: its entry in `pcmk_host_map`, or else the node name.
     func port(of target: String) -> String { hostMap.first { NodeName(target).matches($0.name) }?.value ?? target }
 
-    /// The agent parameter that receives the port: `pcmk_host_argument`, or else `port` or `plug`, as the metadata
-    /// declares.
+    /// The name of the agent parameter that identifies the target: `pcmk_host_argument` if it is set, and otherwise
+    /// `port` or `plug`, whichever the agent's metadata declares. `nil` means that no such parameter is passed.
     var hostArgument: String? {
         if let chosen = device["pcmk_host_argument"] { return chosen == "none" ? nil : chosen }
         guard let metadata else { return "port" }

@@ -5,8 +5,8 @@ internal import ClusterTypes
 struct DeviceRunner: Sendable {
     typealias Effect = Fencer.Effect
 
-    /// The pause before retrying a manual request, because a device that allows only one session may be busy. Pacemaker
-    /// pauses before every retry.
+    /// The pause before the fence agent is retried for a manual request, in case the device allows only one session and
+    /// is busy. Unlike in Pacemaker, other requests are retried without a pause.
     private static let pause = Duration.seconds(1)
 
     private let settings: FencerSettings
@@ -28,10 +28,12 @@ struct DeviceRunner: Sendable {
 
     // MARK: - Requests
 
-    /// - Parameter isPatient: See `DeviceTask.isPatient`.
-    mutating func fence(_ step: FencingStep, isPatient: Bool, _ world: World, _ numbers: inout AgentRunIDAllocator)
-        -> [Effect]
-    {
+    /// Queues a fencing step on its device, or merges it into an identical step that is already pending.
+    ///
+    /// - Parameter isPatient: Whether to pause before retrying a failed attempt, as is done for manual requests.
+    mutating func fence(
+        _ step: FencingStep, isPatient: Bool, _ world: FencerContext, _ numbers: inout RunIDSource
+    ) -> [Effect] {
         guard world.configuration.device(step.device) != nil else {
             return [.reportStep(step.id, .unable(reason: "fence device \(step.device) does not exist"))]
         }
@@ -56,7 +58,7 @@ struct DeviceRunner: Sendable {
     }
 
     mutating func operate(
-        _ asker: AgentRunID, _ operation: DeviceOperation, _ world: World, _ numbers: inout AgentRunIDAllocator
+        _ asker: AgentRunID, _ operation: DeviceOperation, _ world: FencerContext, _ numbers: inout RunIDSource
     ) -> [Effect] {
         let answer = { (ending: AgentOutcome.Ending, words: String) in
             [Effect.deviceOperationFinished(asker, AgentOutcome(ending, errorOutput: words))]
@@ -94,7 +96,7 @@ struct DeviceRunner: Sendable {
         }
     }
 
-    mutating func check(_ check: DeviceCheck, _ world: World, _ numbers: inout AgentRunIDAllocator) -> [Effect] {
+    mutating func check(_ check: DeviceCheck, _ world: FencerContext, _ numbers: inout RunIDSource) -> [Effect] {
         guard let options = world.options(check.device) else {
             return [.reportCheck(check, complaint: "fence device \(check.device) does not exist")]
         }
@@ -115,7 +117,7 @@ struct DeviceRunner: Sendable {
         return effects
     }
 
-    mutating func metadataArrived(_ agent: String, _ world: World, _ numbers: inout AgentRunIDAllocator) -> [Effect] {
+    mutating func metadataArrived(_ agent: String, _ world: FencerContext, _ numbers: inout RunIDSource) -> [Effect] {
         var effects: [Effect] = []
         for task in tasks {
             guard case .unprepared = task.phase, world.configuration.device(task.device)?.agent == agent,
@@ -126,7 +128,7 @@ struct DeviceRunner: Sendable {
         return effects
     }
 
-    mutating func delayOver(_ id: DeviceTask.ID, _ world: World, _ numbers: inout AgentRunIDAllocator) -> [Effect] {
+    mutating func delayOver(_ id: DeviceTask.ID, _ world: FencerContext, _ numbers: inout RunIDSource) -> [Effect] {
         guard let index = index(id), case .delayed = tasks[index].phase else { return [] }
         if tasks[index].began == nil { tasks[index].attempts = 0 }
         tasks[index].phase = .queued
@@ -134,7 +136,7 @@ struct DeviceRunner: Sendable {
     }
 
     /// Cancels the fencing of lost nodes that have rejoined, unless the fence agent is already running.
-    mutating func membersChanged(_ world: World) -> [Effect] {
+    mutating func membersChanged(_ world: FencerContext) -> [Effect] {
         var effects: [Effect] = []
         for id in tasks.map(\.id) {
             guard let index = index(id), case .fence(let target, let life, _, _, _) = tasks[index].kind,
@@ -150,7 +152,7 @@ struct DeviceRunner: Sendable {
         .unable(reason: "\(target) has rejoined the cluster")
     }
 
-    mutating func configurationChanged(_ world: World) {
+    mutating func configurationChanged(_ world: FencerContext) {
         lists.removeAll()
         startedDevices = startedDevices.filter { world.configuration.device($0) != nil }
     }
@@ -158,7 +160,7 @@ struct DeviceRunner: Sendable {
     // MARK: - Host checks and delays
 
     /// Continues with a task once its agent's metadata is available.
-    private mutating func prepare(_ index: Int, _ world: World, _ numbers: inout AgentRunIDAllocator) -> [Effect] {
+    private mutating func prepare(_ index: Int, _ world: FencerContext, _ numbers: inout RunIDSource) -> [Effect] {
         guard let options = world.options(tasks[index].device) else {
             return giveUp(index, "the fence device was removed from the configuration")
         }
@@ -182,7 +184,7 @@ struct DeviceRunner: Sendable {
 
     private mutating func check(
         _ index: Int, _ options: DeviceOptions, _ action: String, _ target: String?,
-        _ numbers: inout AgentRunIDAllocator
+        _ numbers: inout RunIDSource
     ) -> [Effect] {
         let call = FenceAgentCall(settings: settings).invocation(
             options, action: action, target: target, timeout: options.timeout(action) ?? .seconds(20))
@@ -194,7 +196,7 @@ struct DeviceRunner: Sendable {
     }
 
     private mutating func decide(
-        _ index: Int, _ isAble: Bool, _ world: World, _ numbers: inout AgentRunIDAllocator
+        _ index: Int, _ isAble: Bool, _ world: FencerContext, _ numbers: inout RunIDSource
     ) -> [Effect] {
         guard isAble, let options = world.options(tasks[index].device) else {
             let reason = "\(tasks[index].device) cannot fence \(tasks[index].target ?? "")"
@@ -205,7 +207,7 @@ struct DeviceRunner: Sendable {
 
     /// Applies the delays that prevent two nodes from fencing each other at the same time.
     private mutating func delay(
-        _ index: Int, _ options: DeviceOptions, _ world: World, _ numbers: inout AgentRunIDAllocator
+        _ index: Int, _ options: DeviceOptions, _ world: FencerContext, _ numbers: inout RunIDSource
     ) -> [Effect] {
         guard case .fence(let target, _, let action, _, let requested?) = tasks[index].kind, action != .on else {
             return enqueue(index, world, &numbers)
@@ -218,13 +220,13 @@ struct DeviceRunner: Sendable {
 
     // MARK: - Device queue
 
-    private mutating func enqueue(_ index: Int, _ world: World, _ numbers: inout AgentRunIDAllocator) -> [Effect] {
+    private mutating func enqueue(_ index: Int, _ world: FencerContext, _ numbers: inout RunIDSource) -> [Effect] {
         tasks[index].phase = .queued
         return serve(tasks[index].device, world, &numbers)
     }
 
     /// Starts a device's queued tasks, up to its action limit. Fencing takes priority over monitors.
-    private mutating func serve(_ device: String, _ world: World, _ numbers: inout AgentRunIDAllocator) -> [Effect] {
+    private mutating func serve(_ device: String, _ world: FencerContext, _ numbers: inout RunIDSource) -> [Effect] {
         guard let options = world.options(device) else { return failQueued(device) }
         var effects: [Effect] = []
         while let index = nextQueued(device) {
@@ -254,7 +256,7 @@ struct DeviceRunner: Sendable {
     }
 
     private mutating func attempt(
-        _ index: Int, _ options: DeviceOptions, _ world: World, _ numbers: inout AgentRunIDAllocator
+        _ index: Int, _ options: DeviceOptions, _ world: FencerContext, _ numbers: inout RunIDSource
     ) -> [Effect] {
         let task = tasks[index]
         if case .fence(let target, _, let action, _, _) = task.kind, action != .on,
@@ -282,7 +284,7 @@ struct DeviceRunner: Sendable {
     // MARK: - Results
 
     mutating func agentFinished(
-        _ run: AgentRunID, _ outcome: AgentOutcome, _ world: World, _ numbers: inout AgentRunIDAllocator
+        _ run: AgentRunID, _ outcome: AgentOutcome, _ world: FencerContext, _ numbers: inout RunIDSource
     ) -> [Effect] {
         guard let index = tasks.firstIndex(where: { $0.run == run }) else { return [] }
         let device = tasks[index].device
@@ -296,7 +298,7 @@ struct DeviceRunner: Sendable {
     }
 
     private mutating func checked(
-        _ index: Int, _ outcome: AgentOutcome, _ world: World, _ numbers: inout AgentRunIDAllocator
+        _ index: Int, _ outcome: AgentOutcome, _ world: FencerContext, _ numbers: inout RunIDSource
     ) -> [Effect] {
         guard let options = world.options(tasks[index].device), let target = tasks[index].target else {
             return giveUp(index, "the fence device was removed from the configuration")
@@ -320,7 +322,7 @@ struct DeviceRunner: Sendable {
     }
 
     private mutating func conclude(
-        _ index: Int, _ outcome: AgentOutcome, _ world: World, _ numbers: inout AgentRunIDAllocator
+        _ index: Int, _ outcome: AgentOutcome, _ world: FencerContext, _ numbers: inout RunIDSource
     ) -> [Effect] {
         if tasks[index].isAbandoned { return finish(index, .failed(reason: "the device was stopped"), outcome) }
         if tasks[index].isPreempted {
@@ -367,7 +369,7 @@ struct DeviceRunner: Sendable {
         }
     }
 
-    /// Fails a task for which no agent can be run.
+    /// Fails a task without running its fence agent.
     private mutating func giveUp(_ index: Int, _ reason: String) -> [Effect] {
         finish(index, .unable(reason: reason), AgentOutcome(.exited(5), errorOutput: reason))
     }

@@ -10,12 +10,13 @@ struct DeviceTask: Sendable {
     }
 
     enum Kind: Sendable {
-        /// Fences a node on behalf of one or more identical steps.
+        /// Fences a node. One agent run provides the result for all of the identical `steps`.
         case fence(
             target: String, life: TargetIncarnation, action: FencingAction, steps: [FencingStep.ID], delay: Duration?)
-        /// Checks on behalf of the executor that the device works.
+        /// Runs the device's `monitor` action, for a start or monitor of its `stonith` resource. `asker` is the
+        /// executor's ID for that operation.
         case monitor(asker: AgentRunID, isStart: Bool)
-        /// Queries a node's power status on behalf of a user.
+        /// Queries a node's power status for a user who is checking the device.
         case check(DeviceCheck)
     }
 

@@ -22,7 +22,7 @@ struct FenceAgentMetadata: Sendable {
         }
     }
 
-    /// Whether no metadata request for the agent is in progress.
+    /// Whether reading the agent's metadata is not in progress: it has finished, failed or not been started.
     func isSettled(_ agent: String) -> Bool {
         if case .fetching = entries[agent] { return false }
         return true

@@ -12,18 +12,20 @@ package import ClusterTypes
 package struct Fencer: Sendable {
     package enum Event: Sendable, Equatable {
         case configurationChanged(FencingConfiguration)
-        /// The membership changed. Gives the nodes that can run agents (including this one), the DC, and whether they
-        /// have quorum.
+        /// The membership changed. The list contains the nodes that can run fence agents, including this one;
+        /// `controller` is the DC's name.
         case membersChanged([FencingMember], controller: String, isQuorate: Bool = true)
-        /// The ring or its votes have changed.
+        /// The Totem ring or its vote counts changed. Watchdog fencing depends on both.
         case partitionChanged(FencingPartition)
         /// The pending operations of all members, exchanged when partitions merge. A `membersChanged` event follows.
         case operationsSynced(FencingSyncState)
-        /// The nodes on which each device is started. These nodes are preferred for running the device.
+        /// Reports, for each fence device ID, the nodes on which it is started. Those nodes are preferred for running
+        /// it.
         case devicesStarted([String: [String]])
         /// The nodes that are running Pacemaker. They must not be fenced.
         case pacemakerNodesChanged([String])
-        /// This event and the next four are delivered to all members.
+        /// A node must be fenced or unfenced. Like the next four events, it is delivered to all members in the same
+        /// order.
         case fencingRequested(FencingRequest)
         /// An administrator confirmed that the node is down. This completes pending requests and counts as successful
         /// fencing.
@@ -31,9 +33,11 @@ package struct Fencer: Sendable {
         case stepRequested(FencingStep, executor: String)
         case stepFinished(FencingStep.ID, FencingStep.Result)
         case outcomeAnnounced(FencingOutcome)
-        /// A `start`, `stop` or `monitor` of a `stonith` resource. The run ID belongs to the caller.
+        /// The executor requests a `start`, `stop` or `monitor` of a `stonith` resource. The run ID is the executor's,
+        /// and is returned in `deviceOperationFinished`.
         case deviceOperationRequested(AgentRunID, DeviceOperation)
-        /// Delivered to all members. Only the member named as the executor queries the device.
+        /// A user wants a fence device checked. All members receive this event, but only the node
+        /// `DeviceCheck.executor` queries the device.
         case checkRequested(DeviceCheck)
         case agentFinished(AgentRunID, AgentOutcome)
         case timerFired(Timer)
@@ -46,14 +50,16 @@ package struct Fencer: Sendable {
         case terminate(AgentRunID)
         case arm(Timer, after: Duration)
         case cancel(Timer)
-        /// This effect and the next two are multicast to all members, including this node, in agreed order.
+        /// Asks the node `executor` to run a step. Like the next two effects, it is multicast to all members, including
+        /// this node.
         case requestStep(FencingStep, executor: String)
         case reportStep(FencingStep.ID, FencingStep.Result)
         case announce(FencingOutcome)
-        /// An outcome was delivered to all members. It lists every request that it completes.
+        /// A fencing operation has ended, and all members have received its outcome. The outcome lists every request
+        /// that it completes.
         case concluded(FencingOutcome)
         case deviceOperationFinished(AgentRunID, AgentOutcome)
-        /// Multicasts the result of a device check. The complaint is `nil` if the device works.
+        /// Multicasts the result of a device check. `complaint` describes the problem, or is `nil` if the device works.
         case reportCheck(DeviceCheck, complaint: String?)
     }
 
@@ -75,13 +81,15 @@ package struct Fencer: Sendable {
     private var coordinator: FencingCoordinator
     private var runner: DeviceRunner
     private var resets = WatchdogWaits()
-    private var numbers = AgentRunIDAllocator()
+    private var numbers = RunIDSource()
     /// The known fencing outcomes, oldest first, up to `FencerSettings.historyLimit`.
     package private(set) var history: [FencingOutcome] = []
     /// The retry backoff for nodes that could not be fenced. It is the same on all members.
     package private(set) var pace = FencingBackoff()
 
-    /// - Parameter generator: draws the random part of delays.
+    /// Creates a fencer with no devices and no members.
+    ///
+    /// - Parameter generator: The source of randomness for `pcmk_delay_max`.
     package init(settings: FencerSettings, generator: SeededGenerator) {
         self.settings = settings
         coordinator = FencingCoordinator(nodeName: settings.nodeName)
@@ -156,7 +164,7 @@ package struct Fencer: Sendable {
         return coordinator.membersChanged(controller: controller, world) + runner.membersChanged(world)
     }
 
-    private mutating func learn(_ outcome: FencingOutcome, _ world: World) -> [Effect] {
+    private mutating func learn(_ outcome: FencingOutcome, _ world: FencerContext) -> [Effect] {
         var (complete, effects) = coordinator.learn(outcome, world)
         let present = world.life(of: complete.target)
         complete.wasTargetGone = present == nil || complete.life.isOver(at: present)
@@ -200,10 +208,10 @@ package struct Fencer: Sendable {
         return effects
     }
 
-    private func world(_ now: Instant, _ wallTime: WallTime) -> World {
+    private func world(_ now: Instant, _ wallTime: WallTime) -> FencerContext {
         var configuration = configuration
         if !resets.hasMajority { configuration.resetWait = nil }
-        return World(
+        return FencerContext(
             configuration: configuration, metadata: metadata, startedDevices: startedDevices,
             hasWatchdogs: self.configuration.resetWait != nil, members: members, pacemakerNodes: pacemakerNodes,
             now: now, wallTime: wallTime)
@@ -213,13 +221,15 @@ package struct Fencer: Sendable {
 // MARK: - Queries
 
 extension Fencer {
-    /// Returns the devices whose static host lists allow them to fence a node, in configuration order.
+    /// Returns the IDs of the devices that may be able to fence a node, in configuration order. Only static host lists
+    /// are checked; no agent is run.
     package func devices(thatCanFence target: String) -> [String] {
         let world = world(.origin, WallTime(seconds: 0))
         return configuration.devices.map(\.id).filter { world.mayFence($0, target) }
     }
 
-    /// Returns a node's current incarnation, or the last known one if it is not a member.
+    /// Returns the incarnation (daemon run) of a node that a new fencing request applies to: the current one, or the
+    /// last known one if the node is not a member.
     package func life(of name: String) -> TargetIncarnation {
         coordinator.life(of: name, world(.origin, WallTime(seconds: 0)))
     }
@@ -227,7 +237,7 @@ extension Fencer {
     /// The non-members that are known to be down, because they were fenced or an administrator confirmed it.
     package var endedNodes: Set<String> { coordinator.ended }
 
-    /// Returns what this node knows about all nodes other than `names`.
+    /// Returns the last known incarnation of every node except `names`, and whether that node is known to be down.
     package func absent(except names: Set<String>) -> [AbsentNode] { coordinator.absent(except: names) }
 
     /// The pending fencing operations of the whole cluster.

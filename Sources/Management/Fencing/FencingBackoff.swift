@@ -4,9 +4,10 @@ package import ClusterTypes
 ///
 /// The wait is 1 s after the first failure, 2 s after the second, and so on up to 10 s. After `stonith-max-attempts`
 /// consecutive failures it is always 30 s. An event that might fix the problem (a device is reconfigured or started, or
-/// a node joins) resets the count, but the wait is still at least one second. The same backoff applies to a node that
-/// was fenced and needs fencing again within a minute without having rejoined, so that it is never power-cycled in a
-/// loop. Manual requests do not wait.
+/// a node joins) resets the wait to 1 s.
+///
+/// The backoff also applies after successful fencing, if the node has not rejoined and needs fencing again within a
+/// minute. This keeps it from being power-cycled in a tight loop. Manual requests never wait.
 package struct FencingBackoff: Sendable, Equatable {
     /// The recent attempts on a node that has not rejoined since. Fencing and unfencing are counted separately.
     package struct Attempts: Sendable, Equatable {
@@ -23,10 +24,10 @@ package struct FencingBackoff: Sendable, Equatable {
         var isRepeated = true
     }
 
-    /// How long a success is remembered.
+    /// How long successful fencing still counts toward the backoff.
     private static let memory: Duration = .seconds(60)
 
-    /// Ordered by the time of the last attempt.
+    /// The recent attempts on each node, ordered by the time of the last attempt.
     private var attempts: [Attempts] = []
 
     package init() {}
@@ -82,7 +83,7 @@ package struct FencingBackoff: Sendable, Equatable {
         attempts.map { wait(after: $0, limit: limit, at: now) }.filter { $0 > .zero }.min()
     }
 
-    /// The pause between the end of an attempt and the next.
+    /// Returns the pause before the next attempt, after `count` recent attempts. `limit` is `stonith-max-attempts`.
     static func pause(after count: Int, limit: Int) -> Duration {
         count >= limit && count > 0 ? .seconds(30) : .seconds(Int64(min(max(count, 1), 10)))
     }

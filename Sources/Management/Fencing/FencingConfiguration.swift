@@ -8,11 +8,11 @@ package struct FencingConfiguration: Sendable, Equatable {
     package var levels: [TopologyLevel]
     /// The configured nodes, used for topology levels that target a node attribute.
     package var nodes: [Node]
-    /// The time after which a lost node has certainly been reset by its watchdog, or `nil` if watchdog fencing is not
+    /// How long to wait until a lost node has certainly been reset by its watchdog, or `nil` if watchdog fencing is not
     /// available.
     package var resetWait: Duration?
 
-    /// The device name that stands for the target's own watchdog.
+    /// The device name that stands for watchdog self-fencing in plans and topology levels.
     package static let watchdog = "watchdog"
     /// The agent of the optional `watchdog` device, which lists the nodes that have a watchdog.
     static let watchdogAgent = "fence_watchdog"
@@ -27,7 +27,7 @@ package struct FencingConfiguration: Sendable, Equatable {
         package var name: String
         /// The node ID, or `nil` for a remote node.
         package var number: UInt32?
-        /// Permanent attributes in document order.
+        /// The node's permanent attributes, in document order.
         package var attributes: [XMLElement.Attribute]
 
         package init(name: String, number: UInt32? = nil, attributes: [XMLElement.Attribute] = []) {

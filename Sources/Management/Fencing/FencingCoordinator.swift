@@ -15,7 +15,7 @@ struct FencingCoordinator: Sendable {
     private var controller = ""
     /// Whether the current members have quorum.
     var isQuorate = true
-    /// The last known incarnation of each node, by name.
+    /// The last known incarnation (daemon run) of each node, by node name.
     private var lives: [String: UInt64] = [:]
     /// The nodes that were fenced or manually confirmed to be down, and have not rejoined since.
     private(set) var ended: Set<String> = []
@@ -28,13 +28,13 @@ struct FencingCoordinator: Sendable {
     }
 
     /// Returns a node's current or last known incarnation.
-    func life(of name: String, _ world: World) -> TargetIncarnation {
+    func life(of name: String, _ world: FencerContext) -> TargetIncarnation {
         TargetIncarnation(incarnation: lives[name], isLost: world.life(of: name) == nil)
     }
 
     // MARK: - Events, applied by every member in agreed order
 
-    mutating func request(_ request: FencingRequest, _ world: World) -> [Effect] {
+    mutating func request(_ request: FencingRequest, _ world: FencerContext) -> [Effect] {
         if let index = operations.firstIndex(where: { $0.serves(request) }) {
             operations[index].join(request)
             return []
@@ -43,7 +43,7 @@ struct FencingCoordinator: Sendable {
     }
 
     /// Handles an administrator's confirmation that a node is down, which completes all pending operations for it.
-    mutating func confirm(_ request: FencingRequest, _ world: World) -> [Effect] {
+    mutating func confirm(_ request: FencingRequest, _ world: FencerContext) -> [Effect] {
         let isSpared = request.life.isSpared(at: world.life(of: request.target))
         if isSpared { return begin(request, endsAs: .spared, world) }
         let open = operations.filter { $0.request.target == request.target }
@@ -57,14 +57,14 @@ struct FencingCoordinator: Sendable {
         operations[index].ordered(step, executor)
     }
 
-    mutating func stepFinished(_ id: FencingStep.ID, _ result: FencingStep.Result, _ world: World) -> [Effect] {
+    mutating func stepFinished(_ id: FencingStep.ID, _ result: FencingStep.Result, _ world: FencerContext) -> [Effect] {
         guard let index = operations.firstIndex(where: { $0.openStep?.id == id }) else { return [] }
         operations[index].take(result, world)
         operations[index].quorumIs(isQuorate)
         return [.cancel(.answer(id))] + orders(operations[index], world)
     }
 
-    mutating func membersChanged(controller: String, _ world: World) -> [Effect] {
+    mutating func membersChanged(controller: String, _ world: FencerContext) -> [Effect] {
         self.controller = controller
         for member in world.members {
             lives[member.name] = member.life
@@ -94,15 +94,16 @@ struct FencingCoordinator: Sendable {
         return effects
     }
 
-    /// Returns what is known about all nodes other than `names`, sorted by name.
+    /// Returns the last known incarnation of every node except `names`, and whether that node is known to be down. The
+    /// result is sorted by name.
     func absent(except names: Set<String>) -> [AbsentNode] {
         ended.union(lives.keys).subtracting(names).sorted().map {
             AbsentNode($0, life: lives[$0], hasEnded: ended.contains($0))
         }
     }
 
-    /// Adopts the combined pending operations and absent-node records that members exchanged when they merged. All
-    /// members receive them in the same order.
+    /// Replaces the pending operations and the records of absent nodes with those that the members exchanged when
+    /// partitions merged. Every member receives the same state.
     mutating func told(_ knowledge: FencingSyncState, at now: Instant) {
         self.knowledge = knowledge
         ended = []
@@ -122,7 +123,9 @@ struct FencingCoordinator: Sendable {
     /// Handles the delivery of an operation's outcome.
     ///
     /// - Returns: The outcome, extended with all requests that it completes.
-    mutating func learn(_ outcome: FencingOutcome, _ world: World) -> (outcome: FencingOutcome, effects: [Effect]) {
+    mutating func learn(_ outcome: FencingOutcome, _ world: FencerContext) -> (
+        outcome: FencingOutcome, effects: [Effect]
+    ) {
         // A member that has not tracked the operation cannot know which incarnation it applied to.
         guard let index = operations.firstIndex(where: { outcome.requests.contains($0.request.id) }) else {
             return (outcome, [])
@@ -142,7 +145,7 @@ struct FencingCoordinator: Sendable {
 
     private mutating func begin(
         _ request: FencingRequest, serving others: [FencingRequest.ID] = [], endsAs foregone: FencingOutcome.Result?,
-        _ world: World
+        _ world: FencerContext
     ) -> [Effect] {
         var operation = FencingOperation(request, controller: controller, endsAs: foregone, world)
         operation.beganQuorate = isQuorate
@@ -151,15 +154,17 @@ struct FencingCoordinator: Sendable {
         return orders(operation, world)
     }
 
-    /// Returns the result of a request that needs no fence device, or `nil` if a device must be run.
-    private func foregoneResult(of request: FencingRequest, _ world: World) -> FencingOutcome.Result? {
+    /// Returns the result of a request that can be answered without running a fence device, because the target has
+    /// rejoined or is already known to be down. Returns `nil` if a device must be run.
+    private func foregoneResult(of request: FencingRequest, _ world: FencerContext) -> FencingOutcome.Result? {
         if request.life.isSpared(at: world.life(of: request.target)) { return .spared }
         let isDown = request.purpose == .safety && request.action != .on && ended.contains(request.target)
         return isDown ? .succeeded : nil
     }
 
-    /// Returns the messages and timers that the coordinator issues at the operation's current stage.
-    private func orders(_ operation: FencingOperation, _ world: World) -> [Effect] {
+    /// Returns the effects that move an operation forward: requesting its current step, or announcing its outcome. It
+    /// is empty unless this node is the operation's coordinator.
+    private func orders(_ operation: FencingOperation, _ world: FencerContext) -> [Effect] {
         guard operation.coordinator == nodeName else { return [] }
         switch operation.stage {
         case .calling(let step, let executor, let isOrdered):
@@ -173,7 +178,7 @@ struct FencingCoordinator: Sendable {
 
     /// Returns how long the coordinator waits for a step's result. As in Pacemaker, it adds 20% to the step's timeout
     /// for the round trip.
-    private func limit(of step: FencingStep, _ world: World) -> Duration {
+    private func limit(of step: FencingStep, _ world: FencerContext) -> Duration {
         let delay = step.delay.map { $0 + (world.options(step.device)?.longestDelay(step.target) ?? .zero) } ?? .zero
         return delay + step.timeout + step.timeout / 5 + .seconds(1)
     }

@@ -6,7 +6,8 @@ package import ClusterTypes
 /// where the previous one stopped. Nodes that join in the meantime receive the current state.
 package struct FencingOperation: Sendable, Equatable {
     enum Stage: Sendable, Equatable {
-        /// A node must run a device. `isOrdered` is true once the step has been delivered to all members.
+        /// The node `executor` must run a step. `isOrdered` is true once the request for the step has been delivered to
+        /// all members.
         case calling(FencingStep, executor: String, isOrdered: Bool)
         /// The operation has finished, but its outcome has not been announced yet.
         case ended(FencingOutcome.Result)
@@ -29,7 +30,7 @@ package struct FencingOperation: Sendable, Equatable {
     private let plan: FencingPlan
     private var way = 0
     private var call = 0
-    /// The nodes that have not yet tried the current call.
+    /// The nodes that can still be asked to run the plan's current device action, in order of preference.
     private var executors: [String] = []
     private var stepCount: UInt64 = 0
     private var hasActed = false
@@ -39,9 +40,12 @@ package struct FencingOperation: Sendable, Equatable {
     private(set) var lastExecutor: String?
     private(set) var usedDevices: [String] = []
 
-    /// - Parameter foregone: The result if no device needs to be run.
+    /// Creates the operation for a request and chooses its first step.
+    ///
+    /// - Parameter foregone: The result if it is already known and no device needs to be run, and otherwise `nil`.
     init(
-        _ request: FencingRequest, controller: String, endsAs foregone: FencingOutcome.Result? = nil, _ world: World
+        _ request: FencingRequest, controller: String, endsAs foregone: FencingOutcome.Result? = nil,
+        _ world: FencerContext
     ) {
         self.request = request
         requests = [request.id]
@@ -54,10 +58,10 @@ package struct FencingOperation: Sendable, Equatable {
         if foregone == nil { beginCall(world) }
     }
 
-    /// Whether this operation also satisfies another request.
+    /// Whether this operation also satisfies the request `other`, so that the two can be merged.
     ///
-    /// If the target rejoined while a device was already running, that device still ends the same incarnation. It
-    /// therefore also satisfies a request made after the node was lost again.
+    /// Normally an operation satisfies no further requests once its target has rejoined. The exception is a fence agent
+    /// that is still running when the target is lost again without having restarted.
     func serves(_ other: FencingRequest) -> Bool {
         let isStillWanted = !isSpared || (openStep != nil && !isOver && other.life == request.life)
         guard other.target == request.target, isStillWanted else { return false }
@@ -67,14 +71,14 @@ package struct FencingOperation: Sendable, Equatable {
 
     mutating func add(_ ids: [FencingRequest.ID]) { requests += ids.filter { !requests.contains($0) } }
 
-    /// Merges a request for which `serves` returned true.
+    /// Adds another request to this operation. `serves` must have returned true for it.
     mutating func join(_ other: FencingRequest) {
         add([other.id])
         isSpared = false
     }
 
-    /// Whether the operation applies to a cluster node's latest incarnation. This is false for remote nodes, because
-    /// the fencer does not learn when they return.
+    /// Whether the operation targets the latest incarnation of a cluster node, so that its success proves that the node
+    /// is down. This is false for remote nodes, because the fencer does not learn when they return.
     var isForKnownIncarnation: Bool { !isOver && request.life != TargetIncarnation() }
 
     /// Whether the plan was exhausted without any device being run.
@@ -95,14 +99,15 @@ package struct FencingOperation: Sendable, Equatable {
 
     // MARK: - Choosing the coordinator
 
-    /// Returns the DC, or another member if the DC is the target, or the target itself if it is the only member.
+    /// Chooses the node that coordinates the fencing of `target`: normally the DC. If the DC is the target, another
+    /// member is chosen, and the target itself only if it is the sole member.
     static func coordinator(for target: String, among members: [FencingMember], controller: String) -> String {
         if controller != target, members.contains(where: { $0.name == controller }) { return controller }
         return members.first { $0.name != target }?.name ?? target
     }
 
     /// Chooses a new coordinator after the current one has left or restarted.
-    mutating func findSuccessor(controller: String, _ world: World) {
+    mutating func findSuccessor(controller: String, _ world: FencerContext) {
         coordinator = Self.coordinator(for: request.target, among: world.members, controller: controller)
         // If only the target remains, it does not fence itself on behalf of the nodes that left.
         if coordinator == request.target {
@@ -112,7 +117,9 @@ package struct FencingOperation: Sendable, Equatable {
 
     // MARK: - Events
 
-    /// Records the target's current incarnation, or `nil` if it is not a member.
+    /// Updates the operation after a membership change, in case the target has rejoined or restarted.
+    ///
+    /// - Parameter present: The target's current incarnation, or `nil` if it is not a member.
     mutating func targetIs(_ present: UInt64?) {
         if request.life.isOver(at: present) { isOver = true }
         guard !isSpared, request.life.isSpared(at: present) else { return }
@@ -120,9 +127,9 @@ package struct FencingOperation: Sendable, Equatable {
         if case .calling(_, _, isOrdered: false) = stage, !hasActed { stage = .ended(.spared) }
     }
 
-    /// Fails the operation if quorum was lost before any device succeeded, because the quorate partition may be alive
-    /// and may already have done the fencing. This also applies to manual requests, which can be repeated. Requests
-    /// that were deliberately made without quorum continue.
+    /// Fails the operation if this partition has lost quorum and no device has succeeded yet, because a quorate
+    /// partition may exist and may already have done the fencing. Manual requests fail too, and can be repeated. An
+    /// operation that began without quorum continues.
     mutating func quorumIs(_ isQuorate: Bool) {
         guard !isQuorate, beganQuorate, !hasActed, case .calling(_, _, isOrdered: false) = stage
         else { return }
@@ -131,7 +138,7 @@ package struct FencingOperation: Sendable, Equatable {
 
     /// Restarts the watchdog wait after a membership change, because the target may have pinged its watchdog in the
     /// meantime. A new step replaces the open one, whose result is then ignored even if it is already in transit.
-    mutating func restartWatchdogWait(_ world: World) {
+    mutating func restartWatchdogWait(_ world: FencerContext) {
         executors = isSpared ? [] : candidates(for: FencingConfiguration.watchdog, world)
         guard executors.isEmpty else { return tryNext(world) }
         take(.unable(reason: isSpared ? "\(request.target) has rejoined the cluster" : WatchdogWaits.noMajority), world)
@@ -145,8 +152,8 @@ package struct FencingOperation: Sendable, Equatable {
         stage = .calling(step, executor: executor, isOrdered: true)
     }
 
-    /// Handles the delivery of the open step's result.
-    mutating func take(_ result: FencingStep.Result, _ world: World) {
+    /// Records the result of the pending step, and moves on to the next node, device or topology level.
+    mutating func take(_ result: FencingStep.Result, _ world: FencerContext) {
         guard case .calling(_, let executor, _) = stage else { return }
         lastExecutor = executor
         if case .unable = result {} else { wasTried = true }
@@ -178,9 +185,9 @@ package struct FencingOperation: Sendable, Equatable {
 
     // MARK: - Following the plan
 
-    /// Begins the current call, or else the first call of the next alternative. Ends the operation if no alternative is
-    /// left.
-    private mutating func beginCall(_ world: World) {
+    /// Starts the plan's current device action. If no node can run it, continues with the next alternative (topology
+    /// level or device), and ends the operation when none is left.
+    private mutating func beginCall(_ world: FencerContext) {
         while way < plan.ways.count {
             executors = candidates(for: plan.ways[way][call].device, world)
             if !executors.isEmpty {
@@ -197,7 +204,7 @@ package struct FencingOperation: Sendable, Equatable {
         stage = .ended(lastFailure)
     }
 
-    private mutating func advance(_ world: World) {
+    private mutating func advance(_ world: FencerContext) {
         call += 1
         if call < plan.ways[way].count {
             beginCall(world)
@@ -206,8 +213,8 @@ package struct FencingOperation: Sendable, Equatable {
         }
     }
 
-    /// Chooses the next node that may try the current call.
-    private mutating func tryNext(_ world: World) {
+    /// Creates the step for the plan's current device action, and assigns it to the next candidate node.
+    private mutating func tryNext(_ world: FencerContext) {
         let planned = plan.ways[way][call]
         let isFirst = stepCount == 0
         stepCount += 1
@@ -227,7 +234,7 @@ package struct FencingOperation: Sendable, Equatable {
     /// Returns the nodes that may run a device, in order of preference: nodes where it is started, the coordinator,
     /// other members, and finally the target. Some actions can run only on the target (see
     /// `DeviceOptions.isForTargetOnly`).
-    private func candidates(for device: String, _ world: World) -> [String] {
+    private func candidates(for device: String, _ world: FencerContext) -> [String] {
         if device == FencingConfiguration.watchdog {
             return !world.configuration.hasWatchdog(request.target) || coordinator == request.target
                 ? [] : [coordinator]

@@ -2,13 +2,15 @@ internal import ClusterTypes
 internal import RegularExpressions
 internal import XMLTree
 
-/// The alternative ways to fence a node, best first. A way succeeds when all its calls have succeeded in order.
+/// The alternative ways to fence a node, in the order in which they are tried. Each is a fencing topology level or,
+/// without a topology, a single device. An alternative succeeds when all its device actions (calls) have succeeded in
+/// order.
 struct FencingPlan: Sendable, Equatable {
     struct Call: Sendable, Equatable {
         let device: String
         let action: FencingAction
-        /// Whether the node counts as fenced even if this call fails. This is true for powering it on again after
-        /// `off`.
+        /// Whether the node counts as fenced even if this action fails. This is true for the `on` that follows `off` in
+        /// a reboot.
         let mayFail: Bool
     }
 
@@ -16,7 +18,8 @@ struct FencingPlan: Sendable, Equatable {
 
     init(ways: [[Call]]) { self.ways = ways }
 
-    /// Uses the node's topology levels as the ways. Without a topology, each candidate device is one way.
+    /// Builds the plan for a target node, with one alternative for each of its topology levels. If it has none, each
+    /// device in `candidates` is an alternative of its own.
     init(_ configuration: FencingConfiguration, target: String, action: FencingAction, candidates: [String]) {
         let levels = Self.levels(configuration, target)
         let gates = configuration.devices.filter(\.unfences).map(\.id)
@@ -35,8 +38,8 @@ struct FencingPlan: Sendable, Equatable {
         }
     }
 
-    /// Returns the calls for a level. With several devices, a reboot becomes `off` on all of them and then `on`,
-    /// because the node is only down while all of them are off.
+    /// Returns the device actions for a topology level. With several devices, a reboot becomes `off` on all of them and
+    /// then `on`, because the node is only down while all of them are off.
     ///
     /// - Parameter gates: The unfencing devices. They are not turned on until the node has rejoined, because it might
     ///   still be writing.

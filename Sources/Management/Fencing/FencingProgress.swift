@@ -3,7 +3,7 @@ package import ClusterTypes
 /// The status, for display, of a node that is being fenced or is waiting for another attempt.
 package struct FencingProgress: Sendable, Equatable {
     package enum State: Sendable, Equatable {
-        /// A node is running a fence device.
+        /// The node `by` is running the fence device `device`.
         case calling(device: String, by: String)
         /// No attempt is in progress. The next one may begin after the given time.
         case waiting(Duration)

@@ -23,15 +23,15 @@ package struct FencingRequest: Sendable, Equatable {
         seconds.flatMap { Int64($0) }.flatMap { $0 > 0 ? .seconds(min($0, 86_400)) : nil }
     }
 
-    /// Parses a client's requested delay in seconds. Only a negative number disables the device's own delays, as with
-    /// `stonith_admin --delay -1`.
+    /// Parses a client's requested delay in seconds. A negative number, as in `stonith_admin --delay -1`, gives `nil`,
+    /// which also disables the device's own delays. A missing or invalid value gives zero.
     package static func delay(seconds: String?) -> Duration? {
         (seconds.flatMap { Int64($0) } ?? 0) < 0 ? nil : time(seconds: seconds) ?? .zero
     }
 
     package enum Purpose: UInt8, Sendable {
-        /// The node must be down before its resources are recovered. It does not matter which request or action
-        /// achieves that.
+        /// The cluster needs the node to be down before it recovers its resources. Any successful `off` or `reboot`
+        /// satisfies the request.
         case safety
         /// A user requested this specific action.
         case order
@@ -45,11 +45,12 @@ package struct FencingRequest: Sendable, Equatable {
     package var life: TargetIncarnation
     package var purpose: Purpose
     package var action: FencingAction
-    /// The timeout for all devices together (`stonith-timeout`), before it is multiplied by 1.2.
+    /// The timeout of each fence device action (`stonith-timeout`), unless the device has its own
+    /// `pcmk_ACTION_timeout`.
     package var timeout: Duration
     /// A delay added to the first device's own delay (`priority-fencing-delay`). `nil` disables all delays.
     package var delay: Duration?
-    /// The requesting node. `client` is the requester on that node, such as `controller` or `operator`.
+    /// The node on which the request was made. `client` is the requester there, such as `controller` or `operator`.
     package var origin: String
     package var client: String
 
@@ -99,15 +100,15 @@ package struct FencingOutcome: Sendable, Equatable {
     package var life: TargetIncarnation
     package var action: FencingAction
     package var result: Result
-    /// The node that ran the last agent, `nil` for a manual confirmation or when none ran.
+    /// The node that ran the last fence agent, or `nil` if none ran, as for a manual confirmation.
     package var executor: String?
     package var devices: [String]
     package var origin: String
     package var client: String
     package var completed: WallTime
-    /// Whether the target had left the membership or restarted when the outcome was delivered. A target that was still
-    /// a member leaves by itself on seeing the outcome, so there is no evidence that the device acted on the right
-    /// host.
+    /// Whether the target had already left the membership or restarted when the outcome was delivered. If not, there is
+    /// no evidence that the device acted on the right host, because a node also leaves by itself when it learns that it
+    /// was fenced.
     package var wasTargetGone = false
     /// Whether the operation failed without running any device, because none can fence the node.
     package var lackedDevice = false
@@ -159,7 +160,8 @@ package struct FencingStep: Sendable, Equatable {
         case succeeded
         case failed(reason: String)
         case timedOut
-        /// The device cannot fence the target from that node, or is unknown there.
+        /// The step was not attempted, for example because the device cannot fence the target or does not exist on the
+        /// executing node.
         case unable(reason: String)
     }
 

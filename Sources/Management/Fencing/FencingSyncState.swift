@@ -3,7 +3,8 @@ package struct FencingSyncState: Sendable, Equatable {
     /// The pending operations, in the same order on all members.
     package private(set) var operations: [FencingOperation] = []
     package private(set) var absent: [AbsentNode] = []
-    /// The members that knew about each operation. A coordinator or executor that is missing here must have restarted.
+    /// For each operation, the names of the members that reported it. If its coordinator or executing node is not among
+    /// them, that node must have restarted.
     private var witnesses: [FencingRequest.ID: Set<String>] = [:]
 
     package init() {}

@@ -9,7 +9,8 @@ package struct FencingTestRecord: Sendable, Equatable {
 
     /// The time of the test in seconds since the epoch.
     package var time: Int64
-    /// A digest of the devices; see ``FencingConfiguration/devicesDigest(of:)``.
+    /// A digest of the node's fence device configuration at the time of the test; see
+    /// ``FencingConfiguration/devicesDigest(of:)``.
     package var devices: UInt64
 
     package init(time: Int64, devices: UInt64) {
@@ -25,7 +26,7 @@ package struct FencingTestRecord: Sendable, Equatable {
         self.init(time: time, devices: devices)
     }
 
-    /// The value of the node attribute.
+    /// The record as stored in the node attribute: `TIME/DIGEST`, with the digest in hexadecimal.
     package var text: String { "\(time)/" + String(devices, radix: 16) }
 }
 

@@ -11,14 +11,15 @@ package struct RegisteredFencing: Sendable, Equatable {
     private static let countLimit = 1000
     /// The maximum total size of the serialized elements, in bytes.
     private static let sizeLimit = 1 << 20
-    /// The limits, worded for error messages.
+    /// The limits on registrations, as a phrase for error messages.
     package static let limits = "the limit of \(countLimit) entries or \(sizeLimit) bytes"
 
     private var size = 0
 
     package init() {}
 
-    /// Whether an element is a valid argument for `take`.
+    /// Whether an element can be registered: a `primitive` with an ID, or a `fencing-level` with a target and an index
+    /// from 1 to 9.
     package static func accepts(_ element: XMLElement) -> Bool {
         switch element.name {
         case "primitive": element.id.map { !$0.isEmpty } ?? false
@@ -53,7 +54,7 @@ package struct RegisteredFencing: Sendable, Equatable {
         return true
     }
 
-    /// Whether `take` would succeed for the element.
+    /// Whether the element is valid and can be registered without exceeding the limits.
     package func hasRoom(for element: XMLElement) -> Bool {
         var copy = self
         return copy.take(element)

@@ -25,7 +25,8 @@ package struct AbsentNode: Sendable, Hashable {
     }
 }
 
-/// The incarnation of a node that a fencing request applies to. Later incarnations are not fenced.
+/// The incarnation of a node (one run of its daemon, from start to exit) that a fencing request applies to. A node that
+/// has restarted since the request is not fenced.
 ///
 /// If `incarnation` is `nil` and `isLost` is false, the request applies to any incarnation. This is used for nodes that
 /// are never members (remote nodes).

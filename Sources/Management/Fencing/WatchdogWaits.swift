@@ -3,12 +3,12 @@ package import ClusterTypes
 /// The limits that the timeouts in corosync.conf impose on watchdog fencing. The messaging layer derives them in
 /// `WatchdogTimeouts`.
 package struct WatchdogLimits: Sendable, Equatable {
-    /// `watchdog_timeout`.
+    /// The hardware watchdog's timeout (`watchdog_timeout` in corosync.conf).
     package var timeout: Duration
     /// The lowest `stonith-watchdog-timeout` that is accepted.
     package var shortestSetting: Duration
-    /// The time from forming a ring without a node until that node must have been reset. No configuration can make the
-    /// wait shorter.
+    /// The minimum time between the forming of a membership without a node and the moment when that node's watchdog has
+    /// certainly reset it. A lower `stonith-watchdog-timeout` cannot shorten this wait.
     package var shortestWait: Duration
 
     package init(timeout: Duration, shortestSetting: Duration, shortestWait: Duration) {
@@ -18,12 +18,13 @@ package struct WatchdogLimits: Sendable, Equatable {
     }
 }
 
-/// The properties of the current ring that watchdog fencing depends on.
+/// The properties of this node's partition (its Totem ring) that watchdog fencing depends on.
 package struct FencingPartition: Sendable, Equatable {
     let ring: RingID
     /// The names of all nodes in the ring, including those whose resource manager has not joined.
     let nodes: [String]
-    /// Whether no other partition can be quorate, so that every lost node stops pinging its watchdog.
+    /// Whether this partition has so many votes that no other can be quorate. Only then is a lost node certain to stop
+    /// pinging its watchdog.
     let hasMajority: Bool
 
     package init(_ view: QuorumView, names: [String]) {
@@ -59,12 +60,12 @@ struct WatchdogWaits: Sendable {
         return new.ring == partition?.ring ? [] : steps.map { .arm(.reset($0.id), after: $0.timeout) }
     }
 
-    mutating func timerFired(_ id: FencingStep.ID, _ world: World) -> [Fencer.Effect] {
+    mutating func timerFired(_ id: FencingStep.ID, _ world: FencerContext) -> [Fencer.Effect] {
         guard let index = steps.firstIndex(where: { $0.id == id }) else { return [] }
         return [.reportStep(id, result(of: steps.remove(at: index), world))]
     }
 
-    private func result(of step: FencingStep, _ world: World) -> FencingStep.Result {
+    private func result(of step: FencingStep, _ world: FencerContext) -> FencingStep.Result {
         let present = world.life(of: step.target)
         if step.life.isSpared(at: present) { return .unable(reason: "\(step.target) has rejoined the cluster") }
         guard present == nil, partition?.nodes.contains(step.target) == false else {

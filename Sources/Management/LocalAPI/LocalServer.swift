@@ -35,7 +35,7 @@ package final class LocalServer: Sendable {
 
     private struct Service {
         var mailbox: Mailbox<Message>
-        /// `nil` until the thread has started.
+        /// The server's thread, or `nil` until it has started.
         var thread: EventLoopThread?
     }
 
@@ -43,6 +43,8 @@ package final class LocalServer: Sendable {
     private let submit: @Sendable (RequestID, ClientRequest, ClientIdentity) -> Void
     private let service = Mutex<Service?>(nil)
 
+    /// Creates a server that does not listen until `start` is called.
+    ///
     /// - Parameter submit: Passes a request to the resource manager's thread and returns at once. `respond` must
     ///   eventually be called with the same request ID.
     package init(

@@ -5,19 +5,22 @@ struct LargeMessageGate {
     enum Verdict: Equatable {
         /// The message can be read now.
         case open
-        /// The message is held. Send `ClientRequest.checkSize` with this size, and call `permit` if it is granted.
+        /// The message is queued until the ACLs have been checked. The caller must send `ClientRequest.checkSize` with
+        /// this size, and call `permit` if it is granted.
         case ask(bytes: Int)
-        /// The message is held behind an earlier one.
+        /// The message is queued behind an earlier one that is waiting for its ACL check.
         case held
     }
 
-    /// The maximum text size currently permitted, in bytes.
+    /// The largest XML size, in bytes, that may currently be parsed without another ACL check.
     private var permitted = RequestLimits.smallRequest
     private(set) var heldBytes = 0
     private var held: [[UInt8]] = []
     private var asked = 0
 
-    /// - Parameter textSize: The total text size including this message; see `MessageReading.textSize(with:)`.
+    /// Decides whether a message may be parsed now, and queues it if not.
+    ///
+    /// - Parameter textSize: The size of its XML, including any earlier parts; see `MessageReading.textSize(with:)`.
     mutating func take(_ message: ArraySlice<UInt8>, textSize: Int) -> Verdict {
         if held.isEmpty, textSize <= permitted { return .open }
         held.append(Array(message))
@@ -27,7 +30,9 @@ struct LargeMessageGate {
         return .ask(bytes: textSize)
     }
 
-    /// - Returns: The held messages, in order. The caller must pass them to `take` again.
+    /// Records that the ACL check succeeded.
+    ///
+    /// - Returns: The queued messages, in order. The caller must pass them to `take` again.
     mutating func permit() -> [[UInt8]] {
         defer { (permitted, held, heldBytes) = (asked, [], 0) }
         return held

@@ -1,18 +1,18 @@
-/// The 40-byte header that precedes every IPC message, in both directions.
+/// The 40-byte header that precedes every Pacemaker IPC message, in both directions. Numbers are in host byte order.
 ///
 /// - Source: The messages of Pacemaker's clients and daemons, which use one format up to 3.0.0 and another since 3.0.1.
-///   Numbers are in host byte order.
 struct MessageHeader: Equatable {
     enum Form: Equatable {
-        /// Long messages are compressed with bzip2. `compressedSize` is the compressed length, or 0 if there is no
-        /// compression.
+        /// The format up to Pacemaker 3.0.0, which compresses long messages with bzip2. `compressedSize` is the
+        /// compressed length, or 0 if there is no compression.
         case whole(compressedSize: UInt32 = 0)
-        /// Long messages are split into parts, numbered from 0. Each part ends with a NUL byte.
+        /// The format since Pacemaker 3.0.1, which splits long messages into parts, numbered from 0. Each part ends
+        /// with a NUL byte.
         case parts(number: UInt16 = 0)
     }
 
     static let size = 40
-    /// The version of both formats. Later versions are not supported.
+    /// The value of the header's version field, which is the same in both formats. Other values are rejected.
     private static let version: UInt8 = 1
 
     enum Flags {
@@ -40,7 +40,8 @@ struct MessageHeader: Equatable {
         self.flags = flags
     }
 
-    /// Returns `nil` if the message is shorter than a header or has an unknown version.
+    /// Parses the header at the start of a message. Returns `nil` if the message is too short or has an unknown
+    /// version.
     init?(_ message: ArraySlice<UInt8>) {
         guard message.count >= Self.size else { return nil }
         func number<Number: FixedWidthInteger & BitwiseCopyable>(_ offset: Int) -> Number {

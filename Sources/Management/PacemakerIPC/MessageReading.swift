@@ -4,7 +4,7 @@ internal import XMLTree
 /// An error for a client message that cannot be parsed.
 struct UnreadableMessage: Error, Equatable, CustomStringConvertible {
     var description: String
-    /// The request number, if only the content is invalid. The client is then still waiting for a response.
+    /// The number of the message if its header was valid and the client is waiting for a response, and otherwise `nil`.
     var question: Int32?
 }
 
@@ -18,7 +18,8 @@ struct MessageReading {
     /// The parts received so far of an incomplete message.
     private var open: (number: Int32, text: [UInt8])?
 
-    /// Returns the total text size in bytes including this message, without parsing or decompressing it.
+    /// Returns the size in bytes of the message's XML, including any earlier parts, without parsing or decompressing
+    /// it.
     func textSize(with message: ArraySlice<UInt8>) -> Int {
         let length = message.count - MessageHeader.size
         guard let header = MessageHeader(message) else { return 0 }
@@ -28,7 +29,7 @@ struct MessageReading {
         }
     }
 
-    /// - Returns: `nil` if more parts of the message are still to come.
+    /// Parses a message, or adds it to a multipart message. Returns `nil` if more parts are still to come.
     mutating func read(
         _ message: ArraySlice<UInt8>
     ) throws(UnreadableMessage) -> (header: MessageHeader, content: XMLElement)? {

@@ -4,7 +4,7 @@ internal import XMLTree
 
 /// Serializes messages to clients. The text of the CIB is cached and shared between them.
 struct MessageWriting {
-    /// A message or message part, in two buffers.
+    /// A message or message part. It is sent as `head` followed by `rest`, so that a large payload need not be copied.
     struct Message {
         var head: [UInt8]
         var rest: ArraySlice<UInt8> = []
@@ -20,6 +20,8 @@ struct MessageWriting {
     /// size is known.
     var documentMessageSize: Int { document.map { $0.text.count + $0.text.count / 4 + 1 << 16 } ?? 4 << 20 }
 
+    /// Serializes content as one or more IPC messages.
+    ///
     /// - Parameters:
     ///   - limit: The maximum message size that the client accepts, in bytes.
     ///   - inParts: Whether the client uses multipart messages instead of compression.
@@ -53,7 +55,7 @@ struct MessageWriting {
         return [Message(head: header.bytes, rest: compressed[...])]
     }
 
-    /// - Parameter text: The NUL-terminated text.
+    /// Splits NUL-terminated text into the parts of a multipart message.
     private func parts(of text: [UInt8], number: Int32, flags: UInt32) -> [Message] {
         let length = Self.partLimit - MessageHeader.size - 1
         var messages: [Message] = []

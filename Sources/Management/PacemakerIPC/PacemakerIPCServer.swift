@@ -20,11 +20,11 @@ package final class PacemakerIPCServer {
     package enum Message: Sendable {
         case responded(RequestID, ClientResponse)
         case published(ClusterEvent)
-        /// A message from a client on a remote node.
+        /// A client on a remote node sent a message. `of` is the node's name.
         case remoteClientSent(XMLElement, of: String)
         /// The connection to a remote node has ended.
         case remoteLeft(String)
-        /// The result of `Outlets.work`.
+        /// A job that was started with `Outlets.work` has finished.
         case worked(ClientJob.Outcome)
         /// The daemon is exiting, so all connections must be closed.
         case ended
@@ -33,9 +33,10 @@ package final class PacemakerIPCServer {
     /// The callbacks into other components. None of them blocks.
     package struct Outlets {
         package var submit: @Sendable (RequestID, ClientRequest, ClientIdentity) -> Void
-        /// Sends a message to a client on a remote node.
+        /// Sends a message to a client on the remote node with the given name.
         package var tellRemote: @Sendable (XMLElement, String) -> Void
-        /// Starts work for a client. The outcome is always delivered later, never during the call.
+        /// Starts a job for a client, such as an agent run. Its outcome always arrives later as `.worked`, never during
+        /// the call.
         package var work: (ClientJob) -> Void
 
         package init(
@@ -71,7 +72,7 @@ package final class PacemakerIPCServer {
     private var rights: Rights
     private var writing = MessageWriting()
     private var readings: [UInt64: MessageReading] = [:]
-    /// The gates of the clients whose users are subject to ACLs.
+    /// For each client that is subject to ACLs, the large messages that are waiting for an ACL check.
     private var gates: [UInt64: LargeMessageGate] = [:]
     private var lastEvent: Int32 = 0
     /// The unanswered requests of users who are subject to ACLs.
@@ -81,6 +82,8 @@ package final class PacemakerIPCServer {
     /// The limits for clients. The largest message is a whole CIB.
     private static let limits = ServiceHost.Limits(message: 64 << 20, clients: 500)
 
+    /// Creates the server and, if `settings.hasSockets` is true, opens the IPC sockets.
+    ///
     /// - Parameter report: Receives log messages.
     package init(_ settings: Settings, loop: EventLoop, outlets: Outlets, report: @escaping (String) -> Void) {
         self.outlets = outlets
@@ -159,7 +162,8 @@ package final class PacemakerIPCServer {
         readings[client.id] = MessageReading()
         if peerUser.subject != nil { gates[client.id] = LargeMessageGate() }
         process(
-            .connected(Program(id: client.id, service: service, processID: client.processID, identity: identity)))
+            .connected(
+                PacemakerClient(id: client.id, service: service, processID: client.processID, identity: identity)))
     }
 
     private func hear(_ message: ArraySlice<UInt8>, of id: UInt64) {

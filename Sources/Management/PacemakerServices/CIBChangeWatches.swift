@@ -21,7 +21,7 @@ struct CIBChangeWatches: Sendable {
         index(of: identity).map { watches[$0].request == nil } ?? true
     }
 
-    /// Returns the last version seen, or the initial version if none has been seen.
+    /// Returns the last CIB version seen on behalf of this user, or the initial version if there is none.
     func version(for identity: ClientIdentity) -> CIBVersion {
         index(of: identity).map { watches[$0].version } ?? .initial
     }
@@ -34,7 +34,8 @@ struct CIBChangeWatches: Sendable {
         }
     }
 
-    /// Closes a watch request and returns its identity, or `nil` if the request is not a watch.
+    /// Marks a request as answered. Returns the identity that it was made for, or `nil` if it was not a request for the
+    /// next CIB change.
     mutating func close(_ request: RequestID) -> ClientIdentity? {
         guard let index = watches.firstIndex(where: { $0.request == request }) else { return nil }
         watches[index].request = nil
@@ -61,7 +62,7 @@ struct PatchCache {
         document = try? CIBDocument(root)
     }
 
-    /// Returns `nil` if nothing has changed.
+    /// Returns the notification with the changes since the CIB `known`, or `nil` if nothing has changed.
     mutating func notice(since known: XMLElement) -> XMLElement? {
         // This comparison is fast for copies of the same CIB, because they share storage.
         if let made = notices.first(where: { $0.since == known }) { return made.notice }

@@ -3,14 +3,15 @@ package import Executor
 package import ResourceManager
 package import XMLTree
 
-/// Work that this node does directly for a client, separately from its work for the cluster.
+/// Work that this node does on behalf of a Pacemaker IPC client rather than for the cluster: running an agent, a timer
+/// or the scheduler.
 package enum ClientJob: Sendable {
     case run(Run, AgentInvocation)
-    /// Kills a run. Its outcome is still delivered.
+    /// Kills a running agent. An `agentFinished` outcome still follows.
     case terminate(Run)
     case arm(OperationExecutor.Timer, after: Duration)
     case cancel(OperationExecutor.Timer)
-    /// Runs the scheduler. This is never requested until the previous run has finished.
+    /// Runs the scheduler on a CIB. Only one run is requested at a time.
     case computeSchedule(ScheduleID, XMLElement)
 
     /// Identifies an agent run by the component that started it.

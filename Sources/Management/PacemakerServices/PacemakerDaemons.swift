@@ -15,14 +15,16 @@ package import XMLTree
 /// - Source: The messages exchanged between the clients and daemons of Pacemaker 2.1.5.
 package struct PacemakerDaemons: Sendable {
     package enum Event: Sendable {
-        case connected(Program)
-        /// A message from a client. `number` is set if the client is waiting for a response.
+        case connected(PacemakerClient)
+        /// The client with the connection ID `by` sent a message. `number` is the message number if the client is
+        /// waiting for a response, and otherwise `nil`.
         case said(XMLElement, by: UInt64, number: Int32?)
         /// A client sent a message so large that its user's ACLs must be checked before it is parsed. `.readOn` or
         /// `.disconnect` follows.
         case announced(bytes: Int, by: UInt64)
         case disconnected(UInt64)
-        /// Sets the identity for the following messages. On a remote node, each message carries the client's name.
+        /// Sets the identity of the client with this connection ID. It is used for clients on remote nodes, whose name
+        /// arrives with each message.
         case identified(ClientIdentity, UInt64)
         /// A message from a client on a remote node, forwarded by that node's daemon.
         case remoteClientSent(XMLElement, of: String)
@@ -44,14 +46,15 @@ package struct PacemakerDaemons: Sendable {
         /// A message for a client on a remote node.
         case tellRemote(XMLElement, of: String)
         case work(ClientJob)
-        /// The message from `.announced` may now be parsed.
+        /// The ACL check for the client's large message (see `.announced`) has succeeded, so the message may now be
+        /// parsed.
         case readOn(UInt64)
     }
 
     /// A client message that is waiting for the resource manager.
     private struct Conversation {
         var call: ClientCall
-        /// The message number, until the client has received its response.
+        /// The number of the client's message while it is waiting for a response, and otherwise `nil`.
         var number: Int32?
         var request: ClientRequest
         var then: @Sendable (ClientResponse) -> Step
@@ -69,12 +72,12 @@ package struct PacemakerDaemons: Sendable {
     /// The maximum number of outstanding requests per client.
     private static let questionLimit = 10_000
 
-    /// The maximum number of topics per client and the maximum length of a topic name. No service comes close to
-    /// either.
+    /// The maximum number of notification types that a client may subscribe to, and the maximum length of a type's
+    /// name. Real clients stay far below both.
     private static let topicLimit = 64
 
     private let node: String
-    private var programs: [UInt64: Program] = [:]
+    private var programs: [UInt64: PacemakerClient] = [:]
     private var remotes = RemoteClients()
     private var conversations: [RequestID: Conversation] = [:]
     private var watches = CIBChangeWatches()
@@ -89,6 +92,8 @@ package struct PacemakerDaemons: Sendable {
     private var time = WallTime(seconds: 0)
     private var effects: [Effect] = []
 
+    /// Creates the emulated daemons, with no clients.
+    ///
     /// - Parameters:
     ///   - executor: The node name and the settings for running resource agents.
     ///   - fencer: The settings for running fence agents.
@@ -297,7 +302,7 @@ extension PacemakerDaemons {
 // MARK: - CIB changes
 
 extension PacemakerDaemons {
-    private func follows(_ program: Program, _ identity: ClientIdentity) -> Bool {
+    private func follows(_ program: PacemakerClient, _ identity: ClientIdentity) -> Bool {
         program.identity.subject == identity.subject && !program.topics.isDisjoint(with: ConfigurationCalls.topics)
     }
 

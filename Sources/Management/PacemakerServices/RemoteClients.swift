@@ -16,7 +16,7 @@ struct RemoteClients: Sendable {
 
     enum Arrival {
         case events([PacemakerDaemons.Event])
-        /// The session is not served. The element tells the remote daemon to close it.
+        /// The session is rejected. The element is the message that makes the remote daemon close it.
         case refused(XMLElement)
     }
 
@@ -45,7 +45,7 @@ struct RemoteClients: Sendable {
             last += 1
             numbers[session] = last
             sessions[last] = session
-            var program = Program(
+            var program = PacemakerClient(
                 id: last, service: service, processID: 0, identity: identity(of: remote, "program on \(remote)"))
             program.remote = remote
             return .events(replaced + [.connected(program)])

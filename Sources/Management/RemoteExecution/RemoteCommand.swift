@@ -24,7 +24,7 @@ struct RemoteCommand {
         return command
     }
 
-    /// Returns a command that only requests a reply.
+    /// Returns the command that checks whether the remote daemon is still responding.
     func poke() -> XMLElement { command("lrmd_rsc_poke", resource: XMLElement("lrmd_rsc")) }
 
     /// Returns the command that registers a resource. It must precede the resource's first operation.

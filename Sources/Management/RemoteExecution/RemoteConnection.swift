@@ -11,9 +11,11 @@ package import XMLTree
 /// - Source: Pacemaker Remote, "Remote Nodes"; the behavior of Pacemaker 2.1.5.
 package struct RemoteConnection: Sendable {
     package enum Event: Sendable, Equatable {
-        /// An operation on the connection resource itself. An `.operated` effect follows within its timeout.
+        /// Requests an operation on the connection resource itself. An `.operated` effect with the result follows
+        /// within the operation's timeout.
         case operationRequested(AgentRunID, OperationRequest)
-        /// An operation on a resource on the remote node. An `.executed` effect always follows.
+        /// Requests an operation on a resource that runs on the remote node. An `.executed` effect with the result
+        /// always follows.
         case executionRequested(AgentRunID, OperationRequest)
         case socketChanged(RemoteSocketEvent)
         case timerFired(Timer)
@@ -32,8 +34,8 @@ package struct RemoteConnection: Sendable {
         case joined(isTakeover: Bool)
         /// The connection was closed on request. If `isHandedOver` is true, it has migrated to another member.
         case left(isHandedOver: Bool)
-        /// The operation that connected the node, or stopped its lost connection, has finished. The scheduler can now
-        /// act on the new state.
+        /// A start of the connection resource, or a stop after the connection was lost, has finished. The scheduler can
+        /// now act on the remote node's new state.
         case settled(isConnected: Bool)
         /// The connection was lost.
         case lost(reason: String)
@@ -54,7 +56,8 @@ package struct RemoteConnection: Sendable {
     /// retransmission backoff.
     private static let attemptLimit = Duration.seconds(5)
     private static let pause = Duration.seconds(1)
-    /// No new attempt begins within this time before the start operation's timeout.
+    /// How long before its timeout a start operation stops trying to connect. A later attempt would have no time to
+    /// succeed.
     private static let lastAttempt = Duration.seconds(3)
     /// The extra time to wait for a result beyond an operation's timeout, which the remote daemon enforces itself.
     private static let answerGrace = Duration.seconds(20)
@@ -70,7 +73,8 @@ package struct RemoteConnection: Sendable {
 
     private enum Phase: Sendable {
         case closed
-        /// `hasSocket` is true during a connection attempt and false in the pause between attempts.
+        /// A start operation is trying to connect. `hasSocket` is true during an attempt and false in the pause between
+        /// attempts.
         case opening(Opening, hasSocket: Bool)
         case open(client: String)
     }
@@ -92,9 +96,12 @@ package struct RemoteConnection: Sendable {
     private var registered: [String: AgentReference] = [:]
     private var awaitsSuccessor = false
     private var hasSuccessor = false
-    /// The connection on which the daemon last requested shutdown. Repeated requests on it are ignored.
+    /// The connection on which the remote daemon last requested shutdown, or `nil` if it never has. Further requests on
+    /// the same connection are ignored.
     private var shutdownLine: RemoteSocketID?
 
+    /// Creates the state for a remote node that is not connected yet.
+    ///
     /// - Parameters:
     ///   - node: The name of the remote node, which is also the ID of its connection resource.
     ///   - usualPort: The port to use if the resource does not specify one.
@@ -201,7 +208,8 @@ package struct RemoteConnection: Sendable {
                     DelegatedOutcome(
                         .error, .genericError,
                         exitReason:
-                            "the remote daemon at \(opening.address) rejected this protocol version (error \(code))")),
+                            "the remote daemon at \(opening.address) refused this client (error \(code)); its protocol version may be incompatible"
+                    )),
             ]
         }
         phase = .open(client: client)

@@ -10,8 +10,8 @@ package enum RemoteFrame {
     /// The maximum size of a TLS record.
     private static let recordLimit = 16 << 10
 
-    /// Splits a message into TLS records. The header gets its own record, because the remote daemon does not notice any
-    /// data after it in the same record until more arrives.
+    /// Frames a message and splits it into TLS records. The header is sent in a record of its own: if the payload
+    /// shared that record, the remote daemon would not notice it until more data arrived.
     ///
     /// - Parameter number: The message's sequence number on the connection.
     package static func records(of text: [UInt8], number: UInt64) -> [[UInt8]] {
@@ -45,7 +45,7 @@ package enum RemoteFrame {
         var compressed: Int
         var uncompressed: Int
 
-        /// - Parameter bytes: At least `headerLength` bytes.
+        /// Parses a header from the start of `bytes`, which must contain at least `headerLength` bytes.
         init(_ bytes: ArraySlice<UInt8>) throws(RemoteFrameFailure) {
             func number(at position: Int) -> UInt32 {
                 bytes.dropFirst(position).prefix(4).reversed().reduce(0) { $0 << 8 | UInt32($1) }

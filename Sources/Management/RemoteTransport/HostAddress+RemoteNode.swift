@@ -3,7 +3,8 @@ internal import NetworkAddresses
 internal import RemoteExecution
 
 extension HostAddress {
-    /// Resolves the address of a remote node; see `all(of:port:isNumber:)`.
+    /// Resolves a remote node's host name to its IP addresses. If `isNumber` is true, only a numeric address is
+    /// accepted, so the call never blocks.
     static func all(of address: RemoteAddress, isNumber: Bool = false) throws(RemoteSocketError) -> [HostAddress] {
         do throws(AddressFailure) { return try all(of: address.host, port: address.port, isNumber: isNumber) } catch {
             throw RemoteSocketError("cannot resolve \"\(address.host)\": \(error)")

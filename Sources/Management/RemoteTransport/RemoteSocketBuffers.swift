@@ -26,7 +26,7 @@ struct RemoteSocketBuffers {
         }
     }
 
-    /// Sends the queued records, and returns the socket readiness to wait for if it cannot finish.
+    /// Sends the queued TLS records. Returns `.done`, or `.waits` with the event to wait for if the socket would block.
     mutating func flush(_ session: TLSSession) throws(RemoteSocketError) -> TLSSession.Step {
         while sent < waiting.count {
             switch waiting[sent].withUnsafeBytes({ session.send($0) }) {

@@ -12,7 +12,7 @@ package final class RemoteSockets {
     private enum Stage {
         /// The host name is being resolved.
         case looking
-        /// `rest` holds the addresses still to try.
+        /// A TCP connection is being opened. `rest` holds the addresses to try if it fails.
         case connecting(rest: [HostAddress])
         case shakingHands(TLSSession)
         case open(TLSSession)
@@ -47,6 +47,8 @@ package final class RemoteSockets {
     private var lines: [RemoteSocketID: Line] = [:]
     private var buffer = [UInt8](repeating: 0, count: 64 << 10)
 
+    /// Creates the I/O layer, with no connections.
+    ///
     /// - Parameters:
     ///   - lookUp: Must call `RemoteSockets.answer` on a thread that may block, and pass the result to `receive`.
     ///   - deliver: Receives the events in order. After `.received`, the connection is paused until `handled` is

@@ -70,7 +70,8 @@ private let requests: [ClientRequest] = [
             (.changeCIB([.bump], expectedVersion: nil), .changed(.initial, isLasting: false, diskFailures: disks)),
         ]
         for (request, response) in pairs {
-            #expect(ClientResponse(try JSON(parsing: Answer(response, to: request).body), to: request) == response)
+            #expect(
+                ClientResponse(try JSON(parsing: EncodedResponse(response, to: request).body), to: request) == response)
         }
     }
 }

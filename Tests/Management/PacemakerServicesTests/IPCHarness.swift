@@ -13,14 +13,14 @@ import XMLTree
 struct IPCHarness {
     var daemons = PacemakerDaemons(executor: ExecutorSettings(nodeName: "n1"), fencer: FencerSettings(nodeName: "n1"))
     var document: CIBDocument
-    /// What was asked of the resource manager besides the document.
+    /// The requests made to the resource manager, other than those for the CIB.
     private(set) var requests: [ClientRequest] = []
     /// By program, what it was told: responses and events, in order.
     private(set) var told: [UInt64: [XMLElement]] = [:]
     private(set) var responses: [UInt64: Int] = [:]
     /// The programs whose announced messages may be parsed.
     private(set) var permitted: [UInt64] = []
-    /// What programs have ordered for themselves, until somebody takes it.
+    /// The jobs that clients have requested and that the test has not taken yet.
     var work: [ClientJob] = []
     private var waiting: [(id: RequestID, version: CIBVersion)] = []
 
@@ -32,7 +32,7 @@ struct IPCHarness {
     mutating func connect(_ id: UInt64, to service: PacemakerService, as user: String = "root") {
         let identity = ClientIdentity(
             user: user, client: "program", subject: AccessSubject(restricted: user, groups: []))
-        receive(.connected(Program(id: id, service: service, processID: 7, identity: identity)))
+        receive(.connected(PacemakerClient(id: id, service: service, processID: 7, identity: identity)))
     }
 
     mutating func say(_ text: String, by id: UInt64, waits: Bool = true) throws {
@@ -45,7 +45,7 @@ struct IPCHarness {
         return told[id]?.last
     }
 
-    /// A change that somebody else makes.
+    /// Simulates a change that another client makes.
     mutating func change(_ operation: CIBOperation) throws {
         _ = try document.apply(CIBChange([operation], origin: CIBOrigin(node: "n2", client: "", user: "", seconds: 0)))
         let due = waiting.filter { $0.version != document.version }

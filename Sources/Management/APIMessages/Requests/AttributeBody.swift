@@ -29,7 +29,7 @@ enum AttributeBody {
         change.allowsUnknownNode = json["stranger"]?.bool ?? false
         let isPlain = part == .value && change.delay == nil && !change.isPrivate
         guard lifetime == .reboot || isPlain && !change.isUtilization else {
-            throw .invalid("dampened, private and utilization attributes require the lifetime reboot")
+            throw .invalid("dampened, private and utilization attributes require \"lifetime\": \"reboot\"")
         }
         return change
     }

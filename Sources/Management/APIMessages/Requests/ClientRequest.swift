@@ -9,7 +9,7 @@ package struct ClientIdentity: Sendable, Equatable {
     package var user: String
     /// The name that the client program reports (`crm_resource`, `lockstep`), or empty if it is unknown.
     package var client: String
-    /// The user and groups that ACLs apply to, or `nil` for an unrestricted user.
+    /// The user and groups that ACLs apply to, or `nil` for a user with full access, such as root.
     package var subject: AccessSubject?
     /// Whether the subject's groups have been looked up. That is done only when ACLs are in effect.
     package var hasGroups = false
@@ -24,35 +24,38 @@ package struct ClientIdentity: Sendable, Equatable {
 /// A request from a client of this node.
 package enum ClientRequest: Sendable, Equatable {
     case status
-    /// Asks whether the client may read the cluster's timeline. The answer is `.done` or `.refused`.
+    /// Asks whether the client may subscribe to the event stream. The answer is `.done` or `.refused`.
     case followEvents
-    /// Asks whether the client may send a request of this size. The answer is `.done` or `.refused`. For a client with
-    /// a subject, this is asked before the request is parsed.
+    /// Asks whether the client may send a request of this size. The answer is `.done` or `.refused`. For a client that
+    /// is subject to ACLs, the server asks this before it parses the request.
     case checkSize(bytes: Int)
-    /// Asks for the fencing results since this node joined.
+    /// Asks for the outcomes of the fencing operations since this node joined. The answer is `.fencingHistory`.
     case fencingHistory
     /// Asks for the elements that `xpath` selects, or the whole CIB if it is `nil`. The answer is `.elements`.
     case queryCIB(xpath: String?)
     /// Asks for the whole CIB, with the registered fence devices and levels added to its configuration. The answer is
     /// `.elements`.
     case fencingConfiguration
-    /// Registers a fence device (`primitive`) or a fencing level (`fencing-level`) on all members, outside the
-    /// configuration. An element without an agent or devices is unregistered. Only root and `hacluster` may do this.
+    /// Registers a fence device (`primitive`) or a fencing level (`fencing-level`) on all members, without adding it to
+    /// the CIB. To unregister one, send it without its `type` or `devices` attribute. Only root and `hacluster` may do
+    /// this.
     case registerFencing(XMLElement)
-    /// Asks for the whole CIB as soon as its version differs from this one. The answer is `.document`.
+    /// Waits until the CIB's version differs from `after`, and then returns the whole CIB. The answer is `.document`.
     case awaitCIB(after: CIBVersion)
-    /// Applies all operations or none. With `expectedVersion`, the CIB must be at that version. The answer is
-    /// `.changed` once the change is stable on every member.
+    /// Changes the CIB by applying all of the operations, or none if one fails. If `expectedVersion` is set, the CIB
+    /// must be at that version. The answer is `.changed`; for a configuration change, it waits for every member's disk
+    /// write.
     case changeCIB([CIBOperation], expectedVersion: CIBVersion?)
     /// Clears the recorded failures of a resource on a node, so that it is probed and scheduled again. `nil` means all
     /// resources or all nodes.
     case cleanup(resource: String?, node: String?)
-    /// Like `cleanup`, but also clears the successful history, so that the resource is always probed again.
+    /// Clears the whole operation history of a resource on a node, not only its failures, so that the resource is
+    /// probed again. `nil` means all resources or all nodes.
     case refresh(resource: String?, node: String?)
     /// Makes the cluster recover a resource as if it had failed on the node.
     case reportFailure(resource: String, node: String)
-    /// Answered when every member has received the change. The CIB is updated then, later or never, as the change
-    /// specifies.
+    /// Sets or deletes a node attribute. The answer is sent once every member has received the change. A dampened
+    /// attribute reaches the CIB later, and a private one never does.
     case setAttribute(NodeAttributeChange)
     /// Asks for all transient attributes, including private and dampened ones. The answer is `.elements`, with a
     /// `node_state` for each node.
@@ -60,19 +63,21 @@ package enum ClientRequest: Sendable, Equatable {
     /// Stores a parameter's value outside the CIB on every member, or deletes it if `value` is `nil`. Only root and
     /// `hacluster` may do this.
     case setSecret(resource: String, parameter: String, value: String?)
-    /// Copies this node's secrets to the members that have older ones.
+    /// Copies this node's secret resource parameters to the members whose copies are older.
     case shareSecrets
-    /// Makes the same file change on all members or on none. Only root and `hacluster` may do this.
+    /// Changes corosync.conf or the cluster key on all members, or on none if one of them cannot make the change. Only
+    /// root and `hacluster` may do this.
     case changeFiles(ClusterFileChange)
-    /// Fences a node. `timeout` overrides `stonith-timeout`. `delay` is added to the device's own delay, and `nil`
-    /// disables all delays.
+    /// Fences a node. `isTrial` marks a fencing test, and `timeout` overrides `stonith-timeout`. `delay` is added to
+    /// the fence device's own delay; if it is `nil`, there is no delay at all.
     case fence(
         node: String, action: FencingAction, isTrial: Bool = false, timeout: Duration? = nil, delay: Duration? = .zero)
-    /// Makes a member query a fence device for the status of a node. A refusal describes the problem.
+    /// Checks a fence device, given by its ID: the node `from` asks the device for the power status of `target`. If the
+    /// check fails, the answer is `.refused` with the reason.
     case checkDevice(String, target: String, from: String)
-    /// Clears the fencing history of one node, or of all nodes, on every member.
+    /// Clears the fencing history of one node, or of all nodes if `node` is `nil`, on every member.
     case forgetFencing(node: String?)
-    /// The administrator confirms that the node is down.
+    /// Records the administrator's confirmation that a node is down, so that it counts as fenced.
     case confirmFenced(node: String)
     /// Shuts this node down cleanly.
     case shutDown
@@ -87,7 +92,7 @@ package struct NodeAttributeChange: Sendable, Equatable {
         case reboot
     }
 
-    /// The part of the attribute that changes.
+    /// Whether a change sets the attribute's value, its dampening delay or both.
     package enum Part: String, Sendable {
         case value, delay, both
         /// Changes nothing, but writes dampened values to the CIB without waiting for their delay.
@@ -99,18 +104,18 @@ package struct NodeAttributeChange: Sendable, Equatable {
     package var value: String?
     package var lifetime: Lifetime
     package var part = Part.value
-    /// The dampening delay: how long the attribute must be unchanged before it is written to the CIB. A change of the
-    /// value alone sets the delay only for a new attribute. Like `isPrivate` and `set`, it applies only to transient
-    /// attributes.
+    /// The dampening delay of a transient attribute: how long it must be unchanged before it is written to the CIB. If
+    /// `part` is `.value`, the delay is used only when the attribute does not exist yet.
     package var delay: Duration?
-    /// Whether a new attribute is never written to the CIB.
+    /// Whether the transient attribute is private, which keeps it out of the CIB. Used only when the attribute is
+    /// created.
     package var isPrivate = false
-    /// The ID of the set for a new attribute in the CIB, or `nil` for the default set.
+    /// The ID of the CIB attribute set in which a new transient attribute is stored, or `nil` for the default set.
     package var set: String?
     /// Whether this is a utilization attribute. Those are always written to the CIB at once.
     package var isUtilization = false
-    /// Whether the node may be unknown to the cluster. All members then remember the attribute, and the node gets it
-    /// when it joins.
+    /// Whether to accept the change even if the cluster does not know the node. All members then keep the attribute,
+    /// and it applies once the node joins.
     package var allowsUnknownNode = false
 
     package init(node: String, name: String, value: String?, lifetime: Lifetime) {
@@ -122,7 +127,8 @@ package struct NodeAttributeChange: Sendable, Equatable {
 }
 
 extension ClientRequest {
-    /// Returns the same request with its node names spelled as the cluster spells them.
+    /// Returns the request with each node name replaced by the result of `spelling`, which gives the name as the
+    /// cluster writes it.
     package func spellingNodeNames(as spelling: (NodeName) -> String) -> ClientRequest {
         func spelled(_ name: String) -> String { spelling(NodeName(name)) }
         switch self {

@@ -23,7 +23,9 @@ enum ClusterFileBody {
             kind == .add ? .add(node, addresses: addresses) : .setAddresses(node, addresses), basis: basis)
     }
 
-    /// - Parameter part: `name` or `key`.
+    /// Parses the body of a request that changes the cluster's name or key.
+    ///
+    /// - Parameter part: The setting to change: `name` or `key`.
     static func change(_ body: [UInt8], ofCluster part: String) throws(RouteFailure) -> ClusterFileChange {
         let json = try JSON(requestBody: body)
         switch part {
@@ -41,7 +43,7 @@ enum ClusterFileBody {
         }
     }
 
-    /// Returns the last segment of the request's path, and its body.
+    /// Encodes a change as an HTTP request. Returns the last segment of the request's path (`verb`) and its JSON body.
     static func request(for change: ClusterFileChange) -> (verb: String, body: JSON) {
         let (verb, name, value): (String, String, JSON?) =
             switch change.step {

@@ -10,12 +10,12 @@ internal import XMLTree
 package struct EncodedRequest: Sendable, Equatable {
     /// The path and query, percent-encoded.
     package let target: String
-    /// JSON for a `POST` request; `nil` for a `GET` request.
+    /// The JSON body of a `POST` request, or `nil` for a `GET` request.
     package let body: [UInt8]?
 
     package var method: String { body == nil ? "GET" : "POST" }
 
-    /// Returns `nil` for requests that exist only inside the daemon.
+    /// Encodes a request. Returns `nil` for requests that are used only inside the daemon and have no HTTP form.
     package init?(_ request: ClientRequest) {
         switch request {
         case .checkSize, .awaitCIB: return nil
@@ -59,7 +59,7 @@ package struct EncodedRequest: Sendable, Equatable {
 
     private static let empty = JSON.object([:])
 
-    /// Path segments and query parameters that are `nil` are left out.
+    /// Creates a request for a path below `/v1/`. Path segments and query parameters that are `nil` are left out.
     private init(_ path: [String?], _ query: KeyValuePairs<String, String?> = [:], post json: JSON? = nil) {
         let parameters = query.compactMap { name, value in value.map { name + "=" + Self.escape($0) } }
         target =

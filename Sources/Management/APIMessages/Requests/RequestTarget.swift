@@ -5,6 +5,8 @@ struct RequestTarget: Equatable {
     var path: [String]
     var query: [String: String]
 
+    /// Parses the percent-encoded path and query of a request.
+    ///
     /// - Throws: `RouteFailure` 400 if the text does not begin with `/` or has an invalid percent escape.
     init(_ text: String) throws(RouteFailure) {
         let malformed = RouteFailure(400, "invalid", "the request URL is malformed")

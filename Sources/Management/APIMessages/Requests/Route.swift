@@ -129,7 +129,7 @@ extension Route {
                     delay: FencingRequest.delay(seconds: try seconds("delay"))))
         case "check-device":
             guard let device = target.query["device"], let member = target.query["from"] else {
-                throw .invalid("expected the parameters device and from (the node that queries the device)")
+                throw .invalid("missing query parameter: expected /v1/nodes/NAME/check-device?device=DEVICE&from=NODE")
             }
             return .request(.checkDevice(device, target: name, from: member))
         case "confirm-fenced": return .request(.confirmFenced(node: name))
@@ -142,7 +142,8 @@ extension Route {
 }
 
 extension JSON {
-    /// Parses a request body. The value limit allows for a change with the maximum number of operations.
+    /// Parses a request body as JSON. The limit on the number of JSON values is high enough for a CIB change with the
+    /// maximum number of operations.
     init(requestBody body: [UInt8]) throws(RouteFailure) {
         do { try self.init(parsingUntrusted: body, valueLimit: 8 * CIBChangeBody.operationLimit) } catch {
             throw .invalid("the request body is not valid JSON: \(error)")

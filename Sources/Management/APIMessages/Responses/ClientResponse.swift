@@ -5,19 +5,19 @@ package import XMLTree
 /// The answer to a `ClientRequest`.
 package enum ClientResponse: Sendable, Equatable {
     case status(NodeStatus)
-    /// Oldest first.
+    /// The outcomes of past fencing operations, oldest first.
     case fencingHistory([FencingOutcome])
-    /// The selected elements, in document order.
+    /// The XML elements that a query selected, in document order.
     case elements([XMLElement])
     /// The part of the CIB that the client may read, and the version of the whole CIB.
     case document(XMLElement, CIBVersion)
-    /// The CIB's version after the change. A configuration change is on the disk of every member except those in
-    /// `diskFailures`. `isLasting` means that no CIB without the change can win when partitions merge.
+    /// The CIB was changed and now has this version. A configuration change is on the disk of every member except those
+    /// in `diskFailures`. If `isLasting` is true, the change is durable: it cannot be lost when partitions merge.
     case changed(CIBVersion, isLasting: Bool, diskFailures: [DiskFailure] = [])
     /// The request succeeded: for example, the attribute is set, the node is fenced, or the shutdown has begun.
     case done
     case refused(ClientFailure)
-    /// ACLs are in effect, so the request must be repeated with the user's groups.
+    /// The request must be sent again with the user's groups filled in, because ACLs are enabled.
     case groupsRequired
 }
 
@@ -41,7 +41,7 @@ package struct ClientFailure: Error, Sendable, Equatable, CustomStringConvertibl
     }
 
     package var code: Code
-    /// Describes the problem, where it is, and what was expected.
+    /// The error message for the user: what is wrong, where, and what was expected.
     package var message: String
     /// The precise error of a rejected CIB change, or `nil` for other requests.
     package var cause: CIBFailure.Code?

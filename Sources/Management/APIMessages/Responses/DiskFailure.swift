@@ -11,19 +11,19 @@ package struct DiskFailure: Sendable, Equatable {
         self.reason = reason
     }
 
-    /// The warning that every tool prints after a change.
+    /// The warning that the command-line tools print when this member could not write a CIB change to disk.
     package var warning: String {
         "the change is in effect, but node \(node) could not write it to disk: \(reason). It may be lost if the nodes restart "
             + "before that disk is working again"
     }
 
-    /// Returns the value of `disk_failures`, or `nil` to leave that member out.
+    /// Encodes the `disk_failures` field of a response. Returns `nil`, which omits the field, if there are no failures.
     static func json(_ failures: [DiskFailure]) -> JSON? {
         if failures.isEmpty { return nil }
         return .array(failures.map { .object(["node": .string($0.node), "reason": .string($0.reason)]) })
     }
 
-    /// Reads the `disk_failures` member of a response.
+    /// Decodes the `disk_failures` field of a response.
     static func all(in response: JSON) -> [DiskFailure] {
         (response["disk_failures"]?.array ?? []).compactMap { entry in
             entry["node"]?.string.map { DiskFailure(node: $0, reason: entry["reason"]?.string ?? "unknown reason") }

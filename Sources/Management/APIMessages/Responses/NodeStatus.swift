@@ -2,19 +2,20 @@ package import CIB
 package import ClusterTypes
 package import Fencing
 
-/// A node's current view of the cluster's activity, beyond what is in the CIB. `--wait` is based on it.
+/// The live cluster state that is not in the CIB, as one node sees it: membership, quorum, the DC's activity and
+/// pending fencing. Commands use it to implement `--wait`.
 package struct NodeStatus: Sendable, Equatable {
     /// This node's membership state.
     package enum Phase: String, Sendable {
-        /// The node is not in the process group yet, or the members are comparing their CIBs.
+        /// The node has not joined the resource managers' CPG group yet, or the members are still comparing their CIBs.
         case joining
-        /// The node is a member and has the agreed CIB.
+        /// The node has joined, and has the same CIB as the other members.
         case member
         /// The node is shutting down, and its resources are moving away.
         case leaving
     }
 
-    /// An action that runs on some node.
+    /// A resource action that is in progress, and the node that runs it.
     package struct PendingAction: Sendable, Equatable {
         /// The operation key, such as `web_start_0`.
         package var operation: String
@@ -26,10 +27,10 @@ package struct NodeStatus: Sendable, Equatable {
         }
     }
 
-    /// The node that answered.
+    /// The node that reported this status.
     package var localNode: NamedNode
     package var phase: Phase
-    /// The members of the resource managers' group, ascending by id.
+    /// The nodes whose resource manager has joined the cluster, sorted by node ID.
     package var memberNodes: [NamedNode]
     package var isQuorate: Bool
     /// Whether the node lacks quorum because it has not yet seen all nodes at the same time (`wait_for_all`).
@@ -40,25 +41,27 @@ package struct NodeStatus: Sendable, Equatable {
     package var clockDifferences: [String: Int64] = [:]
     /// The members that cannot write the CIB at present.
     package var diskFailures: [DiskFailure] = []
-    /// The nodes that use a different key and therefore cannot join.
+    /// The names of the nodes that cannot join because they use a different cluster key.
     package var unreadableNodes: [String]
     /// The nodes that are running Pacemaker. While there are any, no node is fenced and no resource is started.
     package var pacemakerNodes: [String] = []
-    /// By node name, why a reachable node was excluded from the cluster and what to do about it.
+    /// The nodes that are reachable but were excluded from the cluster. Maps each node name to the reason and the
+    /// remedy.
     package var excludedNodes: [String: String] = [:]
-    /// The protocol version that the members have agreed on; `nil` while they are negotiating.
+    /// The version of Lockstep's inter-node protocol that the members use, or `nil` while they are negotiating it.
     package var protocolVersion: Int?
-    /// The name of the designated controller.
+    /// The name of the Designated Controller (DC), or `nil` if there is none.
     package var controller: String?
-    /// The activity that the DC last announced. It is the same on every member.
+    /// What the DC last reported that it is doing: idle, running the scheduler or running a transition. It is the same
+    /// on every member.
     package var activity: ControllerActivity
     package var pendingActions: [PendingAction]
-    /// Nodes that are being fenced, or could not be fenced yet.
+    /// The nodes that are being fenced, or are waiting for another fencing attempt.
     package var fencing: [FencingProgress]
     /// The version of this node's CIB.
     package var documentVersion: CIBVersion
 
-    /// The name of the node that answered.
+    /// The name of the node that reported this status.
     package var node: String { localNode.name }
     /// The names of the members.
     package var members: [String] { memberNodes.map(\.name) }

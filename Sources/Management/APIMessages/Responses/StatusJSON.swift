@@ -122,7 +122,7 @@ extension FencingOutcome {
         ])
     }
 
-    /// The API reports neither the request ids nor the devices, so both are empty.
+    /// Decodes a fencing history entry. `requests` and `devices` are left empty, because the API does not report them.
     init?(_ json: JSON) {
         guard let target = json["target"]?.string, let action = json["action"]?.string.flatMap(FencingAction.init),
             let completed = json["completed"]?.integer

@@ -4,7 +4,7 @@ package enum AccessLevel: Int, Sendable, Comparable {
 
     package static func < (left: AccessLevel, right: AccessLevel) -> Bool { left.rawValue < right.rawValue }
 
-    /// - Parameter kind: The `kind` attribute of an `acl_permission`.
+    /// Parses the `kind` attribute of an `acl_permission`. Returns `nil` unless it is `read`, `write` or `deny`.
     init?(kind: String) {
         switch kind {
         case "read": self = .read

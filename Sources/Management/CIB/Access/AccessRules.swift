@@ -17,7 +17,7 @@ package struct AccessRules: Sendable {
     let subject: AccessSubject
     let permissions: [Permission]
 
-    /// - Returns: `nil` if ACLs are not enabled.
+    /// Reads the permissions that a CIB grants to a user. Returns `nil` if ACLs are not enabled.
     package init?(in document: CIBDocument, for subject: AccessSubject) {
         guard document.restrictsAccess else { return nil }
         self.init(evaluating: document, for: subject)
@@ -40,10 +40,13 @@ package struct AccessRules: Sendable {
             .compactMap(Permission.init)
     }
 
-    /// The highest level that any permission grants. Requests above it can be denied without examining the CIB.
+    /// The highest access level that any of the user's permissions grants. A request that needs more can be denied
+    /// without examining the CIB.
     package var highestLevel: AccessLevel { permissions.map(\.level).max() ?? .none }
 
-    /// - Throws: `.forbidden` if no permission grants the user that level.
+    /// Checks that the user has the given access level on at least some part of the CIB.
+    ///
+    /// - Throws: `.forbidden` if no permission grants that level.
     package func require(_ level: AccessLevel) throws(CIBFailure) {
         if highestLevel < level { throw nothingPermitted(to: level == .write ? "change" : "read any part of") }
     }
@@ -54,7 +57,8 @@ package struct AccessRules: Sendable {
 }
 
 extension AccessRules.Permission {
-    /// - Returns: `nil` if the element has no valid `kind` or selects nothing.
+    /// Reads an `acl_permission` element. Returns `nil` if it has no valid `kind`, or none of `xpath`, `object-type`
+    /// and `reference`.
     fileprivate init?(_ element: XMLElement) {
         guard let level = element["kind"].flatMap(AccessLevel.init(kind:)) else { return nil }
         self.level = level
@@ -74,9 +78,9 @@ extension AccessRules.Permission {
 }
 
 extension CIBDocument {
-    /// Whether the `enable-acl` cluster option is true.
+    /// Whether ACLs are enabled (the `enable-acl` cluster option).
     ///
-    /// If several option sets disagree or depend on rules, ACLs are enabled as soon as any set enables them.
+    /// If the option appears in several sets, one true value is enough, even in a set that has a rule.
     package var restrictsAccess: Bool {
         section(.clusterOptions)?.children.contains { set in
             set.children.contains { $0["name"] == "enable-acl" && Bool(flagText: $0["value"] ?? "") == true }

@@ -11,7 +11,7 @@ package struct AccessSubject: Hashable, Sendable {
         self.groups = groups
     }
 
-    /// Returns `nil` for root and `hacluster`, to whom ACLs do not apply.
+    /// Creates the ACL subject for a user. Returns `nil` for root and `hacluster`, to whom ACLs do not apply.
     package init?(restricted user: String, groups: [String]) {
         if user == "root" || user == "hacluster" { return nil }
         self.init(user: user, groups: groups)

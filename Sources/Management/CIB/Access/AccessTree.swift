@@ -21,6 +21,8 @@ package struct AccessTree: Sendable {
 }
 
 extension AccessRules {
+    /// Computes the user's access to every element of a CIB.
+    ///
     /// - Parameter root: The `cib` element.
     /// - Throws: `.forbidden` if the XPath of a `deny` permission cannot be evaluated. All access is then denied.
     package func access(to root: XMLElement) throws(CIBFailure) -> AccessTree {

@@ -1,15 +1,17 @@
 internal import XMLTree
 
 extension AccessRules {
-    /// Checks that the user may make the change from `old` to `new`.
+    /// Checks that the user's ACLs permit the change from the CIB `old` to the CIB `new`.
     ///
-    /// A modified element is checked against its own permission, and a deleted subtree against that of its topmost
-    /// element. Every created element is checked against the permission that it has in the new CIB. Outside the `acls`
-    /// section, an element with only an `id` may be created as the parent of one that the user may create.
+    /// The user needs write access to every modified element, to the topmost element of every deleted subtree, and to
+    /// every created element. Access to a created element is evaluated in the new CIB. As an exception outside the
+    /// `acls` section, a container that has only an `id` may be created if the user may create its children.
     ///
-    /// - Parameter change: The requested operations. They only determine whether a condition on a value, as in
-    ///   `//nvpair[@value='Stopped']`, is evaluated before or after the change. If more than a value changes, both are
-    ///   checked.
+    /// - Parameters:
+    ///   - change: The requested operations. They determine whether a condition on a value, as in
+    ///     `//nvpair[@value='Stopped']`, is evaluated in the old or the new CIB. If an attribute other than `value`
+    ///     changes, both CIBs must grant access.
+    ///   - before: The user's access to `old`.
     /// - Throws: `.forbidden`, naming the element that the user may not change.
     func check(_ change: CIBChange, from old: XMLElement, _ before: AccessTree, to new: XMLElement) throws(CIBFailure) {
         let raisesEpoch = change.operations.contains(.bump)
@@ -35,8 +37,10 @@ private struct CIBComparison {
     let user: String
     let checksResult: Bool
 
+    /// Checks every difference between two versions of an element and its descendants against the user's access.
+    ///
     /// - Parameters:
-    ///   - place: The nearest ancestor that the user may read.
+    ///   - place: The nearest ancestor that the user may read, for the error message.
     ///   - isRule: Whether the elements are in the `acls` section.
     func compare(
         _ old: XMLElement, _ oldAccess: AccessTree, _ new: XMLElement, _ newAccess: AccessTree, near place: XMLElement?,

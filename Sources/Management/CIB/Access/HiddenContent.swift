@@ -25,7 +25,9 @@ struct HiddenContent {
     /// The CIB before the edits, without the hidden content.
     private var before: XMLElement
 
-    /// - Parameter access: The access tree for `root`.
+    /// Removes from `root` everything that the user may not read, and keeps it for `restore`.
+    ///
+    /// - Parameter access: The user's access to `root`.
     /// - Returns: `nil` if the user may read everything.
     init?(takenFrom root: inout XMLElement, by access: AccessTree) {
         if access.isWhole { return nil }
@@ -63,8 +65,8 @@ struct HiddenContent {
         guard staysHidden(edited, try rules.access(to: root)) else { throw .hiddenElement }
     }
 
-    /// Returns the elements whose effect can depend on a hidden value. By adding one, a user could infer the value from
-    /// where a resource is placed.
+    /// Returns the attributes of the elements whose effect can depend on hidden content, such as an `id-ref` to a
+    /// hidden element. A user must not add one, because resource placement could then reveal the hidden value.
     private func uses(in root: XMLElement) -> Set<[XMLElement.Attribute]> {
         let hidden = elements.map(\.original)
         let ids = Set(hidden.compactMap(\.id))

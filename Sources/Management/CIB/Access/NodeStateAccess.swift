@@ -23,6 +23,8 @@ package struct NodeStateAccess: Sendable {
 }
 
 extension AccessRules {
+    /// Computes the user's access to the status of each node.
+    ///
     /// - Throws: `.forbidden` if the user may not read any part of the CIB.
     package func accessToStates(in document: CIBDocument) throws(CIBFailure) -> NodeStateAccess {
         let access = try visibleAccess(to: document.root)

@@ -13,6 +13,8 @@ extension AccessRules {
         return part
     }
 
+    /// Computes the user's access to every element of a CIB, and requires that something is readable.
+    ///
     /// - Throws: `.forbidden` if nothing is readable.
     func visibleAccess(to root: XMLElement) throws(CIBFailure) -> AccessTree {
         let access = try access(to: root)
@@ -22,7 +24,9 @@ extension AccessRules {
 }
 
 extension AccessTree {
-    /// - Precondition: The tree was built for this element.
+    /// Returns the element without the parts that the user may not read.
+    ///
+    /// - Precondition: This access tree was computed for `element`.
     func visiblePart(of element: XMLElement) -> XMLElement {
         if isWhole { return element }
         var part = element

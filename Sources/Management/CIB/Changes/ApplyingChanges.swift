@@ -2,15 +2,16 @@ internal import ClusterTypes
 internal import XMLTree
 
 extension CIBDocument {
-    /// Applies all edits of a change atomically.
+    /// Applies all edits of a change atomically, and returns a summary of what changed.
     ///
     /// A configuration change is validated against the schema and increments `epoch`. A status change increments
-    /// `num_updates`. A change with no effect leaves the version alone. Each edit checks its preconditions before it
-    /// writes, so a single status edit, by far the most common change, is made in place. Other changes are made on a
-    /// copy.
+    /// `num_updates`. A change with no effect leaves the version alone.
     ///
-    /// A client's change is subject to `CIBLimits` and gets four times the work budget of `rehearse`, because the CIB
-    /// may have changed since that dry run.
+    /// A single status edit by the daemon, by far the most common change, is made in place; this is safe because an
+    /// edit checks its preconditions before it writes. All other changes are made on a copy.
+    ///
+    /// A client's change is subject to `CIBLimits`. It may use four times as much work as in its dry run (`rehearse`),
+    /// because the CIB may have changed since then.
     ///
     /// - Throws: `CIBFailure`, in which case the CIB is unchanged.
     @discardableResult
@@ -49,6 +50,9 @@ extension CIBDocument {
             .versionConflict, "the CIB is at version \(version), but the request expects version \(expected)")
     }
 
+    /// Applies a change to a copy of the CIB, checks ACLs, limits and the schema, and then replaces this CIB with the
+    /// copy.
+    ///
     /// - Parameter workFactor: A multiplier for the request's work budget, or `nil` to disable all limits.
     private mutating func apply(_ change: CIBChange, workFactor: Int?) throws(CIBFailure) -> CIBChangeSummary {
         let rules = change.subject.flatMap { AccessRules(in: self, for: $0) }
@@ -83,8 +87,8 @@ extension CIBDocument {
         return summary
     }
 
-    /// The root's attributes and the names of its children. Changes to them count as status changes but must still be
-    /// validated.
+    /// A copy of the `cib` element with its attributes and with empty children. Changes at this level count as status
+    /// changes, but must still be validated against the schema.
     private var outline: XMLElement {
         var outline = root
         outline.children = root.children.map { XMLElement($0.name) }
@@ -138,8 +142,8 @@ extension CIBOperation {
 }
 
 extension CIBOperation {
-    /// The operation with its input reduced to the target section, if the input is a whole CIB such as the output of
-    /// `cibadmin --query`.
+    /// This operation with its XML cut down to the section that it targets, if that XML is a whole CIB (such as the
+    /// output of `cibadmin --query`). Other operations are unchanged.
     fileprivate var withOwnSection: CIBOperation {
         func part(_ element: XMLElement, _ scope: CIBScope) -> XMLElement {
             guard element.name == "cib", case .section(let section) = scope else { return element }

@@ -73,7 +73,8 @@ extension CIBDocument {
         }
     }
 
-    /// Charges for a reordering, which rebuilds the whole child list if the parent contains comments.
+    /// Charges the work budget for inserting, removing or moving a child of the element at `parent`. This costs more if
+    /// the element contains comments, because its whole child list is then rebuilt.
     private func chargeForReordering(at parent: ArraySlice<Int>, _ trace: inout EditTrace) throws(CIBFailure) {
         let element = root.element(at: parent)
         try trace.budget.charge(element.children.count + (element.hasComments ? 4 * element.nodes.count : 0))
@@ -98,7 +99,7 @@ extension XMLElement {
     }
 
     /// Sets and unsets attributes. Returns an element with only the changed attributes, or `nil` if none changed. The
-    /// root's `epoch` and `num_updates` are skipped, because they follow from the edits.
+    /// root's `epoch` and `num_updates` are skipped, because the cluster increments them itself.
     fileprivate mutating func set(_ attributes: [CIBPatch.Attribute], isRoot: Bool) -> XMLElement? {
         var changed = XMLElement(name, ["id": id])
         var hasChanged = false

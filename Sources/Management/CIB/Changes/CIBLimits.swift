@@ -74,10 +74,10 @@ package enum CIBLimits {
         }
     }
 
-    /// Limits the time that libxml2 needs to validate part of the CIB, which is quadratic in an element's number of
+    /// Rejects XML that would take libxml2 too long to validate. That time is quadratic in an element's number of
     /// children.
     ///
-    /// The limit does not grow with the CIB, or a user could raise it step by step.
+    /// Unlike the work budget, this limit does not grow with the CIB; otherwise a user could raise it step by step.
     static func checkValidationWork(of element: XMLElement, isRestricted: Bool) throws(CIBFailure) {
         var work = 0
         var largest = element
@@ -90,11 +90,11 @@ package enum CIBLimits {
         throw CIBFailure(
             .malformed,
             "the change exceeds the work limit for validation: \(largest.name) would have \(largest.children.count) child elements. "
-                + "Split it into smaller parts", elementID: largest.id)
+                + "Split that element into smaller ones", elementID: largest.id)
     }
 
-    /// Limits the size of a restricted user's query result. Matches can be nested, so the result can be many times
-    /// larger than the CIB.
+    /// Rejects a query result that is much larger than the CIB itself, which can happen because matches may contain one
+    /// another. Used for users who are subject to ACLs.
     package static func checkAnswer(_ matches: [XMLElement], from root: XMLElement) throws(CIBFailure) {
         func size(of element: XMLElement) -> Int {
             element.attributes.reduce(16 + element.text.utf8.count) { $0 + 16 + $1.value.utf8.count }

@@ -60,7 +60,7 @@ extension CIBPatch {
 }
 
 extension CIBPatch.Change {
-    /// Returns `nil` for a change that has no effect.
+    /// Parses a `change` element of a patch. Returns `nil` for a change that has no effect.
     fileprivate init?(_ element: XMLElement) throws(CIBFailure) {
         func failure(_ message: String) -> CIBFailure {
             CIBFailure(.patchMismatch, message, line: Int(element.line))

@@ -5,7 +5,8 @@ package struct CIBPatch: Sendable, Equatable {
     package enum Change: Sendable, Equatable {
         /// Inserts an element at `position` among the children of the element at `path`.
         case create(path: String, position: Int, XMLElement)
-        /// Inserts a comment in the same way. Comments count toward positions, and their path step is `comment`.
+        /// Inserts an XML comment at `position` among the children of the element at `path`. Comments count toward
+        /// positions, and appear in paths as `comment`.
         case comment(path: String, position: Int, String)
         /// Deletes the element at `path`. `position` is its index among its siblings.
         case delete(path: String, position: Int?)

@@ -5,29 +5,36 @@ struct EditTrace {
     /// Whether `CIBLimits` apply. They apply to client edits but not to the daemon's own updates.
     let isLimited: Bool
     var budget: WorkBudget
-    /// Whether `HiddenContent` was removed from the CIB.
+    /// Whether content that the user may not read has been removed from the CIB for these edits (see `HiddenContent`).
     var hasHiddenContent = false
     private(set) var changedConfiguration = false
     private(set) var changedStatus = false
     /// Whether the whole status section was replaced or deleted.
     private(set) var replacedStatus = false
-    /// The position cache during an in-place edit, or `nil` when editing a copy.
+    /// The cache of element positions while the CIB is edited in place, or `nil` while a copy is edited.
     var places: SiblingIndex?
     private var resources: Set<String> = []
     private(set) var nodeStates: Set<String> = []
 
+    /// Creates an empty trace for one change.
+    ///
     /// - Parameter budget: The work budget, or `nil` to disable all limits.
     init(budget: WorkBudget? = nil) {
         isLimited = budget != nil
         self.budget = budget ?? .unlimited
     }
 
-    /// Checks an element before it is inserted at the given depth, so that a draft never becomes too deep to traverse.
+    /// Checks an element against `CIBLimits` before it is inserted below `ancestors` ancestors, so that the edited CIB
+    /// never becomes too deep to traverse.
     mutating func admit(_ element: XMLElement, ancestors: Int) throws(CIBFailure) {
         if isLimited { try CIBLimits.check(element, ancestors: ancestors, &budget) }
     }
 
-    /// Records an edit of the element at `path` and of its descendants in `edited`.
+    /// Records which sections, resources and node states an edit affected.
+    ///
+    /// - Parameters:
+    ///   - path: The position of the edited element below `root`.
+    ///   - edited: The XML that was added, changed or removed there.
     mutating func note(_ root: XMLElement, _ path: XMLIndexPath, _ edited: XMLElement) {
         var current = root
         for (depth, index) in path.enumerated() {

@@ -16,7 +16,8 @@ struct ExpandedCIBSize {
     private var definitions: [String: XMLElement]?
     private var extents: [String: Extent] = [:]
 
-    /// Checks the CIB after a client's edits. A CIB that already exceeded the limits is allowed to shrink.
+    /// Checks the size and depth of the CIB `root` that a client's edits made from `before`. A CIB that already
+    /// exceeded the limits is allowed to shrink.
     ///
     /// - Complexity: Linear in the size of the CIB without its operation history.
     /// - Throws: `.malformed`, naming the limit that is exceeded.
@@ -28,6 +29,8 @@ struct ExpandedCIBSize {
         }
     }
 
+    /// Returns the approximate size of a CIB in bytes, without its operation history.
+    ///
     /// - Parameter expanding: Pass `false` to measure without expanding references or enforcing limits.
     static func size(of root: XMLElement, expanding: Bool = true) throws(CIBFailure) -> Int {
         var measure = ExpandedCIBSize(root: root, expandsReferences: expanding)

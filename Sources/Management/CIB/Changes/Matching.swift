@@ -18,7 +18,7 @@ struct ElementKey: Hashable {
         reference = nil
     }
 
-    /// Reads as few attributes as possible, because it runs once for every sibling.
+    /// Whether an element has this key. It reads as few attributes as possible, because it runs once for every sibling.
     func matches(_ element: XMLElement) -> Bool {
         guard element.name == name, element.id == id else { return false }
         return id != nil || element["id-ref"] == reference

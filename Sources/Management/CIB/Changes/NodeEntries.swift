@@ -4,9 +4,9 @@ internal import XMLTree
 extension CIBDocument {
     /// Returns the edits that make the `nodes` section match the given node IDs and names.
     ///
-    /// An entry with a node's name but a different ID, as in a CIB from another cluster, is given the node's ID and
-    /// keeps its attributes, because administrators set attributes by node name. An entry with a node's ID and an
-    /// unused name is renamed.
+    /// If an entry has a node's name but another ID, as in a CIB from another cluster, its ID is corrected. It keeps
+    /// its attributes, because administrators set them by node name. If an entry has a node's ID but a name that no
+    /// node uses, its name is corrected.
     package func corrections(of nodes: [NamedNode]) -> [CIBOperation] {
         let entries = section(.nodes)?.children("node") ?? []
         var unclaimed = Array(entries.indices)

@@ -19,6 +19,8 @@ struct PatchPath {
     /// The path step for a comment. Comments are distinguished by position.
     static let comment = "/comment"
 
+    /// Parses a path from a patch.
+    ///
     /// - Throws: `.patchMismatch` if the text is not a valid path.
     init(_ text: String) throws(CIBFailure) {
         guard let steps = Self.steps(of: text) else {
@@ -73,7 +75,8 @@ struct PatchPath {
         return resolve(in: root, &places)
     }
 
-    /// Resolves the path using a position cache.
+    /// Returns the position of the element below `root`, or `nil` if it does not exist. It uses and updates the
+    /// position cache `places`, unless that is `nil`.
     func resolve(in root: XMLElement, _ places: inout SiblingIndex?) -> XMLIndexPath? {
         guard let first = steps.first, first.next(in: [root]) != nil else { return nil }
         var path: XMLIndexPath = []
@@ -112,7 +115,7 @@ struct PatchPath {
         return found
     }
 
-    /// Returns the path step for an element.
+    /// Returns the path step that selects an element, such as `/primitive[@id='a']`.
     static func text(of element: XMLElement) -> String {
         guard let id = element.id else { return "/" + element.name }
         let quote = id.contains("'") ? "\"" : "'"

@@ -7,8 +7,10 @@ internal import XMLTree
 /// again), and remove a node that has left. Any other change to these parts is reverted as part of the same change,
 /// identically on every member. The scheduler therefore never sees stale status, such as that in a restored backup.
 ///
-/// - Source: The state that Pacemaker 2.1.5 reaches some time after `cibadmin --replace`. It accepts smaller status
-///   edits, and may then start a running resource a second time on another node.
+/// Pacemaker differs for edits of part of the status section: it accepts them, and may then start a running resource a
+/// second time on another node.
+///
+/// - Source: The state that Pacemaker 2.1.5 reaches some time after `cibadmin --replace`.
 struct ProtectedStatus {
     private let before: CIBDocument
 
@@ -65,7 +67,8 @@ struct ProtectedStatus {
         }
     }
 
-    /// Returns the `node_state` to keep after a client changed it to `edited`.
+    /// Returns the `node_state` to keep after a client changed it from `known` to `edited`. For both parameters and the
+    /// result, `nil` means that the node has no `node_state`.
     private static func state(
         _ known: XMLElement?, after edited: XMLElement?, _ resources: XMLElement?
     ) -> XMLElement? {

@@ -42,8 +42,8 @@ extension CIBDocument {
         return try root.element(at: start).firstPath(&trace.budget, where: key.matches).map { start + $0 }
     }
 
-    /// Evaluates XPath against only what the user may read. Otherwise the success of an edit could reveal hidden IDs
-    /// one character at a time.
+    /// Returns the paths of the elements that an XPath expression selects. The expression sees only what the user may
+    /// read; otherwise the success of an edit could reveal hidden IDs one character at a time.
     func paths(matching xpath: String, _ trace: inout EditTrace) throws(CIBFailure) -> [XMLIndexPath] {
         let omits = trace.hasHiddenContent
         return try root.paths(matching: xpath, &trace.budget) { omits && $0.isOmitted }

@@ -10,7 +10,8 @@ enum StatusShape {
         "tickets": ["ticket_state", "instance_attributes"],
     ]
 
-    /// Checks the new descendants of the status section or of an element in it.
+    /// Checks that everything added to `element` since `before` is allowed in the status section. `before` is `nil` if
+    /// the element itself is new.
     ///
     /// - Throws: `.schemaViolation`, naming the element that is not allowed.
     static func check(_ element: XMLElement, madeFrom before: XMLElement?) throws(CIBFailure) {

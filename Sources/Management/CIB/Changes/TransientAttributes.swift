@@ -17,7 +17,8 @@ extension CIBOperation {
 ///
 /// - Source: The behavior of Pacemaker 2.1.5.
 package enum TransientAttributes {
-    /// Returns a `transient_attributes` element with one attribute. An attribute without a value has been removed.
+    /// Returns a `transient_attributes` element that contains one attribute. A `value` of `nil` represents a removed
+    /// attribute.
     package static func element(_ name: String, _ value: String?, ofNode id: String) -> XMLElement {
         let pair = XMLElement("nvpair", ["id": "status-\(id)-\(identifier(name))", "name": name, "value": value])
         let set = XMLElement("instance_attributes", ["id": "status-\(id)"], children: [pair])

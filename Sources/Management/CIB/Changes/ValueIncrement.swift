@@ -9,7 +9,7 @@ package struct ValueIncrement: Sendable, Equatable {
     private static let infinity = 1_000_000
     package var step: Int
 
-    /// Returns `nil` if the text is a literal value rather than an increment.
+    /// Parses `NAME++` or `NAME+=N`, where NAME is `subject`. Returns `nil` if the text is an ordinary value.
     package init?(_ text: String, of subject: String) {
         guard text.utf8.count > subject.utf8.count + 1, text.utf8.starts(with: subject.utf8) else { return nil }
         let rest = text.dropFirst(subject.count)
@@ -20,7 +20,8 @@ package struct ValueIncrement: Sendable, Equatable {
     /// The increment as written in the `value` attribute of a CIB element.
     package var text: String { "value+=\(step)" }
 
-    /// Returns the new value: the sum if the text is an increment, and otherwise the text itself.
+    /// Returns the new value of the attribute named `subject`, whose current value is `present`. If `text` is an
+    /// increment, it is added to the current value; otherwise `text` itself is the new value.
     package static func value(_ text: String, of subject: String, from present: String?) -> String {
         ValueIncrement(text, of: subject)?.applied(to: present) ?? text
     }

@@ -35,7 +35,8 @@ package struct CIBVersion: Hashable, Sendable, Comparable, CustomStringConvertib
         return self
     }
 
-    /// The version after a status change. If `num_updates` would overflow, this is `afterConfigurationChange`.
+    /// The version after a status change: `num_updates` is incremented. If that would overflow, `epoch` is incremented
+    /// as for a configuration change.
     package var afterStatusChange: CIBVersion {
         if updates < .max { return CIBVersion(adminEpoch: adminEpoch, epoch: epoch, updates: updates + 1) }
         return afterConfigurationChange

@@ -5,14 +5,14 @@ package import XMLTree
 /// It stays valid while elements are edited in place or appended, and `CIBDocument` resets it on any other edit. A
 /// lookup returns the same result as a linear search, so replicas stay equal regardless of their caches.
 struct SiblingIndex: Sendable, Equatable {
-    /// With fewer siblings than this, a linear search is faster.
+    /// The minimum number of siblings for which the cache is used. With fewer, a linear search is faster.
     private static let leastCount = 16
 
     /// The children of one element.
     private struct Siblings {
         /// The first position of each key.
         var places: [ElementKey: Int] = [:]
-        /// The number of children indexed. Any beyond that were appended later.
+        /// The number of children that have been indexed. Any further children were appended since.
         var count = 0
     }
 
@@ -29,7 +29,8 @@ struct SiblingIndex: Sendable, Equatable {
         return known[parent]?.places[key]
     }
 
-    /// Returns the same position without updating the cache. Children that are not indexed are searched.
+    /// Returns the position of the first child with a key, without updating the cache. Children that are not indexed
+    /// yet are searched linearly.
     func peek(_ key: ElementKey, among children: [XMLElement], of parent: XMLIndexPath) -> Int? {
         guard children.count >= Self.leastCount, let siblings = known[parent] else {
             return children.firstIndex(where: key.matches)

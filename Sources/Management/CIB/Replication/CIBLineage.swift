@@ -1,20 +1,23 @@
-/// The number of the last primary membership that shared a copy of the CIB.
+/// A generation number that decides which copy of the CIB wins when partitions merge.
 ///
-/// A change acknowledged in a primary membership must not be lost to another partition whose copy merely has a higher
-/// version. The members of a primary membership therefore reserve ("draw") a number higher than any they know, and
-/// adopt it once all of them have it on disk. Consecutive primary memberships always share a node (see
-/// `PrimaryMembership`), which has the earlier number on disk. So the copy with the higher number contains every change
-/// acknowledged before it, and CIB versions are compared only between copies with equal numbers.
+/// The CIB version alone cannot decide this, because any partition can raise it, and an acknowledged change could then
+/// be lost. So each primary membership (the only one that can act for the cluster; see `PrimaryMembership`) reserves a
+/// number higher than any that its members know. They adopt it once all of them have it on disk.
+///
+/// Consecutive primary memberships always share a node, which has the earlier number on disk. The copy with the higher
+/// number therefore contains every change acknowledged earlier. CIB versions are compared only between copies with
+/// equal numbers.
 package struct CIBLineage: Hashable, Sendable, Comparable {
-    /// The lineage number of this copy, or 0 if no primary membership has shared it.
+    /// The lineage number of this copy of the CIB, or 0 if it has never belonged to a primary membership.
     package var number: UInt64
-    /// The highest number that this node knows was reserved, whether or not it was adopted. It is at least `number`.
+    /// The highest lineage number that this node knows to have been reserved, whether or not it was adopted. It is at
+    /// least `number`.
     package private(set) var drawn: UInt64
-    /// Whether this node has taken part in reserving a number since its disk was initialized. If not, it only learned
-    /// the numbers from others, and may have forgotten taking part in reserving a higher one.
+    /// Whether this node's disk records that the node took part in reserving a lineage number. A node with a new disk
+    /// has only learned the numbers from others, and may once have helped to reserve a higher one.
     package private(set) var isRemembered: Bool
 
-    /// - Parameter isRemembered: Ignored if no number was ever reserved.
+    /// Creates a lineage. `drawn` is raised to at least `number`, and `isRemembered` is ignored if both are 0.
     package init(_ number: UInt64, drawn: UInt64 = 0, isRemembered: Bool = true) {
         self.number = number
         self.drawn = max(number, drawn)
@@ -24,12 +27,13 @@ package struct CIBLineage: Hashable, Sendable, Comparable {
     /// The lineage of a copy that no primary membership has shared. It is lower than all others.
     package static let none = CIBLineage(0)
 
-    /// Orders by `number`. If the numbers are equal, the copy whose members were about to adopt a new one is higher.
+    /// Orders by the adopted number, and then by the reserved number.
     package static func < (left: CIBLineage, right: CIBLineage) -> Bool {
         (left.number, left.drawn) < (right.number, right.drawn)
     }
 
-    /// The lineage after the copy itself is lost. The reserved number is kept so that it is never used again.
+    /// The lineage to use when this node's copy of the CIB is lost: `number` is 0, but the reserved number is kept so
+    /// that it is never used again.
     package var withoutCopy: CIBLineage { CIBLineage(0, drawn: drawn, isRemembered: isRemembered) }
 
     /// Records that this node took part in reserving a number.

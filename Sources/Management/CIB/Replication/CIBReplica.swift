@@ -1,11 +1,11 @@
 package import ClusterTypes
 package import Replication
 
-/// One node's copy of the CIB, kept identical to the others by virtual synchrony.
+/// One node's copy of the CIB, kept identical to the other members' copies by totally ordered multicast.
 ///
-/// Every change is a message to the process group, which each member applies in agreed order. After a membership
-/// change, the members compare versions and digests. If they differ, the member with the best copy sends it, and new
-/// changes are held until the transfer completes. A configuration change is acknowledged once every current member has
+/// Every change is a message to the CPG group, which each member applies in the same order. After a membership change,
+/// the members compare versions and digests. If they differ, the member with the best copy sends it, and new changes
+/// are queued until the transfer completes. A configuration change is acknowledged once every current member has
 /// written it to disk or has reported a disk failure (`diskFailures`).
 ///
 /// 1. Messages travel through a `GroupChannel`, so a request is applied exactly once. If its sender dies, it is applied
@@ -13,24 +13,28 @@ package import Replication
 /// 2. The best copy has the highest `ReplicaRank`, with ties going to the lowest member. Lineage is compared before the
 ///   version. A node that lost its disk receives the others' copy, and an administrator can override the choice by
 ///   raising `admin_epoch`.
-/// 3. Members that were synchronized in the same membership report that membership instead of a digest. If no node
-///   joined, this is sufficient, so a failover does not wait for digests. Otherwise all members send their digests.
+/// 3. A member that was synchronized in the previous membership reports that membership's ID instead of a digest. If
+///   all members report the same ID, their copies are equal, so a failover does not wait for digests. Otherwise all
+///   members send their digests.
 /// 4. A change that was applied but not yet acknowledged survives membership changes. It is acknowledged once the new
 ///   members also have it on disk, or rejected as `.superseded` if another partition's copy wins.
 ///
 /// - Source: Birman and Joseph 1987 (virtual synchrony). The messaging layer provides message order and memberships.
 package struct CIBReplica: Sendable {
     package enum Event: Sendable, Equatable {
-        /// A new view, or `nil` if this node has left the group. `othersAreOff` is true if every configured node
-        /// outside the group is known to be down, because it was fenced or shut down cleanly.
+        /// The CPG group's membership changed. The view lists the new members, or is `nil` if this node has left the
+        /// group. `othersAreOff` is true if every configured node outside the group is known to be down, because it was
+        /// fenced or shut down cleanly.
         case viewChanged(GroupView?, othersAreOff: Bool)
-        /// The votes of a ring. This arrives before the group view for the same ring.
+        /// The quorum state or vote counts changed. After a new Totem ring forms, this event arrives before
+        /// `viewChanged`.
         case quorumChanged(QuorumView)
-        /// An update of `othersAreOff` without a membership change.
+        /// Reports, between membership changes, whether every configured node outside the group is known to be down.
         case othersAreOff(Bool)
-        /// A message from any member's `send` effect, delivered in agreed order.
+        /// A replica's message (possibly this node's own) has arrived. All members receive the messages in the same
+        /// order.
         case messageDelivered(from: GroupMember, ReplicaMessage)
-        /// A message from a `send` effect of this replica will not be delivered.
+        /// A message that this replica sent will not be delivered, for the given reason.
         case undelivered(ReplicaMessage, SendFailure)
         /// This node could not read a message that other members may have applied.
         case messageMissed
@@ -38,19 +42,22 @@ package struct CIBReplica: Sendable {
         /// `isForCurrentGroup` is true and the membership changes first, the change is rejected as `.superseded` and is
         /// not applied anywhere.
         case changeRequested(CIBRequestID, CIBChange, isForCurrentGroup: Bool = false)
-        /// The CIB of that `store` effect has been written to disk durably.
+        /// The disk write that the `store` effect with this ID requested has completed durably.
         case stored(CIBStoreID)
-        /// The write failed for the given reason. The replica retries at the next change or at `storeTimedOut`.
+        /// The disk write with this ID failed for the given reason. The replica retries at the next change or at
+        /// `storeTimedOut`.
         case storeFailed(CIBStoreID, String)
-        /// `storeTimeout` has passed since the last `store` effect or `storeFailed`, without `stored`.
+        /// No successful disk write was reported within `storeTimeout` of the last `store` effect or `storeFailed`
+        /// event.
         case storeTimedOut
     }
 
     package enum Effect: Sendable, Equatable {
         case send(ReplicaMessage)
-        /// These were delivered in the previous view but never applied: send them again, ahead of newer messages.
+        /// Send these messages again, ahead of newer ones. They were delivered in the previous membership but never
+        /// applied.
         case resend([ReplicaMessage])
-        /// The replica cannot be synchronized with that member.
+        /// This member sent an invalid CIB, so the replica cannot be synchronized with it.
         case reject(GroupMember, DecodingFailure)
         /// Write this CIB (without status) to disk, then its lineage, and then report `stored` or `storeFailed`. Only
         /// one write is outstanding at a time. If the CIB is `nil`, only the lineage needs to be written.
@@ -59,7 +66,8 @@ package struct CIBReplica: Sendable {
         case applied(CIBChangeSummary, from: GroupMember)
         /// The whole CIB was replaced by the best copy in the group.
         case adopted(CIBVersion)
-        /// All members now have the same CIB, and requests are being served. This follows every membership change.
+        /// All members now have the same CIB, and changes are being applied again. This is emitted after every
+        /// membership change.
         case synchronised
         /// A local request has been applied on every member. Its `acknowledge` is waiting for their disk writes.
         case awaitingDisks(CIBRequestID, CIBChangeSummary)
@@ -75,9 +83,11 @@ package struct CIBReplica: Sendable {
     private var hasMissedMessage = false
     private var quorum: QuorumView?
     private var othersAreOff = false
-    /// The members that reported a previous membership, as opposed to having just loaded the CIB from disk.
+    /// The members whose copy of the CIB was already synchronized in the previous membership, rather than just loaded
+    /// from disk.
     private var experienced: Set<GroupMember> = []
-    /// The number of members that remember their past primary memberships. In a new cluster, all members count.
+    /// The number of members whose disk records an earlier primary membership (`CIBLineage.isRemembered`). In a new
+    /// cluster, this is the number of all members.
     private var remembering = 0
     /// Whether no member has a lineage, as in a new cluster.
     private var isNew = false
@@ -87,8 +97,10 @@ package struct CIBReplica: Sendable {
     package private(set) var holders: [GroupMember] = []
     private var stability: Stability
 
+    /// Creates the replica from what this node has on disk.
+    ///
     /// - Parameters:
-    ///   - member: This node's identity in the process group.
+    ///   - member: This node's identity in the CPG group.
     ///   - document: The CIB loaded from disk, or a new one.
     ///   - storedVersion: The version on this node's disk, or `nil` if there is none.
     ///   - lineage: The lineage of the CIB on disk.
@@ -106,8 +118,9 @@ package struct CIBReplica: Sendable {
 
     private var members: [GroupMember] { transfer.view?.members ?? [] }
 
-    /// How long acknowledgments wait for a disk write, and the delay before a failed write is retried. It is well below
-    /// the timeouts of agents, which may change the configuration while recovering a resource.
+    /// How long an acknowledgment waits for a disk write, and also the delay before a failed write is retried. It is
+    /// well below typical operation timeouts, because an agent may change the configuration while it recovers a
+    /// resource.
     package static let storeTimeout = Duration.seconds(5)
 
     /// The members that currently cannot write the CIB, with the reason.
@@ -160,7 +173,7 @@ extension CIBReplica {
         effects.append(.acknowledge(requested.request, .refused(failure)))
     }
 
-    /// Sends a message about the current view. Does nothing if this node is not in the group.
+    /// Sends a message to all current members. Does nothing if this node is not in the group.
     private func multicast(_ message: ReplicaMessage, _ effects: inout [Effect]) {
         if transfer.view != nil { effects.append(.send(message)) }
     }
@@ -245,7 +258,8 @@ extension CIBReplica {
         advance(&effects)
     }
 
-    /// The current membership's primary status, or `nil` if it cannot be determined yet.
+    /// The inputs that decide whether the current membership is primary, or `nil` until the CIB is synchronized and the
+    /// quorum state is known.
     private var standing: PrimaryMembership? {
         guard isSynchronised, let quorum else { return nil }
         let nodes = members.map(\.node)
@@ -256,15 +270,17 @@ extension CIBReplica {
     /// Whether the current membership is primary, so that the state its members share cannot be lost.
     private var isPrimary: Bool { standing?.isPrimary ?? false }
 
-    /// Whether changes acknowledged now are durable. In a primary membership, this is checked only once the lineage and
-    /// disks allow an acknowledgment.
+    /// Whether the current membership can guarantee that its changes survive a later merge. A configuration change must
+    /// also have reached every disk, which the caller checks.
     private var promises: Bool { standing?.isLasting ?? false }
 
-    /// Whether no copy that lacks the changes now on every disk can ever win against this one.
+    /// Whether this primary membership's lineage number is on every member's disk, so that no older copy of the CIB can
+    /// win a merge against this one.
     private var isLasting: Bool { nextLineage == nil && isPrimary && stability.isLineageEverywhere }
 
-    /// Reserves a lineage number in a primary membership, and adopts it once it is on every disk. A hung disk therefore
-    /// delays only the durability guarantee. If one member finds the membership primary, the others follow.
+    /// Reserves a lineage number in a primary membership, and adopts it once it is on every member's disk. Changes are
+    /// applied in the meantime, so a hung disk delays only the guarantee of durability. If another member has already
+    /// reserved or adopted the number, this one does the same.
     private mutating func advanceLineage() {
         guard isSynchronised, nextLineage != nil || stability.hasDrawn, isPrimary || stability.isBehind else { return }
         if let next = nextLineage {

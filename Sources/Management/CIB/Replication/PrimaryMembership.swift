@@ -14,13 +14,14 @@ package import ClusterTypes
 /// A node with a new disk cannot serve as the shared node, because it has forgotten its earlier memberships. Until it
 /// has taken part in reserving a lineage number (see `CIBLineage`), it counts only if no node is missing.
 package struct PrimaryMembership {
-    /// The nodes whose resource manager is a member.
+    /// The nodes whose resource manager belongs to this membership.
     private let nodes: [NodeID]
-    /// How many of them remember their past primary memberships. In a new cluster, all of them count.
+    /// The number of member nodes whose disk records an earlier primary membership. In a new cluster, this is the
+    /// number of all member nodes.
     private let remembering: Int
-    /// Whether none of them remembers a primary membership, as in a new cluster.
+    /// Whether no member has ever been in a primary membership, as in a new cluster.
     private let isNew: Bool
-    /// The votes of their ring.
+    /// The quorum state and vote counts of the Totem ring that the members are in.
     private let view: QuorumView
     /// Whether all other configured nodes are known to be down.
     private let othersAreOff: Bool
@@ -55,7 +56,7 @@ package struct PrimaryMembership {
         return votes + nodeVotesNeeded > expectedOfNodes
     }
 
-    /// The votes excluding those of a quorum device.
+    /// The votes of the nodes in the ring, without those of a quorum device.
     private var votesOfNodes: Int { view.votes - view.deviceVotes }
     private var expectedOfNodes: Int { view.expectedVotes - view.expectedDeviceVotes }
 

@@ -29,7 +29,7 @@ package enum CIBOutcome: Sendable, Equatable {
 
 /// A replication event to log.
 package enum CIBReport: Sendable, Equatable, CustomStringConvertible {
-    /// This node is replacing its CIB with another member's.
+    /// This node is replacing its CIB (version `instead`) with another member's, whose version is the first value.
     case adopting(CIBVersion, instead: CIBVersion, from: GroupMember)
     /// The CIB could not be written to disk.
     case notStored(String)

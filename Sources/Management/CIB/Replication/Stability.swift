@@ -13,17 +13,19 @@ struct Stability: Sendable {
 
     private struct MemberProgress {
         var member: GroupMember
-        /// The number of changes since the last synchronization that are on the member's disk, or `nil` before its
-        /// first report.
+        /// The number of configuration changes since the last synchronization that are on the member's disk, or `nil`
+        /// until the member has reported it.
         var index: UInt64?
         var lineage = CIBLineage.none
-        /// The last change not to wait for and the reason why the member cannot write, or `nil` if its disk works.
+        /// The member's disk failure, or `nil` if its disk works. Changes up to `index` are acknowledged without
+        /// waiting for this member.
         var failure: (index: UInt64, reason: String)?
     }
 
     /// A failure of this node's disk.
     private struct Failure: Equatable {
-        /// The generation that could not be written, or `nil` if a write is stuck, which also blocks all later ones.
+        /// The generation that could not be written, or `nil` if a write is hanging, which blocks all later generations
+        /// too.
         var generation: UInt64?
         var reason: String
     }
@@ -67,7 +69,8 @@ extension Stability {
 
     mutating func documentReplaced() { present.generation += 1 }
 
-    /// Makes the local request behind the latest configuration change wait for all disks.
+    /// Records that a local request, which made the latest configuration change, must wait until all members have
+    /// written that change.
     mutating func await(_ request: CIBRequestID, _ summary: CIBChangeSummary) {
         pending.append((request, summary, present.generation - base))
     }
@@ -128,10 +131,10 @@ extension Stability {
     /// Whether every member has the latest reserved number on disk.
     var isDrawnEverywhere: Bool { members.allSatisfy { $0.lineage.drawn >= present.lineage.drawn } }
 
-    /// Whether every member has adopted that number on disk.
+    /// Whether every member has adopted the latest reserved lineage number and written it to disk.
     var isLineageEverywhere: Bool { members.allSatisfy { $0.lineage.number >= present.lineage.drawn } }
 
-    /// Whether another member has reserved or adopted a number that this one has not.
+    /// Whether another member has reserved or adopted a lineage number that this node has not.
     var isBehind: Bool { members.contains { $0.lineage > present.lineage } }
 
     /// Records that a member failed to write the changes up to `index`.
@@ -185,7 +188,9 @@ extension Stability {
     /// Allows a failed write to be retried.
     mutating func retry() { failed = nil }
 
-    /// Returns the write progress to report, if it has changed. The report supersedes an earlier failure report.
+    /// Returns the progress to report to the members: the number of changes on this node's disk since the last
+    /// synchronization, and the stored lineage. Returns `nil` if there is nothing new. The report cancels an earlier
+    /// failure report.
     mutating func nextReport() -> (index: UInt64, lineage: CIBLineage)? {
         if underway == nil, stored == present { failure = nil }
         let hasRecovered = failure == nil && reportedFailure != nil
@@ -197,8 +202,8 @@ extension Stability {
         return (stored.generation - base, stored.lineage)
     }
 
-    /// Returns the last change that members should not wait for on this disk, and the reason, if that has not been
-    /// reported yet.
+    /// Returns this node's disk failure to report to the members, or `nil` if there is no new one. Changes up to
+    /// `index` are then acknowledged without waiting for this node.
     mutating func nextFailureReport() -> (index: UInt64, reason: String)? {
         guard let failure, failure != reportedFailure else { return nil }
         reportedFailure = failure

@@ -15,7 +15,8 @@ package struct RunningConfiguration: Sendable {
 
     /// Normalizes a CIB. This runs on every configuration change.
     ///
-    /// - Parameter former: The previous configuration. Where possible, only the differences from it are examined.
+    /// - Parameter former: The result for the previous configuration, if any. Where possible, only the parts that have
+    ///   changed since then are examined.
     package init(_ original: CIBDocument, after former: RunningConfiguration? = nil) {
         let written = original.withoutStatus
         if let former, former.isAsWritten, former.document.schemaName == written.schemaName {
@@ -38,7 +39,7 @@ package struct RunningConfiguration: Sendable {
         plain = present
     }
 
-    /// Returns the current CIB, including its status, with the normalized configuration.
+    /// Returns the CIB `current`, including its status, with its configuration replaced by the normalized one.
     package func snapshot(of current: CIBDocument) -> XMLElement {
         var root = current.root
         root["validate-with"] = document.schemaName
@@ -48,7 +49,8 @@ package struct RunningConfiguration: Sendable {
 }
 
 extension CIBDocument {
-    /// The CIB converted to current syntax. An invalid CIB skips the upgrades before pacemaker-4.
+    /// The CIB converted to pacemaker-4 syntax. If it is invalid, only the conversion from pacemaker-3 to pacemaker-4
+    /// is applied.
     fileprivate var translated: CIBDocument {
         var result = self
         if let present = try? Self.upgradedForm(of: root) {

@@ -4,7 +4,8 @@ package import XMLTree
 package struct CIBProblem: Sendable, Equatable, CustomStringConvertible {
     package enum Severity: String, Sendable { case error, warning }
 
-    /// The Pacemaker function that reports the same problem, or an empty string if only Lockstep reports it.
+    /// The name of the C function in Pacemaker that logs the same problem, or an empty string if only Lockstep reports
+    /// it.
     package var origin = ""
     /// Whether the problem makes the configuration fail verification. Other problems are only logged.
     package var isFault = true
@@ -100,8 +101,8 @@ extension CIBDocument {
         return problems + objections(besides: problems)
     }
 
-    /// Returns the problems that Pacemaker would report for elements that have none yet. They are only warnings,
-    /// because the cluster can still run.
+    /// Returns the additional problems that Pacemaker's `crm_verify` would report, skipping elements that already
+    /// appear in `problems`. They are only warnings, because the cluster can still run.
     private func objections(besides problems: [CIBProblem]) -> [CIBProblem] {
         guard !problems.contains(where: { $0.severity == .error }) else { return [] }
         let known = Set(problems.compactMap(\.elementID))

@@ -3,7 +3,7 @@ internal import XMLTree
 
 /// An index of the IDs in a configuration.
 struct ConfigurationIndex {
-    /// The element name for each ID.
+    /// Maps each ID to the name of the XML element that has it, such as `primitive`.
     private(set) var elements: [String: String] = [:]
     private(set) var fencingDevices: Set<String> = []
     /// The names of all cluster, remote and guest nodes.
@@ -45,6 +45,6 @@ struct ConfigurationIndex {
         "primitive", "group", "clone", "master", "bundle", "template", "tag",
     ]
 
-    /// Whether an ID is valid in a constraint, which is true for a resource, a template or a tag.
+    /// Whether an ID names a resource, a template or a tag, so that a constraint may refer to it.
     func isResource(_ id: String) -> Bool { elements[id].map(Self.resourceNames.contains) ?? false }
 }

@@ -21,7 +21,7 @@ enum FencingCheck {
             CIBProblem(
                 .error,
                 "no fence device is configured, so no resources will be started. To configure fencing, run: crm fencing setup. "
-                    + "Only if the cluster has no shared data, you can set \(enabled?["name"] ?? "stonith-enabled")=false instead"
+                    + "If (and only if) the cluster has no shared data, you can set \(enabled?["name"] ?? "stonith-enabled")=false instead"
             )
         ]
     }

@@ -9,11 +9,12 @@ internal import XMLTree
 struct UnsupportedSetting: Sendable {
     /// The names of the elements in which the setting can appear.
     var elements = ["nvpair"]
-    /// The unsupported attribute or child, if it is not the whole element.
+    /// The name of the unsupported attribute or child element, or `nil` if the whole element is unsupported.
     var aspect: String?
-    /// An explanation of what happens instead.
+    /// The end of the warning, which explains why the setting has no effect or what to use instead.
     var effect: String
-    /// Whether an element is this setting. The other arguments are its parent and grandparent, if known.
+    /// Returns whether `element` contains this setting. `parent` and `owner` are its parent and grandparent, or `nil`
+    /// if unknown.
     var matches: @Sendable (_ element: XMLElement, _ parent: XMLElement?, _ owner: XMLElement?) -> Bool
 
     static let all: [UnsupportedSetting] =
@@ -49,11 +50,11 @@ struct UnsupportedSetting: Sendable {
             option(
                 ["election-timeout", "join-integration-timeout", "join-finalization-timeout"],
                 instead: "Lockstep chooses the DC without an election"),
-            option(["cluster-ipc-limit"], instead: "the limit for slow clients is fixed"),
+            option(["cluster-ipc-limit"], instead: "the limit for slow IPC clients is not configurable"),
         ] + misplaced + unreadDates
 
-    /// The parts indexed by element name. This must be fast, because every node checks every element of each changed
-    /// section.
+    /// The unsupported settings, indexed by element name. Lookups must be fast, because every node checks every element
+    /// of each changed section.
     private static let byElement = Dictionary(
         all.flatMap { part in part.elements.map { ($0, [part]) } }, uniquingKeysWith: +)
 
@@ -120,8 +121,8 @@ extension UnsupportedSetting {
         set?.name == "meta_attributes" && owner.map { owners.contains($0.name) } ?? false
     }
 
-    /// Matches a cluster option by any of its names, unless it has one of the given values or the other option is
-    /// enabled.
+    /// Matches a cluster option that has one of `names`. It does not match if its value is one of `exceptions`, or if
+    /// the option named `other` is true in the same set.
     private static func option(
         _ names: [String], unless exceptions: [String] = [], unlessOn other: String? = nil, instead effect: String
     ) -> UnsupportedSetting {
@@ -141,7 +142,7 @@ extension UnsupportedSetting {
         }
     }
 
-    /// Matches an attribute of an element, by default of the root.
+    /// Matches the attribute `name` of an element named `owner`, by default the `cib` element.
     private static func attribute(
         _ name: String, of owner: String = "cib", instead effect: String
     ) -> UnsupportedSetting {

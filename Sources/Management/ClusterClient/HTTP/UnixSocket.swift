@@ -6,7 +6,9 @@ package struct UnixSocket: ~Copyable {
     /// The deadline in nanoseconds on the monotonic clock; `nil` waits forever.
     private var deadline: UInt64?
 
-    /// - Throws: `.notRunning` if no process is listening at `path`, or `.forbidden` if the caller may not connect.
+    /// Connects to the socket at `path`.
+    ///
+    /// - Throws: `.notRunning` if no process is listening there, or `.forbidden` if the caller may not connect.
     package init(path: String) throws(RequestFailure) { descriptor = try Self.connect(to: path) }
 
     private static func connect(to path: String) throws(RequestFailure) -> Int32 {

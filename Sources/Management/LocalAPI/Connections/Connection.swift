@@ -57,11 +57,13 @@ final class Connection {
     private var wantsHeadOnly = false
     private var isOldVersion = false
 
-    /// The identity of the event stream subscriber, if it is subject to ACLs.
+    /// The identity of the client if it has subscribed to the event stream and is subject to ACLs, and otherwise `nil`.
     private var follower: ClientIdentity?
-    /// The request that the resource manager has not responded to yet.
+    /// The ID of the request that is waiting for the resource manager's response, or `nil` if there is none.
     private(set) var question: RequestID?
 
+    /// Creates a connection for an accepted client.
+    ///
     /// - Parameter descriptor: A connected, non-blocking socket. The connection takes ownership of it.
     init(_ descriptor: Int32, peer: PeerCredentials, table: ConnectionTable, loop: EventLoop) {
         self.descriptor = descriptor
@@ -190,7 +192,7 @@ extension Connection {
         question = table.ask(.checkSize(bytes: size), by: request.identity, for: self)
     }
 
-    /// Handles the response to `checkSize`.
+    /// Handles the result of the ACL check on the body size: continues reading, or rejects the request.
     func sizeChecked(_ response: ClientResponse) {
         question = nil
         if case .refused(let failure) = response {
@@ -233,21 +235,21 @@ extension Connection {
                 follower = request.identity
                 askWhetherToFollow()
             }
-        } catch { send(Answer(error)) }
+        } catch { send(EncodedResponse(error)) }
     }
 
     /// Sends an error response before the request is complete, and ends the connection.
     private func refuse(_ failure: RouteFailure) {
         request = nil
         keepsAlive = false
-        send(Answer(failure))
+        send(EncodedResponse(failure))
     }
 }
 
 // MARK: - Answers
 
 extension Connection {
-    private func send(_ answer: Answer) {
+    private func send(_ answer: EncodedResponse) {
         state = .sending
         armDeadline()
         let head = ResponseHead(answer, keepsAlive: keepsAlive, isOldVersion: isOldVersion).bytes
@@ -263,11 +265,13 @@ extension Connection {
     }
 
     /// Sends the resource manager's response to the client.
-    func answer(_ answer: Answer) {
+    func answer(_ answer: EncodedResponse) {
         question = nil
         let text =
             "this user has more than \(ConnectionTable.unreadLimit) bytes of unread responses; read them or close those connections"
-        send(table.mayQueue(answer.body.count, for: peer) ? answer : Answer(RouteFailure(503, "unavailable", text)))
+        send(
+            table.mayQueue(answer.body.count, for: peer)
+                ? answer : EncodedResponse(RouteFailure(503, "unavailable", text)))
         proceed()
     }
 
@@ -290,14 +294,14 @@ extension Connection {
         question = table.ask(request, by: identity, for: self)
     }
 
-    /// Handles the response to `askWhetherToFollow`.
+    /// Handles the result of the ACL check for the event stream: starts or continues the stream, or denies it.
     func decide(_ response: ClientResponse) {
         question = nil
         switch (state, response) {
         case (.waiting, .done): beginStream()
         case (.streaming, .done): break
         case (.streaming, _): return close()
-        default: send(Answer(response, to: .followEvents))
+        default: send(EncodedResponse(response, to: .followEvents))
         }
         proceed()
     }

@@ -110,7 +110,7 @@ final class ConnectionTable {
         if rights.learn(from: response, to: identity) { return connection.ask(again: request, by: identity) }
         if case .checkSize = request { return connection.sizeChecked(response) }
         if case .followEvents = request { return connection.decide(response) }
-        connection.answer(Answer(response, to: request))
+        connection.answer(EncodedResponse(response, to: request))
     }
 
     func addReader(_ connection: Connection) { readers[ObjectIdentifier(connection)] = connection }

@@ -12,7 +12,7 @@ struct OutgoingBytes {
     /// The number of pieces that have not been sent completely.
     var count: Int { pieces.count - sentPieces }
 
-    /// The total size of those pieces, in bytes.
+    /// The total size in bytes of the pieces that have not been sent completely.
     var size: Int { pieces[sentPieces...].reduce(0) { $0 + $1.count } }
 
     mutating func append(_ piece: [UInt8]) { if !piece.isEmpty { pieces.append(piece) } }

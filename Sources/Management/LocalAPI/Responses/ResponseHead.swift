@@ -5,8 +5,10 @@ struct ResponseHead {
     private var status: Int
     private var fields: [(name: String, value: String)]
 
+    /// Creates the status line and headers for a response.
+    ///
     /// - Parameter isOldVersion: Whether the client uses HTTP/1.0, where keep-alive must be confirmed explicitly.
-    init(_ answer: Answer, keepsAlive: Bool, isOldVersion: Bool) {
+    init(_ answer: EncodedResponse, keepsAlive: Bool, isOldVersion: Bool) {
         status = answer.status
         fields = [("Content-Type", answer.contentType), ("Content-Length", String(answer.body.count))]
         if !keepsAlive {
@@ -16,8 +18,8 @@ struct ResponseHead {
         }
     }
 
-    /// Creates the head of the event stream. Its length is unknown, so the body is chunked or, for HTTP/1.0, ends when
-    /// the connection closes.
+    /// Creates the status line and headers for the event stream. Its length is unknown, so the body is chunked or, for
+    /// HTTP/1.0, ends when the connection closes.
     init(streamTo isOldVersion: Bool) {
         status = 200
         fields = [("Content-Type", "application/x-ndjson")]

@@ -46,7 +46,7 @@ struct ClientExecutor: Sendable {
     private var lastCall: Int32 = 0
     /// Events that are queued until the executor has finished handling the previous one.
     private var inbox: [OperationExecutor.Event] = []
-    /// The current time. The caller must set both clocks before each event.
+    /// The current monotonic time. The caller must set this and `wallTime` before each event.
     var now = Instant.origin
     var wallTime = WallTime(seconds: 0)
     /// The pending effects, in order. The caller must clear them after performing them.

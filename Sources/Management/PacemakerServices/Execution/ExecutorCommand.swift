@@ -5,14 +5,15 @@ import XMLTree
 
 /// A client's command to the executor for a resource that the client registered itself.
 enum ExecutorCommand: Sendable {
-    /// If `dropsRecurring` is true, recurring operations are cancelled when the client that requested them disconnects.
+    /// Registers a resource with its name and agent. If `dropsRecurring` is true, its recurring operations are
+    /// cancelled when the client that requested them disconnects.
     case register(String, AgentReference, dropsRecurring: Bool)
-    /// `isOfCluster` is true if the cluster has a resource with the same name.
+    /// Unregisters the resource with this name. `isOfCluster` is true if the cluster has a resource with the same name.
     case unregister(String, isOfCluster: Bool = false)
     case describe(String)
     case execute(Order)
     case cancel(Order)
-    /// Lists the recurring operations of one resource or of all.
+    /// Lists the recurring operations of the named resource, or of all resources if the name is `nil`.
     case listRecurring(String?)
     /// Notifies all clients that the executor is alive.
     case poke
@@ -21,7 +22,8 @@ enum ExecutorCommand: Sendable {
     struct Order: Sendable {
         var resource: String
         var action: String
-        /// The interval, or 0 for a non-recurring operation. This and the next two values are in milliseconds.
+        /// The interval in milliseconds, or 0 for a non-recurring operation. `timeout` and `startDelay` are also in
+        /// milliseconds.
         var interval: UInt32
         var timeout: UInt32
         var startDelay: UInt32
@@ -34,7 +36,7 @@ enum ExecutorCommand: Sendable {
         /// Whether a result is suppressed if it is the same as the previous one.
         var reportsOnlyChanges: Bool
 
-        /// Returns `nil` if the resource or action is missing.
+        /// Parses the `lrmd_rsc` element of a request. Returns `nil` if the resource or action is missing.
         ///
         /// - Parameter options: The bits of `lrmd_callopt`.
         init?(_ element: XMLElement?, options: Int) {

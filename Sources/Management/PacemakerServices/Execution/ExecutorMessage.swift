@@ -9,7 +9,9 @@ import XMLTree
 enum ExecutorMessage {
     static func reply(_ code: ReplyCode) -> XMLElement { reply(number: code.rawValue) }
 
-    /// - Parameter number: The call ID of an accepted operation, or a `ReplyCode`.
+    /// Returns an `lrmd_reply` message.
+    ///
+    /// - Parameter number: The result: the call ID of an accepted operation, or the raw value of a `ReplyCode`.
     static func reply(number: Int) -> XMLElement {
         XMLElement("lrmd_reply", ["lrmd_origin": "lockstep", "lrmd_rc": String(number), "lrmd_callid": "0"])
     }

@@ -33,7 +33,8 @@ enum AttributeCalls {
         return .answer(element)
     }
 
-    /// Makes the changes in sequence, stopping at the first that is forbidden or exceeds a limit.
+    /// Sends the attribute changes to the resource manager one after another, and then replies to the client. It stops
+    /// at the first change that is forbidden or invalid.
     private static func make(_ requests: ArraySlice<ClientRequest>) -> Step {
         guard let first = requests.first else { return answer }
         return .ask(first) { response in

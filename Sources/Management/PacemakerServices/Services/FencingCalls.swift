@@ -109,8 +109,8 @@ enum FencingCalls {
         }
     }
 
-    /// Handles the two supported device actions. `list` returns the configured hosts, and `monitor` reports the state
-    /// recorded in the history.
+    /// Handles a request to run a fence device action, without running the agent. `list` returns the device's
+    /// configured hosts, and `monitor` reports its state from the operation history. Other actions are not supported.
     private static func execute(_ call: ClientCall) -> Step {
         guard let id = subject(call)?["st_device_id"], let action = subject(call)?["st_device_action"],
             ["list", "monitor"].contains(action)

@@ -36,7 +36,11 @@ enum LauncherCalls {
 
 /// The reply envelope of Pacemaker's controller and `pacemakerd`.
 enum ControllerMessage {
-    /// - Parameter source: The replying node, or `nil` to omit it.
+    /// Wraps `content` in the reply to a client's message.
+    ///
+    /// - Parameters:
+    ///   - system: The name of the replying daemon, such as `crmd`.
+    ///   - source: The replying node, or `nil` to omit it.
     static func reply(
         to call: ClientCall, from system: String, to receiver: String?, node source: String? = nil,
         _ content: XMLElement

@@ -8,11 +8,11 @@ package struct ReplicaVersion: Sendable, Equatable {
 
     var version: CIBVersion
     var lineage: CIBLineage
-    /// The hexadecimal MD5 of the whole CIB, or `viewPrefix` followed by the last view in which this copy was
-    /// synchronized.
+    /// The hexadecimal MD5 of the whole CIB. To avoid computing it, this may instead be `viewPrefix` followed by the ID
+    /// of the last membership in which this copy was synchronized.
     var digest: String
 
-    /// Whether `digest` names a view instead of containing a digest.
+    /// Whether `digest` holds a membership ID instead of an MD5 digest.
     var namesMembership: Bool { digest.hasPrefix(Self.viewPrefix) }
 
     func isSameDocument(as other: ReplicaVersion) -> Bool { version == other.version && digest == other.digest }
@@ -23,8 +23,8 @@ package enum ReplicaMessage: ReplicatedMessage, Equatable {
     case copy(ReplicaVersion)
     case document(XMLElement)
     case change(RequestedChange)
-    /// The sender has written this many configuration changes since the last synchronization, and this lineage, to
-    /// disk.
+    /// Reports what is on the sender's disk: the number of configuration changes since the last synchronization, and
+    /// the lineage.
     case stable(UInt64, CIBLineage)
     /// The sender failed to write the changes up to this index, for the given reason. The index is `UInt64.max` while a
     /// write is stuck. The sender's next `stable` message supersedes this one.
@@ -33,7 +33,7 @@ package enum ReplicaMessage: ReplicatedMessage, Equatable {
     package struct RequestedChange: Sendable, Equatable {
         var request: CIBRequestID
         var change: CIBChange
-        /// Whether it is dropped if the view changes before it is applied.
+        /// Whether the change is dropped if the membership changes before it is applied.
         var isForCurrentGroup: Bool
     }
 

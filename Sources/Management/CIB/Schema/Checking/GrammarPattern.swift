@@ -22,6 +22,8 @@ struct GrammarPattern {
 
     private let defines: [String: XMLElement]
 
+    /// Collects the attributes and children that RELAX NG patterns allow.
+    ///
     /// - Parameters:
     ///   - patterns: A sequence of sibling RELAX NG patterns.
     ///   - defines: The grammar's named patterns.
@@ -70,7 +72,8 @@ struct GrammarPattern {
         return names.isEmpty ? choices.first?.first?.needed ?? [] : names
     }
 
-    /// Describes what the element is missing, as a phrase that follows "has". Returns `nil` if nothing is missing.
+    /// Describes what the element is missing, such as "no id attribute", to complete the sentence "ELEMENT has …".
+    /// Returns `nil` if nothing is missing.
     func lack(of element: XMLElement) -> String? {
         for attribute in attributes where attribute.isRequired && element[attribute.name] == nil {
             return "no \(attribute.name) attribute"

@@ -8,12 +8,14 @@ package struct SchemaCheck {
     private static let sections = RelaxNGLibrary<SchemaVersion> { CIBGrammar($0).textOfSections }
 
     private let root: XMLElement
-    /// The CIB without the parts that are not validated.
+    /// The XML that is actually validated: the CIB without its status, its text content and any unchanged parts.
     fileprivate let checked: XMLElement
-    /// The only sections that a change affected, or `nil` if the whole CIB must be validated.
+    /// The configuration sections that a change affected, or `nil` if the whole CIB must be validated.
     private let changedSections: [XMLElement]?
 
-    /// - Parameter before: The CIB before a change. Unchanged parts are not validated again.
+    /// Prepares a CIB for validation.
+    ///
+    /// - Parameter before: The CIB before a change, if any. Parts that have not changed since are not validated again.
     package init(_ root: XMLElement, changing before: XMLElement? = nil) {
         self.root = root
         var checked = root
@@ -146,11 +148,11 @@ extension CIBDocument {
         if let dangling = check.danglingReference(version, index) { throw dangling }
     }
 
-    /// Validates the CIB against its declared schema, and checks that every reference resolves. (Pacemaker's schemas
-    /// express the latter through data types.)
+    /// Validates the CIB against the schema in its `validate-with` attribute, and checks that every ID reference
+    /// resolves.
     ///
-    /// A CIB that declares no version, or one older than 1.0, must be valid for some version. A CIB that declares an
-    /// unknown version is validated against the newest known one.
+    /// If `validate-with` is missing or names a draft or pre-1.0 schema, the CIB must be valid for at least one known
+    /// schema. If it names an unknown schema, the CIB is validated against the newest known one.
     ///
     /// - Returns: A warning if `validate-with` is unknown.
     /// - Throws: `.schemaViolation` with the message, line and element ID.
@@ -166,7 +168,7 @@ extension CIBDocument {
         return warnings
     }
 
-    /// Performs the schema part of `validate`.
+    /// Validates a CIB against its schema, without checking ID references.
     ///
     /// - Returns: The version that was used, or `nil` if validation is disabled, and any warnings.
     static func checkSchema(_ root: XMLElement) throws(CIBFailure) -> (SchemaVersion?, [CIBProblem]) {

@@ -9,7 +9,7 @@ struct SchemaExplanation {
     private let defines: [String: XMLElement]
     private let version: SchemaVersion
 
-    /// Returns `nil` if the built-in grammar cannot be parsed, which would be a bug.
+    /// Loads the grammar of a schema version. Returns `nil` if it cannot be parsed, which would be a bug.
     init?(_ version: SchemaVersion) {
         guard let grammar = try? XMLElement(parsing: CIBGrammar(version).text) else { return nil }
         self.version = version

@@ -35,12 +35,12 @@ struct CIBGrammar {
         """
     }
 
-    /// Returns the text for this version and later, and an empty string for earlier ones.
+    /// Returns `text` if this grammar's version is `major.minor` or later, and otherwise an empty string.
     func since(_ major: Int, _ minor: Int, _ text: String) -> String {
         version >= SchemaVersion(major, minor) ? text : ""
     }
 
-    /// Returns the text for versions before this one, and an empty string for later ones.
+    /// Returns `text` if this grammar's version is older than `major.minor`, and otherwise an empty string.
     func before(_ major: Int, _ minor: Int, _ text: String) -> String {
         version < SchemaVersion(major, minor) ? text : ""
     }

@@ -4,7 +4,8 @@
 package enum LegacyOptions {
     package enum Fate: Equatable {
         case renamed(String)
-        /// The option moves to `rsc_defaults` or `op_defaults`, unless it is already set there.
+        /// The option moves to the section `to` (`rsc_defaults` or `op_defaults`) under the name `as`, unless it is
+        /// already set there. A `value` other than `nil` replaces its value.
         case moved(to: String, as: String, value: String?)
         case dropped(String)
     }
@@ -39,7 +40,7 @@ package enum LegacyOptions {
         "default-resource-failure-stickiness", "default_resource_failure_stickiness",
     ]
 
-    /// All option names that are no longer allowed with any value.
+    /// The names of all cluster options that pacemaker-3 no longer allows.
     static var formerNames: [String] {
         (Array(renamed.keys) + moved.keys + dropped.keys + failureStickiness).sorted()
     }

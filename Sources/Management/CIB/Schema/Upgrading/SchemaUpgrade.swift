@@ -7,10 +7,10 @@ package struct SchemaUpgrade: Sendable {
     /// Warnings about settings that were dropped or whose effect changed.
     package private(set) var warnings: [String] = []
 
-    /// Upgrades a CIB as far as possible, up to `target`.
+    /// Upgrades a CIB one schema version at a time, as far as possible but not beyond `target`.
     ///
-    /// A CIB that is valid for the next version is left unchanged. It is rewritten only at a major version for which it
-    /// is invalid. A CIB that is invalid for its declared version may still be valid for a newer one.
+    /// The content is rewritten only when it is invalid for the next major version; otherwise only `validate-with`
+    /// changes. A CIB that is invalid for its declared version is accepted if it is valid for a newer one.
     ///
     /// - Throws: `.schemaViolation` if the CIB is invalid for its declared version and all later ones.
     /// - Source: The behavior of `cibadmin --upgrade`.
@@ -99,7 +99,7 @@ extension CIBDocument {
         return (result, warnings)
     }
 
-    /// Like `upgradedForm(of:)`, but returns the CIB unchanged if it is invalid.
+    /// Returns the CIB converted to pacemaker-4 syntax as by `upgradedForm(of:)`, or unchanged if it is invalid.
     package static func upgradedRoot(of root: XMLElement) -> XMLElement { (try? upgradedForm(of: root))?.root ?? root }
 
     /// Converts a CIB to pacemaker-4 syntax and returns warnings about settings that no longer have an effect.
@@ -108,8 +108,8 @@ extension CIBDocument {
         return UpgradeTo4.rewrite(&root, keepsLifetimes: true)
     }
 
-    /// For a CIB that is invalid for its declared schema, returns it relabeled with the oldest newer schema that fits,
-    /// or `nil` if there is none.
+    /// Returns the CIB with `validate-with` raised to the oldest schema for which it is valid. Returns `nil` if the
+    /// declared schema already fits, or no newer one does.
     package static func restatedSchema(of root: XMLElement) -> XMLElement? {
         guard case .version(let stated) = DeclaredSchema(root),
             let version = SchemaCheck(root).oldestConforming(from: stated), version > stated

@@ -91,7 +91,8 @@ enum ValueUpgradeTo4 {
         }
     }
 
-    /// Keeps only the effective nvpair for each name, which is the first one, or the first after the last `#default`.
+    /// Removes duplicate names from a set, keeping the nvpair that takes effect. That is the first one with the name,
+    /// except that the value `#default` cancels the nvpairs before it.
     private static func dropShadowed(_ set: inout XMLElement) {
         var kept: [String: Int] = [:]
         for (index, pair) in set.children.enumerated() {

@@ -11,13 +11,13 @@ package struct ConfigurationReview {
     let hasQuorum: Bool
     let index: ConfigurationIndex
     let options: [String: XMLElement]
-    /// The members of clones and bundles that have no history yet. Until they do, constraints that refer to them have
-    /// no effect.
+    /// The IDs of the resources inside clones and bundles that have no operation history yet. Constraints that refer to
+    /// them have no effect until they have one.
     let unseenMembers: Set<String>
     private(set) var problems: [CIBProblem] = []
     private var said: Set<String> = []
 
-    /// - Parameter root: The CIB. If it has no status section, the checks that need one are skipped.
+    /// Prepares the review of a CIB. If it has no status section, the checks that need one are skipped.
     package init(_ root: XMLElement) {
         configuration = root.child("configuration") ?? XMLElement("configuration")
         status = root.child("status")

@@ -5,7 +5,7 @@ package import JSONText
 internal import XMLTree
 
 /// An encoded response of the local API.
-package struct Answer: Sendable, Equatable {
+package struct EncodedResponse: Sendable, Equatable {
     /// The HTTP status code.
     package var status: Int
     package var contentType: String
@@ -57,11 +57,11 @@ package struct Answer: Sendable, Equatable {
 }
 
 extension ClientResponse {
-    /// Decodes the body of a successful response; the inverse of `Answer.init(_:to:)`.
+    /// Decodes the JSON body of a successful response to `request`; the inverse of `EncodedResponse.init(_:to:)`.
     ///
     /// Responses that carry XML are not decoded here, because some clients pass that text on without parsing it.
     ///
-    /// - Returns: `nil` when the body lacks a required member.
+    /// - Returns: `nil` if the body lacks a required field.
     package init?(_ json: JSON, to request: ClientRequest) {
         switch request {
         case .status:

@@ -4,7 +4,7 @@ internal import ResourceManager
 package import XMLTree
 
 /// A connected Pacemaker client.
-package struct Program: Sendable, Equatable {
+package struct PacemakerClient: Sendable, Equatable {
     /// The connection ID, which is never reused.
     package var id: UInt64
     package var service: PacemakerService
@@ -16,7 +16,8 @@ package struct Program: Sendable, Equatable {
     var openQuestions = 0
     /// The notifications that the client has subscribed to, by their Pacemaker names.
     var topics: Set<String> = []
-    /// The CIB as last sent to the client.
+    /// The CIB as it was last sent to the client, from which its next change notification is computed; `nil` if none
+    /// was sent.
     var known: XMLElement?
 
     package init(id: UInt64, service: PacemakerService, processID: Int32, identity: ClientIdentity) {
@@ -41,7 +42,7 @@ package struct Program: Sendable, Equatable {
 
 /// A client's message with the context needed to answer it.
 struct ClientCall: Sendable {
-    var program: Program
+    var program: PacemakerClient
     var content: XMLElement
     /// The node that the client runs on.
     var node: String
@@ -101,7 +102,8 @@ enum Step: Sendable {
     static func answer(_ element: XMLElement) -> Step { .answer(.element(element)) }
 }
 
-/// Returns the acknowledgment of a message.
+/// Returns the `ack` element that acknowledges a message. `status` is a Pacemaker exit code; 112 means that the result
+/// is not known yet.
 func acknowledgement(_ status: Int = 112) -> XMLElement {
     XMLElement("ack", ["function": "lockstep", "line": "0", "status": String(status)])
 }

@@ -1,7 +1,7 @@
 internal import Agents
 
 /// Allocates the IDs of a fencer's agent runs.
-struct AgentRunIDAllocator: Sendable {
+struct RunIDSource: Sendable {
     private var last: UInt64 = 0
 
     mutating func next() -> AgentRunID {

@@ -2,10 +2,10 @@ internal import Agents
 internal import ClusterTypes
 
 /// The read-only context that the parts of the fencer share while handling one event.
-struct World {
+struct FencerContext {
     let configuration: FencingConfiguration
     let metadata: FenceAgentMetadata
-    /// The nodes on which each device is started.
+    /// For each fence device ID, the nodes on which it is started.
     let startedDevices: [String: [String]]
     /// Whether watchdog fencing is configured, regardless of whether this partition may currently rely on it.
     let hasWatchdogs: Bool
@@ -15,7 +15,7 @@ struct World {
     let now: Instant
     let wallTime: WallTime
 
-    /// Returns a node's current incarnation, or `nil` if it is not a member.
+    /// Returns a node's current incarnation (daemon run), or `nil` if it is not a member.
     func life(of name: String) -> UInt64? { members.first { $0.name == name }?.life }
 
     /// Whether an agent's metadata has been read or is known to be unavailable.
