@@ -41,7 +41,7 @@ package struct CIBGenerator {
         var type = "Stateful"
         var clone: Clone?
         var parameters: [String: String] = [:]
-        /// The intervals are in milliseconds.
+        /// The recurring monitors, each with its interval in milliseconds and its role, if any.
         var monitors: [(interval: Int, role: String?)] = []
         var mayMigrate = false
         var isFenceDevice = false

@@ -20,25 +20,26 @@ package struct SimulationOptions: Sendable {
 
     package var seed: UInt64
     package var scope = Scope.messaging
-    /// From 2 to 128. If `nil`, a random count from 2 to 5 is used.
+    /// The number of nodes, from 2 to 128. If `nil`, a random count from 2 to 5 is used.
     package var nodeCount: Int?
     /// The range from which the number of resources is chosen in the `cluster` scope. The default is 1 to 4.
     package var resourceCounts: ClosedRange<Int>?
     /// The duration of the fault phase. If `nil`, it is chosen at random.
     package var faultTime: Duration?
-    /// The packet loss of the wide-area network.
+    /// The packet loss in the `wide-area` scope, in percent.
     package var lossPercent = 5
     /// Simulates two or four nodes with a quorum device, which breaks the tie in an even split.
     package var hasQuorumDevice = false
     /// Uses watchdog fencing instead of a fence device. A quorum device, if any, then also stalls and loses its server.
     package var hasWatchdogs = false
     package var selfTest: CheckerSelfTest?
-    /// Whether unprivileged users attack the cluster in half of the hard runs.
+    /// Whether users without write access send hostile requests in half of the hard runs (`--hard`).
     package var allowsHostileUsers = true
-    /// Ends the run as soon as this check fails, if the check is evaluated during the run. If `nil`, the run always
-    /// completes.
+    /// The check whose failure ends the run early, or `nil` to always complete the run. It has no effect for checks
+    /// that are evaluated only at the end.
     package var stopAtCheck: Violation.Promise?
-    /// A mild run has only simple random faults and fewer checks. A hard run adds a `FaultProfile`.
+    /// Whether the run has only simple random faults and fewer checks. Otherwise it is a "hard" run, which adds the
+    /// faults of a `FaultProfile`.
     package var isMild = true
     /// Receives a line for every event as it happens. Tracing is slow.
     package var trace: (@Sendable (String) -> Void)?

@@ -11,13 +11,13 @@ struct ClusterView {
     let options: ClusterOptions
     let phase: NodeLifecycle.Phase
     let incarnation: UInt64
-    /// The members of the process group, whether or not they have exchanged their state yet.
+    /// The members of the resource managers' CPG group, including those that have not sent their `Hello` message yet.
     let groupMembers: [GroupMember]
-    /// The members as of the last completed exchange of `Hello` messages.
+    /// The cluster members, as of the last time that all group members had exchanged their state (`Hello` messages).
     let members: [Roster.Member]
     /// Whether all members have exchanged their state and have the same CIB.
     let isSettled: Bool
-    /// Whether the membership is settled and this node is its DC.
+    /// Whether this node is the DC, and all members have exchanged their state and have the same CIB.
     let isSettledController: Bool
     /// Whether this node's controller is running transitions. A new DC may first wait for absent nodes.
     let isControllerActive: Bool
@@ -46,7 +46,7 @@ struct ClusterView {
         }
     }
 
-    /// Returns the `lrm_resource` elements of the resources that `shutdown-lock` keeps for a node.
+    /// Returns the `lrm_resource` elements of the resources that `shutdown-lock` has locked to a node.
     func lockedResources(of node: some NodeStateOwner) -> [XMLElement] {
         options.locksAtShutdown ? document.shutdownLockedResources(of: node) : []
     }
@@ -71,13 +71,14 @@ struct ClusterView {
         return entry?.id.flatMap { UInt32($0) }.map { NodeID($0) }
     }
 
-    /// Returns the name of a cluster node or remote node as the cluster spells it.
+    /// Returns a node name in the spelling (upper or lower case) that the cluster uses for that cluster node or remote
+    /// node.
     func configuredName(_ name: NodeName) -> String {
         if let node = node(named: name.description) { return self.name(of: node) }
         return name.spelling(among: document.status.children.compactMap { $0["uname"] })
     }
 
-    /// Returns the ID of the `node_state` of a cluster node or remote node.
+    /// Returns the `node_state` ID of the named cluster node or remote node, or `nil` if there is no such node.
     func stateOwner(named name: String) -> NodeStateID? {
         if let node = node(named: name) { return NodeStateID(node) }
         return document.knowsRemoteNode(name) || isConfiguredRemote(name) ? NodeStateID(name) : nil

@@ -9,7 +9,7 @@ import RemoteExecution
 ///
 /// Effects are performed in order and depth first: all consequences of one effect come before the next effect.
 enum ComponentEffect {
-    /// An effect for the driver.
+    /// An effect that is passed on unchanged to the driver, which performs the node's I/O.
     case emit(ResourceManagerNode.Effect)
     case publish(ClusterEvent.Kind)
     case exit(ExitReason)

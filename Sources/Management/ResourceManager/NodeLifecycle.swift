@@ -23,9 +23,10 @@ struct NodeLifecycle: Sendable {
     private static let joinTimeout = Duration.seconds(10)
 
     private(set) var phase = Phase.unstarted
-    /// Differs at every start of the daemon.
+    /// A number that identifies this run of the daemon. It differs at every start.
     private(set) var incarnation: UInt64 = 0
-    /// Whether the DC has permitted the shutdown, but this node is still running a fence agent.
+    /// Whether the shutdown is waiting for a fence agent on this node to finish, although the DC has already permitted
+    /// it.
     private(set) var awaitsFenceAgent = false
     /// Whether the CIB had this node's `shutdown` attribute after the last change.
     private var hadShutdownAttribute = false
@@ -37,7 +38,10 @@ struct NodeLifecycle: Sendable {
 
     mutating func end() { phase = .ended }
 
-    /// - Parameter isMember: Whether all members of the current group have exchanged their `Hello` messages.
+    /// Starts a clean shutdown by asking the cluster to move resources off this node.
+    ///
+    /// - Parameter isMember: Whether this node has finished joining. If not, it first waits up to `joinTimeout` to
+    ///   join.
     mutating func beginShutdown(isMember: Bool, in cluster: ClusterView) -> [ComponentEffect] {
         if phase == .unstarted { return [.exit(.shutDown)] }
         guard phase == .running else { return [] }
@@ -78,10 +82,11 @@ struct NodeLifecycle: Sendable {
         return hadShutdownAttribute && !hasAttribute ? setShutdownAttribute(in: cluster) : []
     }
 
-    /// Leaves the process group, once the DC has permitted it.
+    /// Leaves the CPG group, once the DC has permitted the shutdown.
     ///
-    /// - Parameter isFencing: Whether a fence agent is running here. If so, the node stays. Otherwise another node
-    ///   would take over the request while the device still acts, and the target would be fenced twice.
+    /// - Parameter isFencing: Whether a fence agent is running on this node. If so, leaving is postponed, because
+    ///   another node would take over the request while the device is still acting, and the target would be fenced
+    ///   twice.
     mutating func depart(isFencing: Bool) -> [ComponentEffect] {
         awaitsFenceAgent = isFencing
         if isFencing { return [] }

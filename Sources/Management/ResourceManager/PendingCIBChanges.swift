@@ -7,12 +7,14 @@ struct PendingCIBChanges: Sendable {
         case client(RequestID, ClientRequest)
         /// This node's controller. Its next scheduler run must see the change.
         case controller
-        /// Like `controller`, for a change that marks a node as lost, departed or fenced. Other members may know
-        /// better, so the change is dropped when the group changes, and the next DC decides again.
+        /// This node's controller, for a change that records a node as lost, departed or fenced. Such a change is
+        /// dropped if the membership changes first, because new members may have newer information. The DC then decides
+        /// again.
         case verdict
-        /// A change of this node's operation history, with the number that `LocalHistory` gave it.
+        /// This node's executor, for a change of its operation history. The number identifies the edit in
+        /// `LocalHistory`.
         case ownHistory(UInt64)
-        /// Nothing waits for the change.
+        /// The daemon itself, for a change whose completion nothing waits for.
         case unattended
     }
 

@@ -83,7 +83,8 @@ extension ResourceManagerNode {
         if view.isQuorate != (previous?.isQuorate ?? false) { perform(QuorumTracker.announce(view, in: cluster)) }
     }
 
-    /// Once this node has been part of a working cluster, an incompatible new node can no longer displace it.
+    /// Marks this node as an established member once it is synchronised and quorate. From then on, a joining node with
+    /// an incompatible protocol version is excluded instead of this one.
     private mutating func beginServingIfQuorate() {
         if isSettled, quorum.isQuorate, quorum.view?.ring == channel.view?.ring { channel.beginServing(at: now) }
     }

@@ -7,7 +7,8 @@ internal import Replication
 
 // Collects the node's status from its components.
 extension ResourceManagerNode {
-    /// The answer to `ClientRequest.status`.
+    /// This node's view of the membership, quorum, DC, and pending actions and fencing, as returned for
+    /// `ClientRequest.status`.
     package var status: NodeStatus {
         let cluster = cluster
         var status = NodeStatus(

@@ -148,7 +148,7 @@ package struct ResourceManagerNode: Sendable {
         switch timer {
         case .startWait:
             membership.endStartWait()
-            report(.info, "not all configured nodes have joined (dc-deadtime); continuing without them")
+            report(.info, "some configured nodes did not join within dc-deadtime; continuing without them")
             actAsController()
         case .recheck, .retry, .pause, .transitionDelay: control(.timerFired(timer))
         case .action(let key): perform(transitions.actionTimedOut(key, in: cluster))
@@ -203,7 +203,7 @@ package struct ResourceManagerNode: Sendable {
 
     mutating func publish(_ kind: ClusterEvent.Kind) { emit(.publish(ClusterEvent(time: wallTime, kind: kind))) }
 
-    /// Emits the last effect of this node.
+    /// Tells the driver that the daemon must exit. All later events and effects are ignored.
     mutating func exit(_ reason: ExitReason) {
         emit(.exit(reason))
         lifecycle.end()
@@ -214,6 +214,8 @@ package struct ResourceManagerNode: Sendable {
     // Performing an effect of an executor or a connection can cause another event for it at once. Each effect is
     // therefore interpreted only after the previous one has been performed.
 
+    /// Passes an event to an operation executor and performs the resulting effects.
+    ///
     /// - Parameter remote: The name of a remote node, or `nil` for this node's executor.
     mutating func tellExecutor(of remote: String?, _ event: OperationExecutor.Event) {
         let effects =

@@ -66,7 +66,7 @@ import XMLTree
             guard case .refused(let failure) = ask(another, cluster) else { return nil }
             return failure.message
         }
-        #expect(refusal()?.contains("n3 is about to join") == true)
+        #expect(refusal()?.contains("n3 was just added") == true)
         cluster.start(3)
         cluster.run(.seconds(3))
         cluster.crash(3)

@@ -5,8 +5,8 @@ package import XMLTree
 package struct CIBMutator {
     var random: SeededGenerator
 
-    /// Whether to use all mutations. If `false`, only the subset with which the fuzzer's known cases were found is
-    /// used.
+    /// Whether to use all kinds of mutation. If `false`, only the basic kinds are used, so that the fuzzer's recorded
+    /// seeds still produce the same CIBs.
     private let isWide: Bool
 
     package init(seed: UInt64, isWide: Bool = false) {

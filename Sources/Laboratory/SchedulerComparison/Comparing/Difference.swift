@@ -12,9 +12,10 @@ package struct Difference: Sendable, Equatable {
     /// The differing lines, prefixed with `-` for the reference scheduler and `+` for ours.
     package let lines: [String]
 
-    /// Returns `nil` if both schedulers made the same decisions.
+    /// Compares two schedulers' decisions at each level up to `deepest`. Returns `nil` if they are the same.
     ///
-    /// - Parameter ours: `nil` if our scheduler rejects a CIB that the reference scheduler accepts.
+    /// - Parameter ours: Our scheduler's decisions, or `nil` if it rejected a CIB that the reference scheduler
+    ///   accepted.
     package init?(reference: Decisions, ours: Decisions?, upTo deepest: Level = .graph) {
         guard let ours else {
             (level, lines) = (.summary, ["- accepted", "+ refused"])

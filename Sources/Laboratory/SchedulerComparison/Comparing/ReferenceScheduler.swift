@@ -58,6 +58,8 @@ func outputLines(_ text: String) -> [String] {
 }
 
 extension Decisions {
+    /// Normalizes the output and transition graph of `crm_simulate` for comparison.
+    ///
     /// - Parameters:
     ///   - output: the output of `crm_simulate -S`, with or without scores.
     ///   - scored: the output with scores.

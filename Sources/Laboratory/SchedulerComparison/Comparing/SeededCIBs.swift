@@ -3,7 +3,8 @@ internal import XMLTree
 
 /// Maps seeds to plausible CIBs, which are either generated or derived from files.
 struct SeededCIBs {
-    /// The first seeds use each file unchanged, and later seeds mutate it. If there are no files, CIBs are generated.
+    /// The CIB files to start from; if empty, CIBs are generated. A seed below the number of files selects that file
+    /// unchanged, and a higher seed selects a mutated file.
     var files: [String] = []
 
     /// Returns the CIB for a seed. Prints an error and returns `nil` if its file cannot be read.

@@ -10,7 +10,7 @@ struct FuzzProcess {
     private let child: pid_t
     private var unfinished: [UInt8] = []
 
-    /// Returns `nil` if the process cannot be started.
+    /// Starts a worker process with the given arguments. Returns `nil` if it cannot be started.
     init?(arguments: [String], firstSeed: UInt64) {
         var ends: [Int32] = [0, 0]
         guard pipe(&ends) == 0 else { return nil }

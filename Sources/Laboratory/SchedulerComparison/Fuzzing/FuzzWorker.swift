@@ -11,7 +11,7 @@ struct FuzzWorker {
     /// The CPU time limit per CIB, in seconds.
     var limit: UInt32 = 20
 
-    /// Well above the memory needed for any realistic CIB.
+    /// The worker's address space limit, in bytes. It is well above what any realistic CIB needs.
     private static let memoryLimit: UInt = 4 << 30
 
     func run() -> Int32 {

@@ -6,6 +6,8 @@ package import XMLTree
 package struct FuzzedCIB {
     package let cib: XMLElement
 
+    /// Builds the CIB for a seed.
+    ///
     /// - Parameter bases: CIBs to start from instead of generated ones.
     package init(seed: UInt64, bases: [XMLElement] = []) {
         var choice = SeededGenerator(seed: seed &+ 0x5EED)

@@ -9,7 +9,7 @@ package enum FuzzedSchedule {
     /// The cluster must converge within this number of scheduler runs.
     private static let runLimit = 6
 
-    /// Returns one message per violation.
+    /// Schedules a CIB and returns a message for each violated invariant, including an unexplained failure to converge.
     package static func violations(of cib: XMLElement, seed: UInt64 = 0) -> [String] {
         evaluate(cib, seed: seed).violations
     }

@@ -106,6 +106,6 @@ struct RecordedAgents {
         }
     }
 
-    /// The metadata for an agent type, or `nil` if the agent does not support reload.
+    /// The metadata for an agent type, or `nil` if no history entry of that type has `op-force-restart`.
     subscript(_ type: String) -> AgentMetadata? { metadata[type] }
 }

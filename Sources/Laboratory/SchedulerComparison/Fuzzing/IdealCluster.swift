@@ -10,7 +10,8 @@ internal import XMLTree
 /// the executor's own records.
 struct IdealCluster {
     var cib: XMLElement
-    /// Advances with each transition, because events on two nodes within the same second cannot be ordered.
+    /// The model's clock. It advances one second per transition, because events on two nodes within the same second
+    /// cannot be ordered.
     private(set) var time: WallTime
     let agents: RecordedAgents
 

@@ -30,7 +30,7 @@ enum NonConvergence: String {
         var hasStalled: Bool
     }
 
-    /// Returns `nil` if no known reason applies.
+    /// Determines why a cluster does not converge. Returns `nil` if no known reason applies.
     ///
     /// - Parameters:
     ///   - cib: the CIB that does not converge.

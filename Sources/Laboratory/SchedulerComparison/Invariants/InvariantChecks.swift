@@ -5,13 +5,14 @@ package import XMLTree
 /// Invariants that every transition graph must satisfy, however unusual the CIB. They do not depend on scheduler
 /// internals.
 package enum InvariantChecks {
-    /// Returns one message per violation.
+    /// Returns a message for each missing input, ordering cycle, action on an `offline` node, and resource started on
+    /// several nodes.
     package static func violations(_ graph: TransitionGraph, offline: Set<String>) -> [String] {
         missingInputs(graph) + cycles(graph) + actionsOffline(graph, offline) + startedTwice(graph)
     }
 
-    /// Returns the nodes that are definitely offline. Such a node's `node_state` has its configured ID and name, and no
-    /// other entry has either of them.
+    /// Returns the nodes that the CIB unambiguously shows as offline. A node is omitted if another `node_state` has the
+    /// same ID or name and does not show it as offline.
     package static func offlineNodes(_ cib: XMLElement) -> Set<String> {
         let names = UnambiguousFacts.nodeNames(cib.child("configuration") ?? XMLElement("configuration"))
         var result: Set<String> = []

@@ -3,7 +3,8 @@ internal import XMLTree
 /// Facts that a CIB states unambiguously, read without the scheduler so that checks can rely on them. Anything that has
 /// several definitions, a rule or a reference is omitted.
 struct UnambiguousFacts {
-    /// The cluster options, or `nil` unless they all come from a single set.
+    /// The cluster options by name, or `nil` if they are ambiguous because of several sets, rules, references or
+    /// duplicates.
     private(set) var options: [String: String]?
     let hasQuorum: Bool
     /// Primitives that are defined once, outside clones and bundles. Each may run on only one node.

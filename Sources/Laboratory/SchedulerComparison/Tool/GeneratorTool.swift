@@ -13,7 +13,7 @@ package enum GeneratorTool {
                lockstep-cib-generator reduce FILE [--reference PROGRAM | --invariants] [--attributes | --text] [--output FILE]
         """
 
-    /// - Returns: the exit code, which is 0 if there were no differences or failures.
+    /// Runs a subcommand and returns the exit code, which is 0 if there were no differences or failures.
     package static func run(arguments: [String]) -> Int32 {
         var rest = arguments[...]
         guard let command = rest.popFirst() else { return complain() }

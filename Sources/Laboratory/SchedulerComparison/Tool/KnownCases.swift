@@ -7,7 +7,7 @@ struct KnownCases {
 
     init() {}
 
-    /// Returns `nil` if the file cannot be read.
+    /// Reads the list from a file. Returns `nil` if the file cannot be read.
     init?(file: String) {
         guard let bytes = contents(of: file) else { return nil }
         for line in String(decoding: bytes, as: UTF8.self).split(separator: "\n") where !line.hasPrefix("#") {

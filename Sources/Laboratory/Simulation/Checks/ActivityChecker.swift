@@ -1,12 +1,15 @@
 internal import ClusterTypes
 
-/// Checks where resources actually run in the simulation. The cluster itself knows this only through its agents.
+/// Checks that no resource is started while it runs on another node, or before its previous node has stopped it or been
+/// fenced.
 struct ActivityChecker {
     /// For each resource, the node that last started it and has not stopped it or been fenced since.
     private var holders: [String: NodeID] = [:]
     private(set) var violations: [Violation] = []
     private(set) var startCount = 0
 
+    /// Records and checks the beginning of a start operation.
+    ///
     /// - Parameter otherHosts: the other nodes on which the resource is currently running.
     mutating func startBegan(_ resource: String, on node: NodeID, alsoOn otherHosts: [NodeID], at time: Instant) {
         startCount += 1
@@ -29,8 +32,8 @@ struct ActivityChecker {
     /// Records that an agent found the resource not running.
     mutating func foundInactive(_ resource: String, on node: NodeID) { release(resource, from: node) }
 
-    /// Records that the node has rejoined, so the cluster knows that resources from before its reboot are no longer
-    /// running.
+    /// Records that the node has rejoined with only `resources` running, so that its other resources may be started
+    /// elsewhere.
     mutating func met(_ node: NodeID, running resources: [String]) {
         for (resource, holder) in holders where holder == node && !resources.contains(resource) {
             holders[resource] = nil

@@ -9,6 +9,8 @@ struct FailCountChecker {
     private var counts: [String: Int] = [:]
     private(set) var violations: [Violation] = []
 
+    /// Records the current fail counts when a node with an empty disk joins.
+    ///
     /// - Parameter document: the CIB of the existing members.
     mutating func joins(_ node: NodeID, a document: CIBDocument, at time: Instant) {
         newcomer = (node, time)

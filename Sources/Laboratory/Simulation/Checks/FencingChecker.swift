@@ -1,10 +1,10 @@
 internal import ClusterTypes
 
-/// Checks each fencing action against the ground truth: the target must have given cause, and must not already have
-/// been fenced for that cause.
+/// Checks each fencing action against the injected faults: there must be a reason to fence the target, and it must not
+/// be fenced twice for the same reason.
 struct FencingChecker {
-    /// Fencing is still legitimate this long after a fault has ended, because the fence device may still be acting on
-    /// it.
+    /// How long after the end of a fault fencing is still legitimate, because the fence device may be slow. It is
+    /// negative so that it can be added to the current time.
     private static let grace = Duration.seconds(-5)
 
     private struct FencingRecord {

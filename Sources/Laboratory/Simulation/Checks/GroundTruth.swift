@@ -8,7 +8,8 @@ struct GroundTruth {
         var isUp = false
         /// The end of the most recent fault that could make the node appear dead.
         var troubledUntil = Instant.origin
-        /// The latest disturbance. Disturbances in quick succession are merged into one.
+        /// The latest period in which the node was suspended or partly unreachable. Periods in quick succession are
+        /// merged into one.
         var disturbance: (from: Instant, until: Instant)?
         /// When the node first formed a ring with all running nodes after its last fault began.
         var metAllAt: Instant?

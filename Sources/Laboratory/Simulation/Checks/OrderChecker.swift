@@ -21,17 +21,16 @@ struct OrderChecker {
         }
     }
 
-    /// A step in a group's history, further distinguished by where its clients went next. Only clients that move to the
-    /// next ring together must deliver the same messages. A client that is lost earlier may have delivered messages
-    /// that no other client received.
+    /// An interval between two changes of a client's group or ring, identified by its start and by how it ended. Only
+    /// clients that move to the next ring together must deliver the same messages in it. A client that is lost earlier
+    /// may have delivered messages that no other client received.
     private struct Step: Hashable {
         var view: ViewKey
-        /// The ring in which the messages were delivered. A view spans several rings if the group's membership does not
-        /// change.
+        /// The ring in which the messages were delivered. One group membership (`view`) can span several rings.
         var ring: RingID?
-        /// `nil` if the ring changed but the group did not.
+        /// The group membership that ended the interval, or `nil` if it ended with a ring change or the end of the run.
         var nextView: ViewKey?
-        /// `nil` for clients that stayed in the ring until the end of the run.
+        /// The ring that the client moved to next, or `nil` if it stayed in this ring until the end of the run.
         var nextRing: RingID?
         /// The members that did not move to the next ring.
         var gone: [GroupMember] = []
@@ -44,8 +43,8 @@ struct OrderChecker {
         /// Deliveries that have not been compared yet. They belong to the previous ring while `isMoving` is set, and
         /// otherwise to `ring`.
         var undecided: [(step: Step, messages: [UInt64])] = []
-        /// Set from a ring change until the next message. Group changes in this period report the members that did not
-        /// move to the new ring.
+        /// Whether the ring has changed and no message has been delivered since. Group changes in this period report
+        /// the members that did not move to the new ring.
         var isMoving = false
         var gone: [GroupMember] = []
         var lastFromSender: [GroupMember: UInt64] = [:]

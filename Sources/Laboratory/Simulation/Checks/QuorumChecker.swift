@@ -59,8 +59,9 @@ struct QuorumChecker {
         }
     }
 
-    /// Returns whether a view is stale. Two majorities always overlap, but with a tie breaker two quorate views can be
-    /// disjoint if a node is suspended while the rest of its partition moves to a newer ring.
+    /// Returns whether a node's quorum state is stale because a member of its ring has moved to a newer ring. This
+    /// matters only with a tie breaker: a suspended node can then still appear quorate in a partition that no longer
+    /// exists.
     private func isOutdated(_ view: QuorumView) -> Bool {
         promise.breaksTies
             && view.members.contains { node in

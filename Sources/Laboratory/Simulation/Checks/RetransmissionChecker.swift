@@ -3,8 +3,8 @@ internal import ClusterTypes
 /// Checks that messages are retransmitted only when they were lost. A retransmission storm keeps a slow network
 /// congested.
 struct RetransmissionChecker {
-    /// The number of unnecessary retransmissions to tolerate. A node that is forming a new ring drops packets that did
-    /// arrive.
+    /// The number of unnecessary retransmissions to tolerate. Some are expected, because a node that is forming a new
+    /// ring discards packets that it received.
     private static let tolerance = 100
     private static let memory = 4096
 

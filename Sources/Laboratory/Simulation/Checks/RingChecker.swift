@@ -25,8 +25,8 @@ struct RingChecker {
         var lane: PackedRing.Lane
         var guarantee: Guarantee
         var time: Instant
-        /// The sender's ring and the number of messages it had delivered in that ring. These are the message's possible
-        /// causes.
+        /// The sender's ring when it sent the message. `position` is the number of messages it had delivered in that
+        /// ring, all of which must be delivered before this one.
         var ring: RingID?
         var position: Int
     }
@@ -42,8 +42,8 @@ struct RingChecker {
         var configuration: RingConfiguration?
         /// The transitional configuration, until the next regular one is installed.
         var transitional: RingConfiguration?
-        /// The number of messages delivered in the regular configuration. `tail` holds those delivered in the
-        /// transitional one.
+        /// The number of messages delivered in the current regular configuration. `tail` holds those delivered in the
+        /// transitional configuration that follows it.
         var position = 0
         var tail: [Message] = []
         /// Whether the delivery order differs from that of other nodes. This is reported once per ring.
@@ -167,8 +167,8 @@ struct RingChecker {
         }
     }
 
-    /// Sorts identical messages into a possible delivery order. Messages sent as part of a synchronisation overtake
-    /// those that wait for it to end.
+    /// Orders the indices of identical sent messages for matching against a delivery. Messages of the synchronisation
+    /// phase come first, because they overtake ordinary messages that wait for that phase to end.
     private func inOrder(_ candidates: [Int], of sender: Int, in ring: RingID) -> [Int] {
         let overtaking = candidates.filter { index in
             let sent = lives[sender].sent[index]

@@ -10,7 +10,7 @@ struct ViewChecker {
         var next: RingID?
     }
 
-    /// The views of its group that a client received in one ring.
+    /// The successive member lists of its group that a client received in one ring.
     fileprivate struct Stay {
         var client: GroupMember
         var place: Place
@@ -44,7 +44,7 @@ struct ViewChecker {
         gone.insert(client)
     }
 
-    /// Returns the violations so far. It assumes that the connected clients have received all views.
+    /// Returns the violations so far, assuming that the connected clients have received all membership changes.
     func violations(at time: Instant) -> [Violation] {
         let stays = ended + present.values.sorted { $0.client < $1.client }
         var found: [Violation] = []
@@ -67,7 +67,7 @@ struct ViewChecker {
 }
 
 extension ViewChecker.Stay {
-    /// Returns the views that contain both clients.
+    /// Returns the member lists that contain both this client and `other`.
     fileprivate func views(with other: GroupMember) -> [[GroupMember]] {
         views.filter { $0.contains(client) && $0.contains(other) }
     }

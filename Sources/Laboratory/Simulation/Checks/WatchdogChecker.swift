@@ -9,7 +9,8 @@ struct WatchdogChecker {
 
     /// Nodes that may be running resources: they have had quorum since they booted, and have not shut down cleanly.
     private var active: Set<NodeID> = []
-    /// For each wait, whether its target has been active ever since the wait began.
+    /// For each pair of waiting node and target, whether the target may have been running resources during the entire
+    /// wait for its watchdog.
     private var waits: [Wait: Bool] = [:]
     private(set) var violations: [Violation] = []
 
@@ -25,6 +26,8 @@ struct WatchdogChecker {
         waits[Wait(waiter: waiter, target: target)] = active.contains(target)
     }
 
+    /// Records that `node` considers `target` fenced, which is a violation if the target has not been reset yet.
+    ///
     /// - Returns: whether `node` was waiting for the target's watchdog.
     mutating func countedAsFenced(_ target: NodeID, on node: NodeID, at time: Instant) -> Bool {
         guard let isStillActive = waits.removeValue(forKey: Wait(waiter: node, target: target)) else { return false }

@@ -31,7 +31,7 @@ struct FaultInjection {
         var share: Double
     }
 
-    /// - Parameter isCalm: disables all of these faults.
+    /// Chooses the faults at random, or disables all of them if `isCalm` is set.
     init(isCalm: Bool, _ generator: inout SeededGenerator) {
         if isCalm { return }
         sendsProbes = generator.chance(0.5)

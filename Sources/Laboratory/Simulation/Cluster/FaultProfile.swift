@@ -3,11 +3,11 @@ internal import ClusterTypes
 /// The badly timed failures and administrator actions that a hard run adds to the basic random faults. They are chosen
 /// from the seed, and each run omits some so that one kind of fault cannot mask the others.
 struct FaultProfile {
-    /// The time between two hard faults, or `nil` in a mild run.
+    /// The range of times between two of this profile's faults, or `nil` if the run has none.
     var interval: ClosedRange<Duration>?
     /// Disables the basic random faults, so that the effects of each hard fault can be checked in isolation.
     var isQuiet = false
-    /// The time added to the fault phase.
+    /// The time by which the phase of injected faults is extended.
     var time = Duration.zero
     /// Two operators on different nodes change the configuration several times per second.
     var hasBusyOperators = false
@@ -19,7 +19,8 @@ struct FaultProfile {
     var delaysFencingResults = false
     /// Disks hang for seconds while everything else continues. No node or resource may fail as a result.
     var hangsDisks = false
-    /// After the cluster has recovered, a node dies while its fence device is temporarily broken.
+    /// A node failure that is injected after the cluster has recovered, while the fence device is temporarily broken;
+    /// `nil` if the run has none.
     var outage: Outage?
 
     struct Outage {

@@ -176,7 +176,7 @@ struct NumberedMessage {
         self.size = size
     }
 
-    /// Returns `nil` if the payload is corrupted.
+    /// Parses a payload. Returns `nil` if it is corrupted.
     init?(_ payload: [UInt8]) {
         guard payload.count >= 8 else { return nil }
         id = payload.prefix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) }

@@ -19,7 +19,7 @@ extension SimulatedCluster {
         let bound = token * 12 + .seconds(2) + (watchdogTimes?.timeout ?? .zero) * 2
         advance(by: .milliseconds(20), atMost: bound) { isAgreed }
         guard isAgreed else {
-            violations.append(.init(.convergence, at: now, "no agreement \(bound) after the repair: \(disagreement)"))
+            violations.append(.init(.convergence, at: now, "no common ring \(bound) after repair: \(disagreement)"))
             return
         }
         outcome.convergenceTime = now - start
@@ -31,7 +31,7 @@ extension SimulatedCluster {
         isSending = false
         deliverTheRest()
         if !isAgreed {
-            violations.append(.init(.convergence, at: now, "the agreement did not last: \(disagreement)"))
+            violations.append(.init(.convergence, at: now, "the ring of all nodes broke up again: \(disagreement)"))
         }
         if !faultInjection.forgesPackets { checkGroups() }
     }

@@ -8,7 +8,10 @@ internal import Totem
 
 // The faults of hard runs: badly timed failures and administrator actions. See `FaultProfile`.
 extension SimulatedCluster {
-    /// - Parameter duration: the duration of the previous fault. A quiet run waits for it to end.
+    /// Schedules the next fault of the run's `FaultProfile`, if it has any.
+    ///
+    /// - Parameter duration: the duration of the previous fault. If the profile is `isQuiet`, the next fault waits for
+    ///   it to end.
     func scheduleHardFault(after duration: Duration = .zero) {
         guard let interval = faultProfile.interval else { return }
         let pause = faultProfile.isQuiet ? duration : .zero
@@ -117,8 +120,8 @@ extension SimulatedCluster {
         return absence + isolation + .seconds(2)
     }
 
-    /// Returns whether replacing the disk is safe. Replacing the disks of a majority faster than they resynchronize
-    /// loses data.
+    /// Returns whether the node's disk can be replaced without legitimately losing a change, which happens if a
+    /// majority's disks are replaced faster than they resynchronize.
     private func canReplaceDisk(_ node: Int) -> Bool {
         let atStake = cibChecker.acknowledgedChanges.union(CIBChecker.content(of: nodes[node].storedDocument))
         let others = nodes.indices.filter { $0 != node }.map { CIBChecker.content(of: nodes[$0].storedDocument) }

@@ -88,7 +88,7 @@ extension SimulatedCluster {
         return adversary.duration(in: usual...token * 3)
     }
 
-    /// - Returns: whether the packet will arrive.
+    /// Sends a packet over the simulated network, and returns whether it will arrive.
     @discardableResult private func transmit(_ packet: [UInt8], from: Int, to: Int) -> Bool {
         outcome.packetCount += 1
         guard nodes[from].trustedLinks[to] else { return false }

@@ -7,7 +7,8 @@ internal import ResourceManager
 ///
 /// It has its own random generator, so that it does not affect the rest of a run.
 struct ProtocolFaults {
-    /// Short enough for a hang to outlast it within a run.
+    /// The `member_timeout` of runs with hung resource managers. It is short enough for a hang to exceed it within a
+    /// run.
     static let memberTimeout = Duration.seconds(3)
 
     private var generator: SeededGenerator
@@ -43,8 +44,8 @@ struct ProtocolFaults {
         if node == incompatibleNode { settings.versions = own.upperBound + 5...own.upperBound + 6 }
     }
 
-    /// Occasionally returns a node whose resource manager should hang, and a duration that may or may not exceed the
-    /// timeout.
+    /// Randomly decides whether a resource manager hangs now. Returns its node and a duration that may or may not
+    /// exceed `memberTimeout`, or `nil` for no hang.
     mutating func drawHang(nodeCount: Int) -> (node: Int, duration: Duration)? {
         guard hangsManagers, generator.chance(0.3) else { return nil }
         return (drawNode(of: nodeCount), generator.duration(in: Self.memberTimeout / 4...Self.memberTimeout * 2))

@@ -12,18 +12,18 @@ struct SimulatedQnetd {
     /// The ring that each node's client last reported, by node index.
     var rings: [RingID?]
 
-    /// By node index.
+    /// The corosync-qdevice process of each node, by node index.
     var programs: [Program]
     /// Whether the server has timed out a node that was alive, as qnetd does when heartbeats stop.
     var hasGivenUpOnLiveNode = false
 
     /// corosync-qdevice on one node.
     struct Program {
-        /// The period during which it cannot reach the server.
+        /// The period during which this client cannot reach the server, if any.
         var cutOff: Range<Instant>?
-        /// The period during which it is stalled.
+        /// The period during which this client is stalled, if any.
         var stalled: Range<Instant>?
-        /// The last vote that it reported to the daemon.
+        /// The last vote that this client reported to its node's daemon, if any.
         var lastVote: (ring: RingID, isCast: Bool)?
 
         /// Resets the client, which restarts together with its daemon.

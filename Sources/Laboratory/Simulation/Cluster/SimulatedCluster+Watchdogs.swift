@@ -7,7 +7,8 @@ internal import ResourceManager
 
 /// A node's watchdog. It keeps counting down while the daemon is dead or the node is paused.
 struct SimulatedWatchdog {
-    /// The generation of the last ping, or `nil` if the watchdog is not armed.
+    /// A number that identifies the last ping, so that expiry events of earlier pings are ignored; `nil` if the
+    /// watchdog is not armed.
     var generation: UInt32?
 }
 
@@ -22,7 +23,7 @@ extension WatchdogTimeouts {
 
 // Clusters without a fence device, which rely on watchdog fencing.
 extension SimulatedCluster {
-    /// The configuration map of every daemon.
+    /// The cmap contents that every simulated daemon starts with: the watchdog settings, if any.
     var configurationMap: ConfigurationMap {
         var map = ConfigurationMap()
         guard let watchdogTimes else { return map }

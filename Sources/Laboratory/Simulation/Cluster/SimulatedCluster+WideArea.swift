@@ -10,7 +10,7 @@ extension SimulatedCluster {
         let bound = token * 30
         while !isAgreed, now < .origin + bound { advance(to: now + .milliseconds(20)) }
         guard isAgreed else {
-            violations.append(.init(.convergence, at: now, "no ring of all nodes after \(bound)"))
+            violations.append(.init(.convergence, at: now, "the nodes did not all join one ring within \(bound)"))
             return
         }
         outcome.convergenceTime = now - .origin

@@ -57,12 +57,12 @@ final class SimulatedCluster {
     let faultTime: Duration
     let waitsForAll: Bool
     let votes: SimulatedVotes
-    /// `nil` without a quorum device.
+    /// The simulated qnetd server, or `nil` if the cluster has no quorum device.
     var arbiter: SimulatedQnetd?
     let firstSequence: UInt32
-    /// Retransmissions are checked only in scopes whose load consists of messages.
+    /// Whether unnecessary retransmissions are checked, which is the case in all scopes except `cluster`.
     let checksRetransmissions: Bool
-    /// `nil` without watchdog fencing.
+    /// The timeouts for watchdog fencing, or `nil` if the cluster uses a fence device.
     let watchdogTimes: WatchdogTimeouts?
 
     init(_ options: SimulationOptions) {

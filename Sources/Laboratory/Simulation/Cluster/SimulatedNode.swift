@@ -8,7 +8,7 @@ internal import Messaging
 /// This is a class because copying such a large value would take half of the simulation time.
 final class SimulatedNode {
     let id: NodeID
-    /// `nil` while the daemon is down.
+    /// The daemon's messaging layer, or `nil` while the daemon is down.
     var messaging: MessagingDaemon?
     /// The node's incarnation number. Events for an earlier incarnation are ignored.
     var life: UInt32 = 0
@@ -22,8 +22,8 @@ final class SimulatedNode {
     var rejectsUntil = Instant.origin
     /// How long the node is unreachable after it applies its new address, or `nil` if no address change is pending.
     var addressChangeIsolation: Duration?
-    /// How long the node stays down after a clean shutdown, if not the default. `isolation` is how long it is isolated
-    /// afterwards.
+    /// How long the node stays down after its next clean shutdown, or `nil` for a random time. `isolation` is how long
+    /// it is then cut off from the network.
     var absence: Duration?
     var isolation = Duration.zero
     var isAskedToStop = false
@@ -45,7 +45,7 @@ final class SimulatedNode {
     var storedExpectedVotes: UInt32 = 0
     /// The daemon's resource manager, in the `cluster` scope.
     var manager: SimulatedManager?
-    /// The resource manager's most recent incarnation.
+    /// The node ID and process ID of the resource manager that most recently ran on this node.
     var lastMember: GroupMember?
     var machine = MachineState()
     /// The CIB stored on disk.

@@ -7,13 +7,15 @@ internal import Messaging
 /// Only options that guarantee a single quorate partition are chosen. For example, a tie breaker requires an even
 /// number of votes.
 struct SimulatedVotes {
-    /// By node index.
+    /// The votes of each node, by node index.
     let votes: [UInt32]
     let isTwoNode: Bool
     let tieBreaker: QuorumSettings.TieBreaker
     let tracksExpectedVotes: Bool
     let device: QuorumDevice.Rules?
 
+    /// Chooses the votes and quorum options at random.
+    ///
     /// - Parameters:
     ///   - isPlain: gives each node one vote, with no special option other than `two_node` or a quorum device.
     ///   - device: the quorum device's settings, or `nil` if there is none.

@@ -14,11 +14,13 @@ enum SimulationEvent {
     case configurationRead(node: Int, life: UInt32)
     case machineStarts(node: Int)
     case clientActs(node: Int, life: UInt32)
-    /// Indirect because this is the largest payload, and the queue would otherwise move that much data for every event.
+    /// An event for a node's resource manager. The case is indirect because its large payload would otherwise make
+    /// every queued event that large.
     indirect case manager(node: Int, life: UInt32, ManagerEvent)
     case operatorActs
     case busyOperatorActs(number: Int)
-    /// Indirect because it carries the users' random generator.
+    /// A user without write access sends a hostile request. The case is indirect because it carries the users' random
+    /// generator.
     indirect case hostileUserActs(HostileUsers)
     /// A fence device powers a node off, and powers it on again if the action requires that.
     case powerSwitched(action: String, target: Int, by: Int, life: UInt32, powerCycle: UInt32, sight: AgentTask.Sight)

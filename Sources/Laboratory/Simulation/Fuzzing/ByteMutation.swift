@@ -7,6 +7,8 @@ enum ByteMutation {
         0, 1, 2, 7, 8, 127, 128, 255, 256, 383, 385, 65535, 65536, 1 << 20, 0x7FFF_FFFF, 0x8000_0000, .max,
     ]
 
+    /// Applies one to four random corruptions to `bytes`.
+    ///
     /// - Parameter others: inputs of the same kind, used for splicing.
     static func mutate(_ bytes: inout [UInt8], others: [[UInt8]], _ generator: inout SeededGenerator) {
         for _ in 0..<1 + generator.below(4) { mutateOnce(&bytes, others: others, &generator) }

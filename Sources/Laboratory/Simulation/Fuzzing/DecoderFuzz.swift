@@ -189,7 +189,7 @@ struct DecoderFuzz {
         }
     }
 
-    /// Checks that every service still responds, by sending it a request for an unknown function.
+    /// Checks that every IPC service still responds, by sending it a request of an unknown type.
     private mutating func check(_ index: Int) {
         for service in LocalServiceKind.allCases {
             if daemons[index].clients[service] == nil { connect(service, to: index) }

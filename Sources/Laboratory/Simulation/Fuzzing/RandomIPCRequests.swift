@@ -1,7 +1,7 @@
 internal import ClusterTypes
 internal import LocalServices
 
-/// Generates random requests for every function of every service, in the format that Corosync's libraries use.
+/// Generates random IPC requests of every type for every Corosync service, in the format that Corosync's libraries use.
 ///
 /// - Source: ipc_cpg.h, ipc_cmap.h, ipc_cfg.h, ipc_quorum.h and ipc_votequorum.h of Corosync 3.1.7: a 16-byte header,
 ///   followed by fields aligned to 8 bytes.
@@ -89,10 +89,10 @@ enum RandomIPCRequests {
         word(UInt32(truncatingIfNeeded: value)) + word(UInt32(truncatingIfNeeded: value >> 32))
     }
 
-    /// `mar_cpg_name_t`.
+    /// Encodes a CPG group name as Corosync's `mar_cpg_name_t`.
     private static func groupName(_ text: String) -> [UInt8] { padded(UInt32(text.utf8.count)) + field(text, 128) }
 
-    /// `mar_name_t`.
+    /// Encodes a cmap key as Corosync's `mar_name_t`.
     private static func mapName(_ text: String) -> [UInt8] {
         word(UInt32(text.utf8.count)) + word(0) + field(text, 256)
     }

@@ -3,11 +3,11 @@ internal import ClusterTypes
 /// A network that drops, duplicates, delays and reorders packets, and can block each direction of a link separately.
 struct SimulatedNetwork {
     struct Conditions {
-        /// A probability from 0 to 1.
+        /// The probability that a packet is lost, from 0 to 1.
         var loss = 0.0
-        /// A probability from 0 to 1.
+        /// The probability that a packet is duplicated, from 0 to 1.
         var duplication = 0.0
-        /// A wide range causes packets to be reordered.
+        /// The range from which each packet's delay is chosen. A wide range causes packets to be reordered.
         var delay: ClosedRange<Duration> = .microseconds(50)...(.microseconds(300))
 
         static let good = Conditions()

@@ -1,7 +1,7 @@
 /// An event in a `MergeModel`, with its description for counterexample traces.
 enum MergeEvent: Sendable, CustomStringConvertible {
-    /// These nodes form a ring, starting first if they were off. `winnerHasChange` records which of two copies with the
-    /// same lineage won.
+    /// These nodes form a ring, starting first if they were off. If their CIB copies have the same lineage but differ,
+    /// `winnerHasChange` is whether the copy with the change won; otherwise it is `nil`.
     case met(NodeSet, winnerHasChange: Bool?)
     case changed(NodeSet)
     case documentWritten(Int)

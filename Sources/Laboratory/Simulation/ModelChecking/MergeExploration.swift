@@ -6,6 +6,8 @@ struct MergeExploration: Sendable {
     /// there is none.
     private(set) var fault: [String]?
 
+    /// Explores the model breadth first, and stops at the first counterexample.
+    ///
     /// - Parameters:
     ///   - usesSymmetryReduction: merges states that differ only in node numbering. This is faster, but node names in a
     ///     trace may be inconsistent.

@@ -30,7 +30,8 @@ struct MergeModel: Sendable {
 
     private var all: NodeSet { .all(nodeCount) }
 
-    /// Returns whether the change was acknowledged as durable but is missing from the copy of a primary membership.
+    /// Returns whether the change was acknowledged as durable but is missing from the CIB of a primary membership (one
+    /// that may acknowledge changes).
     func isLost(_ state: MergeState) -> Bool {
         guard state.isAcknowledged else { return false }
         return (0..<nodeCount).contains { node in
@@ -163,8 +164,9 @@ extension MergeModel {
             othersAreOff: all.subtracting(own.members).isSubset(of: own.knownOff))
     }
 
-    /// Lets a primary membership allocate a lineage number one higher than any that its members know. Returns both
-    /// possible outcomes: the number equals the next one held by a node outside the membership, or it does not.
+    /// Lets a primary membership allocate a lineage number higher than any that its members know. If a node outside the
+    /// membership holds a higher number, returns two states: one in which the new number equals that number, and one in
+    /// which it is lower.
     private func draw(_ members: NodeSet, in state: MergeState) -> [MergeState] {
         let drawing = (0..<nodeCount).filter {
             members.contains($0) && state[$0].mayDraw && rule.raisesLineage && isPrimary($0, in: state)

@@ -12,7 +12,8 @@ struct MergeState: Equatable, Sendable {
         case leaving
     }
 
-    /// A copy of the CIB and its lineage numbers, in memory or on disk.
+    /// A node's copy of the CIB, in memory or on disk: whether it has the change, its lineage number, and the highest
+    /// lineage number allocated so far (`drawn`).
     struct Copy: Hashable, Sendable {
         var hasChange = false
         var lineage: UInt8 = 0
@@ -44,7 +45,8 @@ struct MergeState: Equatable, Sendable {
         var disk = Copy()
         /// Whether the node has seen all nodes since it started, as `wait_for_all` requires.
         var hasMetAll = false
-        /// The nodes known to be off. The next field holds those that were fenced but whose result has not arrived yet.
+        /// The nodes that this node knows to be off. `unconfirmedFencing` holds those that it has fenced but has no
+        /// result for yet.
         var knownOff = NodeSet.none
         var unconfirmedFencing = NodeSet.none
         /// Whether the node is isolated and has the quorum device's vote.
@@ -126,7 +128,7 @@ struct MergeState: Equatable, Sendable {
                 for number in copy.numbers where number > 0 { known |= 1 << UInt64(number) }
             }
         }
-        /// Returns twice the count of numbers in use up to and including this one.
+        /// Returns the new value of a lineage number: twice its rank among the numbers in use.
         func rank(_ number: UInt8) -> UInt8 { UInt8((known & ((2 << UInt64(number)) - 1)).nonzeroBitCount) * 2 }
         for node in 0..<3 {
             var changed = self[node]

@@ -5,12 +5,13 @@ internal import ClusterTypes
 enum AgentTask {
     case metadata(String)
     case operation(resource: String, name: String)
-    /// A fencing action: `reboot`, `off` or `on`. `sight` is the caller's view of the target when it called the device.
+    /// A fencing action: `reboot`, `off` or `on`. `sight` is what the calling node knew about the target when it ran
+    /// the fence agent.
     case power(action: String, target: String, sight: Sight = Sight())
     /// A call that succeeds and has no effect.
     case query
 
-    /// One node's view of another node.
+    /// What one node knows about another: whether it is a member, and which run of its daemon was last seen.
     struct Sight {
         var isMember = false
         /// The last incarnation of the target that the node has seen.

@@ -103,7 +103,9 @@ extension SimulatedCluster {
         nodes[node].manager?.core.status.memberNodes.contains { $0.id == nodes[other].id } ?? false
     }
 
-    /// - Parameter sight: the node's view of the target when it called the device.
+    /// Carries out a fencing action on `victim` and checks that it was justified.
+    ///
+    /// - Parameter sight: what `node` knew about the victim when it ran the fence agent.
     func switchPower(_ action: String, _ victim: Int, by node: Int, life: UInt32, _ sight: AgentTask.Sight) {
         outcome.fencingCount += 1
         trace(node, "fences \(name(victim)): \(action)")

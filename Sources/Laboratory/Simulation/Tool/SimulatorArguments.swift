@@ -15,7 +15,7 @@ package struct SimulatorArguments: Sendable, Equatable {
     package var nodeCount: Int?
     package var resourceCounts: ClosedRange<Int>?
     package var scope = SimulationOptions.Scope.cluster
-    /// From 0 to 90.
+    /// The packet loss in the `wide-area` scope, from 0 to 90 percent.
     package var lossPercent = 5
     package var hasQuorumDevice = false
     package var hasWatchdogs = false

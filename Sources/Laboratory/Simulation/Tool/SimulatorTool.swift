@@ -5,7 +5,7 @@ internal import SystemAccess
 
 /// The entry point of `lockstep-simulator`. It runs seeds on several threads and reports violations.
 package enum SimulatorTool {
-    /// - Returns: the exit status.
+    /// Runs the simulator with these command-line arguments and returns the exit status.
     package static func run(arguments: [String]) async -> Int32 {
         let parsed: SimulatorArguments
         do { parsed = try SimulatorArguments(arguments) } catch {

@@ -10,15 +10,17 @@ enum AlertEvent: Sendable {
     /// A node has joined or left the cluster.
     case membership(NamedNode, isMember: Bool)
     case fencing(FencingOutcome)
-    /// The result of an operation on the named node. A cancelled recurring operation has the result code of its last
-    /// run.
+    /// The result of an operation on the named node. For a cancelled recurring operation, the report carries the result
+    /// code of its last run.
     case operation(ActionReport, took: Duration, node: String)
-    /// The value of a transient node attribute. It is empty if the attribute was deleted.
+    /// The value of a transient node attribute on a node, reported after a change. `value` is empty if the attribute
+    /// was deleted.
     case attribute(name: String, value: String, of: NamedNode)
 }
 
 extension AlertEvent {
-    /// Describes the cancellation of a recurring operation, with its last result from the operation history.
+    /// Creates the event for a cancelled recurring operation from its last result in the operation history. Returns
+    /// `nil` if the operation is not recurring or has no recorded result.
     init?(cancelled key: OperationKey, at place: OperationTarget, in cluster: ClusterView) {
         guard key.interval > .zero else { return nil }
         let history = cluster.document.history(of: key.resource, on: place)

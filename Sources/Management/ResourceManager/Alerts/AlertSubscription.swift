@@ -6,18 +6,19 @@ struct AlertSubscription: Sendable, Equatable {
     /// The id of the `alert`.
     var alert: String
     var path: String
-    /// Empty if the alert has no recipient.
+    /// The `value` of the alert's `recipient`; empty if the alert has none.
     var recipient = ""
     var selection = AlertSelection()
     var timeout: Duration
-    /// A strftime(3) format. If it is empty, the agent gets no formatted timestamp.
+    /// The strftime(3) format of `CRM_alert_timestamp`. If it is empty, that variable is not set.
     var timestampFormat: String
     /// The instance attributes, which the agent receives as environment variables.
     var parameters: [String: String] = [:]
 
-    /// Returns the subscriptions of a configuration in the order in which Pacemaker calls them: the last one first.
+    /// Returns the alert subscriptions of a configuration, in reverse order of definition, which is the order in which
+    /// Pacemaker calls them.
     ///
-    /// - Parameter isInEffect: Whether a rule is satisfied now.
+    /// - Parameter isInEffect: Returns whether a `rule` element is currently satisfied.
     /// - Source: Pacemaker Explained, "Alerts"; behaviour of Pacemaker 2.1.5, and of 2.1.6 for `enabled`.
     static func all(in configuration: XMLElement, isInEffect: (XMLElement) -> Bool) -> [AlertSubscription] {
         var subscriptions: [AlertSubscription] = []
@@ -64,7 +65,8 @@ struct AlertSelection: Sendable, Equatable {
     /// Creates the default selection: everything except node attributes.
     init() {}
 
-    /// - Parameter select: An empty element is treated as a missing one.
+    /// Creates the selection that an alert's `select` element specifies. A missing or empty element gives the default
+    /// selection.
     init(_ select: XMLElement?) {
         guard let select, !select.children.isEmpty else { return }
         includesNodes = select.child("select_nodes") != nil

@@ -17,7 +17,8 @@ struct Alerts: Sendable {
     private var count: UInt64 = 0
     private var open: [(run: AgentRunID, subscription: AlertSubscription)] = []
     private var waiting: [(run: AgentRunID, invocation: AgentInvocation, subscription: AlertSubscription)] = []
-    /// The transient attributes as last seen, by node ID and name. It is `nil` while no alert selects attributes.
+    /// The last known values of the transient attributes, keyed by node ID and then by name, for detecting changes.
+    /// `nil` while no alert selects attributes.
     private var attributes: [String: [String: String]]?
 
     var isEmpty: Bool { subscriptions.isEmpty }
@@ -71,7 +72,8 @@ struct Alerts: Sendable {
         return environment
     }
 
-    /// Logs a failed agent, and starts the next queued alert of the same subscription.
+    /// Handles the exit of an alert agent: logs it if it failed, and starts the next queued alert of the same
+    /// subscription.
     mutating func agentFinished(_ run: AgentRunID, _ outcome: AgentOutcome) -> [ComponentEffect] {
         guard let index = open.firstIndex(where: { $0.run == run }) else { return [] }
         let subscription = open.remove(at: index).subscription
@@ -131,7 +133,7 @@ struct Alerts: Sendable {
 }
 
 extension AgentOutcome {
-    /// Describes why a program that should have exited with status 0 failed, or returns `nil` if it did not.
+    /// Describes how an alert agent failed, or returns `nil` if it succeeded or was terminated on request.
     fileprivate func problem(timeout: Duration) -> String? {
         let said =
             (errorOutput + "\n" + output).split(whereSeparator: \.isNewline).first.map { ": \($0.prefix(500))" } ?? ""

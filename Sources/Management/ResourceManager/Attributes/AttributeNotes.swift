@@ -1,11 +1,11 @@
 import CIB
 import ClusterTypes
 
-/// Node attributes that are in neither the CIB nor `AttributeStore`: the names of deleted attributes, so that a query
-/// shows that they are known, and attributes that were set for unknown nodes.
+/// Remembers two kinds of transient node attributes that are in neither the CIB nor `AttributeStore`: deleted
+/// attributes, which queries still list by name, and attributes that were set for nodes that have never joined.
 ///
-/// The notes are the same on every member. They arrive in the agreed order, and a joining node learns the existing ones
-/// from the other members' `Hello`.
+/// Every member has the same notes. Changes are delivered to all members in the same order, and a joining node receives
+/// the existing notes in the other members' `Hello` messages.
 ///
 /// - Source: behaviour of Pacemaker 2.1.5's attribute daemon.
 struct AttributeNotes: Sendable, Equatable {
@@ -13,7 +13,7 @@ struct AttributeNotes: Sendable, Equatable {
         /// The node's ID in the CIB, or its name if it is not in the CIB.
         var node: String
         var name: String
-        /// `nil` if the attribute was deleted.
+        /// The attribute's value, or `nil` if the attribute was deleted.
         var value: String?
 
         fileprivate var size: Int { node.utf8.count + RequestLimits.size(ofAttribute: name, value) }
@@ -22,7 +22,7 @@ struct AttributeNotes: Sendable, Equatable {
     private(set) var all: [Note] = []
 
     private static let countLimit = 1000
-    /// In bytes.
+    /// The maximum total size of all notes, in bytes.
     private static let sizeLimit = 1 << 20
     /// The limits as they appear in error messages.
     static let limits = "the limit of \(countLimit) attributes or \(sizeLimit) bytes"
@@ -46,7 +46,7 @@ struct AttributeNotes: Sendable, Equatable {
         }
     }
 
-    /// Merges another member's notes. If both have a note for the same attribute, the earlier one wins.
+    /// Adds another member's notes, except those for which this node already has a note with the same node and name.
     mutating func learn(_ others: [Note]) { for note in others where index(of: note) == nil { take(note) } }
 
     func of(_ node: String) -> [Note] { all.filter { $0.node == node } }

@@ -11,7 +11,8 @@ import ClusterTypes
 ///
 /// - Source: behaviour of Pacemaker 2.1.5's attribute daemon.
 struct AttributeStore: Sendable {
-    /// How an attribute is stored. It is the same on all nodes.
+    /// The settings of an attribute that apply on all nodes: its dampening delay, whether it is private, and its
+    /// attribute set.
     struct DampeningPolicy: Sendable, Equatable {
         var delay: Duration = .zero
         var isPrivate = false
@@ -25,7 +26,8 @@ struct AttributeStore: Sendable {
         case removed
     }
 
-    /// An attribute in a member's `Hello`: how it is stored, and that member's value.
+    /// One attribute as a member announces it in its `Hello` message: its name, its settings and its value on that
+    /// member.
     struct Entry: Sendable, Equatable {
         var name: String
         var keeping: DampeningPolicy
@@ -46,7 +48,8 @@ struct AttributeStore: Sendable {
     }
 
     private var attributes: [String: Attribute] = [:]
-    /// The attributes that the members of a new group have announced so far.
+    /// The attributes collected from `Hello` messages since the last membership change. They replace `attributes` once
+    /// all members have sent one.
     private var announced: [String: Attribute] = [:]
     /// The changed attributes that have not been written to the CIB yet. Each has a timer running on this node.
     private var waiting: Set<String> = []
@@ -73,9 +76,11 @@ struct AttributeStore: Sendable {
         try RequestLimits.check("private and dampened node attributes", bytes: bytes, limit: RequestLimits.attributes)
     }
 
-    /// Applies a change that all members receive.
+    /// Applies a change of an attribute on `node`, and returns when it must be written to the CIB. Every member applies
+    /// the same changes.
     ///
-    /// - Parameter recorded: The node's value in the CIB, and whether any node has the attribute there.
+    /// - Parameter recorded: The attribute's value for `node` in the CIB, and whether any node has the attribute in the
+    ///   CIB.
     mutating func apply(
         _ change: NodeAttributeChange, node: NodeID, recorded: (value: String?, isKnown: Bool)
     ) -> Writing {
@@ -123,7 +128,8 @@ struct AttributeStore: Sendable {
         attributes.keys.sorted().compactMap { name in attributes[name]?.values[node].map { (name, $0) } }
     }
 
-    /// Returns the values of a node that the CIB should have now.
+    /// Returns a node's stored values that belong in the CIB now: those that are neither private nor waiting for their
+    /// dampening delay.
     func recordedValues(of node: NodeID) -> [(name: String, value: Value, set: String?)] {
         values(of: node).compactMap { name, value in
             guard !waiting.contains(name), let keeping = attributes[name]?.keeping, !keeping.isPrivate else {
@@ -135,7 +141,7 @@ struct AttributeStore: Sendable {
 
     // MARK: Members
 
-    /// Returns the entries for this node's `Hello`.
+    /// Returns all stored attributes with their values on `node`, for that node's `Hello` message.
     func entries(of node: NodeID) -> [Entry] {
         attributes.keys.sorted().compactMap { name in
             attributes[name].map { Entry(name: name, keeping: $0.keeping, value: $0.values[node]) }
@@ -159,6 +165,6 @@ struct AttributeStore: Sendable {
 }
 
 extension AttributeStore.Value {
-    /// `nil` for a deleted value.
+    /// The value as text, or `nil` if it was deleted.
     var text: String? { if case .text(let text) = self { text } else { nil } }
 }

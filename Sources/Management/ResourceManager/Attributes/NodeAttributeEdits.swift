@@ -7,8 +7,10 @@ import XMLTree
 struct NodeAttributeEdits {
     var document: CIBDocument
 
-    /// - Throws: `.invalid` for an empty name or too many attributes, and `.notFound` for a node that is not in the
-    ///   relevant section of the CIB.
+    /// Returns the CIB operations that set or delete a transient or permanent attribute of a node.
+    ///
+    /// - Throws: `.invalid` for an empty name, an invalid set ID or an exceeded size limit; `.notFound` for a transient
+    ///   attribute of a node that has no `node_state`.
     func operations(
         for change: NodeAttributeChange, node: some NodeStateOwner
     ) throws(ClientFailure) -> [CIBOperation] {
@@ -43,8 +45,9 @@ struct NodeAttributeEdits {
             "the transient attributes of \(change.node)", bytes: bytes, limit: RequestLimits.attributes)
     }
 
-    /// Sets a transient attribute, or deletes it if `value` is `nil`. An existing attribute stays in its set, and a new
-    /// one goes into the set `wanted`.
+    /// Returns the CIB operations that set a transient attribute, or delete it if `value` is `nil`. An existing
+    /// attribute stays in its attribute set. A new one goes into the set with the ID `wanted`, or into the default set
+    /// if that is `nil`.
     func transient(
         _ name: String, _ value: String?, of node: some NodeStateOwner, inSet wanted: String?,
         isUtilization: Bool = false
@@ -75,7 +78,8 @@ struct NodeAttributeEdits {
         return [.modify(state, in: .section(.status), allowsCreation: true)]
     }
 
-    /// Sets a permanent attribute, or deletes it if the change has no value.
+    /// Returns the CIB operation that sets a permanent attribute of the node with this ID, or deletes it if the change
+    /// has no value.
     func permanent(_ change: NodeAttributeChange, id: String) -> CIBOperation {
         let set = attributeSet(of: id)
         let existing = set?.children.first { $0["name"] == change.name }

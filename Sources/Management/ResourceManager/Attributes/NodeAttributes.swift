@@ -8,7 +8,8 @@ import XMLTree
 struct NodeAttributes: Sendable {
     private(set) var store = AttributeStore()
     private(set) var notes = AttributeNotes()
-    /// The updates that arrived before the membership had settled, in the agreed order.
+    /// The attribute updates that arrived during a membership change, in delivery order. They are applied once all
+    /// members have the same CIB.
     private var deferred: [(order: AttributeUpdate, sender: GroupMember)] = []
 
     // MARK: - Membership
@@ -74,9 +75,10 @@ struct NodeAttributes: Sendable {
         return write(in: cluster)
     }
 
-    /// On the DC, writes the stored values whose dampening delay has elapsed to the CIB.
+    /// On the DC, returns the CIB changes that write the stored values whose dampening delay has elapsed.
     ///
-    /// - Parameter renewed: The nodes whose attributes are about to be erased from the CIB.
+    /// - Parameter renewed: The nodes whose transient attributes are about to be erased from the CIB, so that all their
+    ///   values must be written again.
     func write(renewed: [NodeID] = [], in cluster: ClusterView) -> [ComponentEffect] {
         guard cluster.isSettledController, cluster.isControllerActive || !renewed.isEmpty else { return [] }
         let edits = NodeAttributeEdits(document: cluster.document)
@@ -99,7 +101,8 @@ struct NodeAttributes: Sendable {
 
     // MARK: - Queries
 
-    /// Returns all transient attributes as `node_state` elements: those in the CIB, those in the store, and the notes.
+    /// Returns all transient attributes as `node_state` elements, including the private, dampened and deleted ones and
+    /// those of unknown nodes.
     func elements(in document: CIBDocument) -> [XMLElement] {
         let known = document.status.children("node_state")
         let unknown = Set(notes.all.map(\.node)).subtracting(known.compactMap(\.id)).sorted()
@@ -139,7 +142,8 @@ extension NodeAttributeChange {
     /// Whether the change deletes a transient attribute. All members then remember its name, even if it never existed.
     var isRemoval: Bool { value == nil && lifetime == .reboot && !isUtilization }
 
-    /// Whether the change is for a node that has never joined, and the client allows that.
+    /// Returns whether the change is for a node that has never joined, and the client has allowed such nodes
+    /// (`allowsUnknownNode`).
     func isForUnknownNode(in cluster: ClusterView) -> Bool {
         guard allowsUnknownNode, lifetime == .reboot, !name.isEmpty else { return false }
         return cluster.stateOwner(named: node).flatMap { cluster.document.nodeState(of: $0) } == nil

@@ -4,16 +4,16 @@ import ClusterTypes
 import Fencing
 import XMLTree
 
-/// Applies the ACLs to one client's request. It changes nothing.
+/// Checks one client's request against the ACLs, without changing anything.
 ///
-/// CIB changes get a dry run here. Every member checks them again at the same point in the agreed order.
+/// A CIB change is checked here by a dry run on the local CIB. Every member checks it again when it applies the change.
 struct ClientAccess {
     let client: ClientIdentity
     let cluster: ClusterView
     /// The client's ACLs, or `nil` if it is unrestricted.
     let rules: AccessRules?
-    /// The user whose ACLs a change must obey. Without ACLs the members need not know the user, but a joining node may
-    /// still receive a CIB that has some.
+    /// The user whose ACLs the members check a CIB change against, or `nil` if no check is needed. While this node is
+    /// joining, it is set even if the local CIB has no ACLs, because the cluster's CIB may have some.
     private let subject: AccessSubject?
     /// Whether a change submitted now would be applied to this node's current CIB.
     private let isCIBCurrent: Bool
@@ -78,7 +78,9 @@ struct ClientAccess {
                     : "kind=\"write\" for the node's node_state"))
     }
 
-    /// - Parameter action: Completes the sentence "only root and hacluster may…".
+    /// Rejects the request unless the client is root or hacluster.
+    ///
+    /// - Parameter action: The verb phrase for the error message "only root and hacluster may…".
     func requirePrivilege(to action: String) throws(ClientFailure) {
         guard client.subject != nil else { return }
         throw ClientFailure(.forbidden, "only root and hacluster may \(action), not user \"\(client.user)\"")
@@ -142,7 +144,8 @@ struct ClientAccess {
             operations, expectedVersion: version, isFromClient: isFromClient, subject: subject, origin: origin)
     }
 
-    /// Checks an attribute that is kept outside the CIB against the ACLs for the element that it would have there.
+    /// Checks that the ACLs would let the client set an attribute that is kept outside the CIB, by a dry run of writing
+    /// it to the CIB.
     private func dryRun(_ attribute: NodeAttributeChange) throws(ClientFailure) {
         let wanted = attribute.value ?? ""
         // Writing an unchanged value needs no permission but may still change the store, so a second value is tried.
@@ -156,7 +159,8 @@ struct ClientAccess {
         }
     }
 
-    /// Deleting an attribute that is not in the CIB changes nothing there, so it requires permission to set it.
+    /// Checks that the client may delete a transient attribute. If the attribute is not in the CIB, deleting it changes
+    /// nothing that an ACL could match, so permission to set it is required instead.
     private func dryRunRemoval(_ change: NodeAttributeChange) throws(ClientFailure) {
         guard let owner = cluster.stateOwner(named: change.node), let state = cluster.document.nodeState(of: owner)
         else { return }
@@ -171,12 +175,13 @@ struct ClientAccess {
         do { return try cluster.document.rehearse(change) } catch { throw ClientFailure(error) }
     }
 
-    /// Keeps a change that would be rejected from reaching the other members.
+    /// Tries a change on the local CIB, and throws if it is invalid, so that it is not sent to the other members.
     ///
-    /// While this node is joining or has changes pending, a change may be valid for the CIB that it will be applied to
-    /// but not for the current one. An unrestricted client's change is then sent anyway, unless it exceeds a limit.
+    /// While this node is joining or has changes pending, the local CIB may differ from the one that the change will be
+    /// applied to. An unrestricted client's change is then sent even if the dry run fails, unless it is malformed or
+    /// exceeds a limit.
     ///
-    /// - Returns: The CIB with the change applied, or `nil` if the decision is left to the members.
+    /// - Returns: The CIB with the change applied, or `nil` if the dry run failed and the change is to be sent anyway.
     @discardableResult
     func dryRunBeforeSending(_ change: CIBChange) throws(ClientFailure) -> CIBDocument? {
         do { return try dryRun(change) } catch {

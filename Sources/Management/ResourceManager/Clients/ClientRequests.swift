@@ -7,7 +7,7 @@ import XMLTree
 
 /// Serves the requests of this node's clients, and tracks those that are still waiting for an answer.
 struct ClientRequests: Sendable {
-    /// A client that is waiting for the CIB to differ from a version.
+    /// A client that is waiting for the CIB to change from `version`.
     struct Watch: Sendable {
         var id: RequestID
         var client: ClientIdentity
@@ -95,7 +95,7 @@ struct ClientRequests: Sendable {
             try cluster.requireMembership()
             guard RegisteredFencing.accepts(element) else {
                 throw ClientFailure(
-                    .invalid, "expected a fence device with an id, or a level with a target and an index of 1 to 9")
+                    .invalid, "expected a fence device with an id, or a fencing level with a target and index 1 to 9")
             }
             guard fencing.registered.hasRoom(for: element) else {
                 throw ClientFailure(
@@ -113,7 +113,7 @@ struct ClientRequests: Sendable {
             try cluster.requireMembership()
             try cluster.requireNode(node)
             guard !cluster.isMember(named: node) else {
-                throw ClientFailure(.invalid, "node \"\(node)\" is a member of the cluster: it is not down")
+                throw ClientFailure(.invalid, "node \"\(node)\" is a member of the cluster, so it is not down")
             }
             let request = awaitFencing(of: node, .off, purpose: .order, timeout: nil, delay: nil, id, access)
             return [.send(fencing.message(requesting: request, isConfirmation: true, in: cluster))]
@@ -195,14 +195,16 @@ struct ClientRequests: Sendable {
 
     var hasWatches: Bool { !watches.isEmpty }
 
-    /// Removes and returns the watches that the CIB's current version satisfies.
+    /// Removes and returns the clients that were waiting for the CIB to change, if it now has a different version than
+    /// the one they last saw.
     mutating func removeWatches(ifNot version: CIBVersion) -> [Watch] {
         let due = watches.filter { $0.version != version }
         if !due.isEmpty { watches.removeAll { $0.version != version } }
         return due
     }
 
-    /// Returns the number for a message whose delivery answers a client.
+    /// Allocates a number for a message to all members, and records that `client` is to be answered when that message
+    /// is delivered.
     private mutating func awaitMessage(for client: RequestID) -> UInt64 {
         lastMessage += 1
         messages[lastMessage] = client
@@ -211,13 +213,14 @@ struct ClientRequests: Sendable {
 
     mutating func removeClient(awaiting number: UInt64) -> RequestID? { messages.removeValue(forKey: number) }
 
-    /// Answers the client, if any, that is waiting for a message.
+    /// Answers the client, if any, that is waiting for the message with this number. `failure` is the error text, or
+    /// `nil` for success.
     mutating func complete(_ number: UInt64, failure: String? = nil) -> [ComponentEffect] {
         guard let client = removeClient(awaiting: number) else { return [] }
         return [.respond(client, failure.map { .refused(ClientFailure(.failed, $0)) } ?? .done)]
     }
 
-    /// Returns a fencing request whose result answers a client.
+    /// Creates a fencing request, and records that `client` is to be answered with its result.
     private mutating func awaitFencing(
         of target: String, _ action: FencingAction, purpose: FencingRequest.Purpose, timeout: Duration?,
         delay: Duration?, _ client: RequestID, _ access: ClientAccess
@@ -265,7 +268,8 @@ struct ClientRequests: Sendable {
 }
 
 extension ClusterView {
-    /// A change requested while the node is still joining is applied and answered once it has joined.
+    /// Rejects a request unless this node has started and has not yet begun to leave the process group. A node that is
+    /// still joining accepts changes and applies them once it has joined.
     fileprivate func requireRunning() throws(ClientFailure) {
         guard phase == .running || phase == .leaving else {
             throw ClientFailure(.unavailable, "this node has not started yet, or is leaving the cluster")

@@ -4,20 +4,22 @@ import XMLTree
 
 /// Size limits, in bytes, for requests and for the data that they can make every node store outside the configuration.
 package enum RequestLimits {
-    /// The limit for any user who has an ACL. A larger request needs `ClientRequest.checkSize` first.
+    /// The largest request that any user with an ACL may send unannounced. A larger one must be preceded by
+    /// `ClientRequest.checkSize`.
     package static let smallRequest = 64 << 10
-    /// The limit for a user whose ACLs grant some write access.
+    /// The largest request that a user who is restricted by ACLs may send. It requires an ACL that grants write access.
     static let restrictedRequest = 4 << 20
-    /// The name of a node, resource, device, attribute or attribute set.
+    /// The maximum length of the name of a node, resource, device, attribute or attribute set.
     static let name = 1024
-    /// A secret's resource and parameter are used as file names, and the parameter gets a suffix.
+    /// The maximum length of a secret's resource name or parameter name. Both become file names, and the parameter name
+    /// gets a suffix.
     static let secretName = 250
     /// The maximum size of a node attribute's or secret's value.
     static let value = 64 << 10
     /// The maximum total size of one node's transient attributes in the CIB. The same limit applies to all private and
     /// dampened attributes of the cluster.
     static let attributes = 8 << 20
-    /// The name of a client program, as recorded in the CIB.
+    /// The length to which the name of a client program is truncated when it is recorded in the CIB.
     static let clientName = 64
 
     /// Returns how much one attribute counts towards a limit. The constant accounts for its IDs and memory overhead.
@@ -25,7 +27,9 @@ package enum RequestLimits {
         64 + name.utf8.count + (value?.utf8.count ?? 0)
     }
 
-    /// - Throws: `.invalid`, naming the limit that is exceeded.
+    /// Checks a size against a limit. `what` names the data in the error message.
+    ///
+    /// - Throws: `.invalid` if `bytes` exceeds `limit`.
     static func check(_ what: String, bytes: Int, limit: Int) throws(ClientFailure) {
         guard bytes > limit else { return }
         throw ClientFailure(.invalid, "\(what) would take \(bytes) bytes, over the limit of \(limit) bytes")

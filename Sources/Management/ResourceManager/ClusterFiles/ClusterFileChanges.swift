@@ -1,7 +1,7 @@
 internal import APIMessages
 import ClusterTypes
 
-/// Coordinates changes to the files that all nodes share: the node list, addresses, cluster name and key.
+/// Coordinates changes to corosync.conf (node list, addresses, cluster name) and the authentication key on all nodes.
 struct ClusterFileChanges: Sendable {
     /// How long a node that was just added is expected to join at any moment.
     private static let joinTimeout = Duration.seconds(30)
@@ -24,14 +24,15 @@ struct ClusterFileChanges: Sendable {
         return [.send(.changeFiles(order))]
     }
 
-    /// All nodes must be online. One that returned with an old node list or key would disturb the ring or never find it.
+    /// Returns the reason why corosync.conf or the key cannot be changed now, or `nil` if it can. All nodes must be
+    /// online, because one that returned with an old node list or key would disturb the ring or never find it.
     private func objection(to change: ClusterFileChange, in cluster: ClusterView) -> ClientFailure? {
         guard cluster.isQuorate else {
             return ClientFailure(.unavailable, "cannot change corosync.conf or the key while the cluster has no quorum")
         }
         let missing = cluster.settings.nodes.filter { $0.id != change.node?.id && !cluster.isMember($0.id) }
         if let added, missing.map(\.id) == [added.node], cluster.now - added.at < Self.joinTimeout {
-            return ClientFailure(.versionConflict, "\(missing[0].name) is about to join: try again when it has joined")
+            return ClientFailure(.versionConflict, "\(missing[0].name) was just added: try again when it has joined")
         }
         if let first = missing.first {
             return ClientFailure(
@@ -47,7 +48,8 @@ struct ClusterFileChanges: Sendable {
         return ClientFailure(.versionConflict, "another change to corosync.conf or the key is in progress: try again")
     }
 
-    /// Handles a request that all members have received at the same point in the agreed order.
+    /// Has this node make the requested change to corosync.conf or the key, or do a dry run of it. Every member
+    /// receives the request.
     mutating func delivered(_ order: ClusterFileRequest, in cluster: ClusterView) -> [ComponentEffect] {
         if order == vote?.order { vote?.delivered(to: cluster.members.map(\.node)) }
         guard case .add(let node, _) = order.change.step, !order.isDryRun else {

@@ -1,6 +1,7 @@
 package import ClusterTypes
 
-/// A request to all members to change their files. It is sent twice: first as a dry run, then for real.
+/// A request to all members to change corosync.conf or the authentication key. It is sent twice: first as a dry run,
+/// then for real.
 package struct ClusterFileRequest: Sendable, Equatable {
     package var change: ClusterFileChange
     /// The member that received the client's request. `number` identifies the request on that member.

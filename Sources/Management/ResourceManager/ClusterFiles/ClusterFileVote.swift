@@ -1,9 +1,9 @@
 import ClusterTypes
 
-/// Collects the members' answers to a file change, on the node that requested it.
+/// Collects the members' answers to a change of corosync.conf or the key, on the node that requested it.
 ///
-/// No member changes anything until all have confirmed that they can. A file that cannot be written, or a different
-/// node list, would leave nodes that cannot find each other.
+/// No member makes the change until all have confirmed that they can. Otherwise an unwritable file or a differing node
+/// list on one node would leave nodes that cannot find each other.
 struct ClusterFileVote: Sendable, Equatable {
     enum Next: Equatable {
         case waits
@@ -32,7 +32,7 @@ struct ClusterFileVote: Sendable, Equatable {
         return lost(node)
     }
 
-    /// Stops waiting for a member.
+    /// Stops waiting for a member that has answered or left, and returns the next step.
     mutating func lost(_ node: NodeID) -> Next {
         guard awaited?.remove(node) != nil, awaited?.isEmpty == true else { return .waits }
         awaited = nil

@@ -9,7 +9,8 @@ struct ActiveConfiguration: Sendable {
     private(set) var running = RunningConfiguration(CIBDocument())
     private(set) var options = ClusterOptions()
     private(set) var dependencies = ResourceDependencies()
-    /// Whether rules can affect the cluster options, the alerts or the placement of fence devices.
+    /// Whether the cluster options, alerts or constraints contain any `rule`, and must therefore be evaluated
+    /// repeatedly.
     private(set) var hasRules = false
     private var remarks = ConfigurationWarnings()
 
@@ -19,7 +20,7 @@ struct ActiveConfiguration: Sendable {
 
     // MARK: - The CIB
 
-    /// Reads a new configuration section. `readOptions` must follow.
+    /// Loads the configuration section of a changed CIB. The caller must call `readOptions` next.
     mutating func load(_ document: CIBDocument) -> [ComponentEffect] {
         let effects = recallNames(from: document)
         let previous = running.document.configuration
@@ -31,7 +32,9 @@ struct ActiveConfiguration: Sendable {
         return effects
     }
 
-    /// - Parameter isInEffect: Whether a rule is satisfied now.
+    /// Reads the cluster options from the loaded configuration, and logs a changed watchdog fencing timeout.
+    ///
+    /// - Parameter isInEffect: Returns whether a `rule` element is currently satisfied.
     mutating func readOptions(isInEffect: (XMLElement) -> Bool) -> [ComponentEffect] {
         let plain = running.plain
         hasRules = false
@@ -45,19 +48,20 @@ struct ActiveConfiguration: Sendable {
 
     /// Logs the parts of the configuration that have no effect, unless they have been logged before.
     mutating func newWarnings(in document: CIBDocument) -> [ComponentEffect] {
-        remarks.news(in: document.root).map { .log(.warning, "the configuration: \($0)") }
+        remarks.news(in: document.root).map { .log(.warning, "configuration warning: \($0)") }
     }
 
     // MARK: - corosync.conf
 
     mutating func setUTCOffset(_ offset: Int64) { settings.utcOffset = offset }
 
-    /// Stops requesting a standby state on joining, because a DC has applied it.
+    /// Clears the request to join in standby or online (`startsInStandby`), once a DC has applied it.
     mutating func clearStartState() { settings.startsInStandby = nil }
 
     /// Applies reloaded watchdog timeouts and returns whether they changed.
     ///
-    /// The wait never shrinks while the daemon runs, because a lost node may still use the old timeouts.
+    /// The minimum wait for watchdog fencing never decreases while the daemon runs, because a lost node may still use
+    /// the old timeouts.
     mutating func setWatchdogLimits(_ limits: WatchdogLimits) -> Bool {
         guard let previous = settings.watchdog else { return false }
         settings.watchdog = limits
@@ -99,7 +103,7 @@ struct ActiveConfiguration: Sendable {
         return []
     }
 
-    /// Takes the names of absent nodes from the CIB.
+    /// Looks up in the CIB the names of other nodes that corosync.conf lists only by address.
     private mutating func recallNames(from document: CIBDocument) -> [ComponentEffect] {
         var effects: [ComponentEffect] = []
         for node in settings.nodes where Self.isAddress(node.name) && node.id != settings.node {

@@ -10,7 +10,7 @@ struct ActionDispatcher: Sendable {
     typealias Effect = Controller.Effect
     typealias Surroundings = Controller.Surroundings
 
-    /// The last field of every transition key. It distinguishes this controller's actions from those of other DCs.
+    /// The UUID at the end of every transition key. It distinguishes this controller's actions from those of other DCs.
     var transitionUUID = ""
     /// The actions of the latest transition that an earlier transition has already started.
     var takenOver = TakenOverActions()
@@ -65,7 +65,8 @@ struct ActionDispatcher: Sendable {
         }
     }
 
-    /// Returns whether an action must not run now. A new transition follows when the reason is gone.
+    /// Returns whether an action must be held back, because a node is running Pacemaker or the action's node is being
+    /// fenced. A new transition is computed once that ends.
     private mutating func withholds(
         _ action: TransitionGraph.Action, in surroundings: Surroundings, into effects: inout [Effect]
     ) -> Bool {
@@ -182,7 +183,8 @@ struct ActionDispatcher: Sendable {
 }
 
 extension Controller.Surroundings {
-    /// Returns whether the backoff after the last failed attempt is over. New transitions do not shorten it.
+    /// Returns whether fencing of the target may be attempted now, which is not the case during the backoff after a
+    /// failed attempt. New transitions do not shorten the backoff.
     fileprivate func mayFenceNow(_ target: String, _ action: FencingAction) -> Bool {
         pace.wait(for: target, action, limit: options.fencingMaxAttempts, at: now) == .zero
     }

@@ -5,16 +5,18 @@ import Executor
 import Fencing
 import TransitionGraph
 
-/// The controller during one term of this node as DC. It connects scheduler runs, transitions and their results.
+/// The controller's state for as long as this node remains DC. It requests scheduler runs, executes the transitions and
+/// handles the results of their actions.
 struct ActiveController: Sendable {
     typealias Effect = Controller.Effect
     typealias Surroundings = Controller.Surroundings
 
     private(set) var scheduler: SchedulerTrigger
     private(set) var announced: ControllerActivity?
-    /// `nil` while the cluster is idle.
+    /// The current transition, or `nil` if none is in progress.
     private var transition: ActiveTransition?
-    /// Outlives the transition, because a recurring monitor that was taken over can report further results.
+    /// Starts the actions of transitions. It outlives each transition, because a recurring monitor taken over from an
+    /// earlier transition can report further results.
     private var dispatcher = ActionDispatcher()
 
     init(lastSchedule: UInt64) { scheduler = SchedulerTrigger(lastNumber: lastSchedule) }
@@ -109,11 +111,11 @@ struct ActiveController: Sendable {
         }
     }
 
-    /// Replaces the current transition.
+    /// Replaces the current transition with a newly computed graph.
     ///
-    /// Operations of earlier transitions may be in flight or may just have completed. If the new graph plans them too,
-    /// they are not started again, and the actions that were to follow them still do. That is the only change that the
-    /// controller makes to the scheduler's graph.
+    /// Operations of earlier transitions may still be running or may just have completed. If the new graph contains the
+    /// same operations, they are not started again, and actions that the old graph ordered after them still wait for
+    /// them. The controller makes no other change to the scheduler's graph.
     private mutating func begin(
         _ graph: TransitionGraph, id: Int, after finished: SchedulerTrigger.PendingRun, in surroundings: Surroundings
     ) {
@@ -144,7 +146,9 @@ struct ActiveController: Sendable {
         dispatcher.reset(takingOver: takenOver)
     }
 
-    /// Returns the operations of the current transition that wait for a state-changing operation in the same component.
+    /// Returns the operations that the current transition orders after the in-flight operation `entry`, limited to
+    /// related resources (its component in `ResourceDependencies`). The result is empty unless `entry` changes its
+    /// resource's state.
     private func operationsThatWait(
         for entry: InFlightActions.Entry, _ dependencies: ResourceDependencies
     ) -> [TransitionGraph.Action] {
@@ -204,7 +208,7 @@ struct ActiveController: Sendable {
         return ownAction(transitionKey, entry: entry)
     }
 
-    /// Returns an action's ID within its transition, if this controller started the action.
+    /// Returns an action's ID within its transition, or `nil` if another DC started the action.
     private func ownAction(_ transitionKey: String, entry: InFlightActions.Entry) -> TransitionGraph.ActionID? {
         guard transitionKey.hasSuffix(":" + dispatcher.transitionUUID) else { return nil }
         return Int(exactly: entry.action).map { TransitionGraph.ActionID($0) }

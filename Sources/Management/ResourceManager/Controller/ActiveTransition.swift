@@ -5,10 +5,12 @@ import TransitionGraph
 /// The transition in progress, and the replaced transitions that may still have to send clone notifications.
 struct ActiveTransition: Sendable {
     private(set) var run: TransitionRun
-    /// Whether the transition was aborted. It then starts nothing but the notifications that are due.
+    /// Whether the transition was aborted. An aborted transition starts no more actions, except clone notifications
+    /// that are due.
     private(set) var isAborted = false
     private(set) var replacedRuns: [TransitionRun]
-    /// The components (see `ResourceDependencies`) whose state has changed since the scheduler's input was captured.
+    /// The sets of related resources (components of `ResourceDependencies`) whose state has changed since the
+    /// scheduler's input was captured. Their actions wait for the next transition.
     private var staleComponents: Set<Int>
 
     init(_ run: TransitionRun, staleComponents: Set<Int>, replacing previous: ActiveTransition?) {
@@ -29,13 +31,15 @@ struct ActiveTransition: Sendable {
         if isAsExpected { run.confirm(action) } else { run.fail(action) }
     }
 
-    /// Passes a result to the replaced transition that started the action, which may make notifications due.
+    /// Records an action's result in the earlier, replaced transition that started it. That transition may then have
+    /// clone notifications to send.
     mutating func end(_ action: TransitionGraph.ActionID, ofReplaced transition: Int64, isAsExpected: Bool) {
         guard let index = replacedRuns.firstIndex(where: { Int64($0.id) == transition }) else { return }
         if isAsExpected { replacedRuns[index].confirm(action) } else { replacedRuns[index].fail(action) }
     }
 
-    /// Holds back the remaining actions of a component until the next transition.
+    /// Holds back the remaining actions of a set of related resources (a component of `ResourceDependencies`) until the
+    /// next transition.
     mutating func markStale(_ component: Int) { staleComponents.insert(component) }
 
     /// Starts the actions that are ready, and the notifications that aborted or replaced transitions must still send.
@@ -78,8 +82,9 @@ struct ActiveTransition: Sendable {
         }
     }
 
-    /// Returns the components that must wait: stale ones, and those with an action of another transition in flight.
-    /// Recurring monitors hold nothing back, because any operation that changes the resource cancels them.
+    /// Returns the sets of related resources (components) whose actions must wait: those whose state has changed since
+    /// the scheduler ran, and those with an action of another transition in flight. Recurring monitors do not count,
+    /// because any operation that changes the resource cancels them.
     private func heldComponents(_ takenOver: TakenOverActions, in surroundings: Controller.Surroundings) -> Set<Int> {
         var held = staleComponents
         for entry in surroundings.inFlight.entries(exceptOf: run.id, from: surroundings.settings.node)
@@ -97,7 +102,8 @@ extension Controller.Surroundings {
         inFlight.entries.contains { settings.name(of: $0.node) == node }
     }
 
-    /// Returns the components that must be idle before an action can start.
+    /// Returns the sets of related resources (components) that must be idle before an action can start: that of its
+    /// resource and, on a remote node, that of the connection.
     fileprivate func components(of action: TransitionGraph.Action) -> [Int] {
         guard action.kind != .pseudo, let resource = action.resource else { return [] }
         // A remote node's connection resource has the same name as the node.

@@ -15,8 +15,9 @@ struct ClusterOptions: Equatable, Sendable {
     /// `transition-delay`: how long the controller waits after the last event before it runs the scheduler.
     var transitionDelay: Duration
     var fencingTimeout: Duration
-    /// `fencing-watchdog-timeout`: how long to wait until a lost node has been reset by its watchdog. Zero means that
-    /// the wait is derived from the configured timeouts; `nil` means that watchdog fencing is not used.
+    /// `fencing-watchdog-timeout`: how long to wait before assuming that a lost node has been reset by its watchdog. It
+    /// is `.zero` if the option is negative, in which case the wait is derived from the timeouts in corosync.conf, and
+    /// `nil` if the option is 0 or unset.
     var watchdogWait: Duration?
     /// `fencing-max-attempts`: the number of consecutive failures after which fencing is retried less often.
     var fencingMaxAttempts: Int
@@ -39,7 +40,9 @@ struct ClusterOptions: Equatable, Sendable {
     /// Creates the default options.
     init() { self.init([:]) }
 
-    /// - Parameter isInEffect: Returns whether a rule is currently satisfied.
+    /// Reads the cluster options from a CIB.
+    ///
+    /// - Parameter isInEffect: Returns whether a `rule` element is currently satisfied.
     init(of document: CIBDocument, isInEffect: (XMLElement) -> Bool = { _ in true }) {
         let sets = document.section(.clusterOptions)?.children("cluster_property_set") ?? []
         // The set that the command-line tools write takes precedence over all others.

@@ -7,7 +7,7 @@ struct ConfigurationWarnings: Sendable {
     /// The warnings for each section of the CIB, cached until the section changes.
     private var parts: [(part: XMLElement, remarks: [String])] = []
 
-    /// Returns the warnings that did not apply to the previous CIB.
+    /// Returns the warnings for this CIB that were not already found in the previous one.
     mutating func news(in root: XMLElement) -> [String] {
         var bare = root
         bare.children = []

@@ -16,7 +16,7 @@ import TransitionGraph
 /// - Deviation: Pacemaker does not run the scheduler until every action in flight has completed.
 struct Controller: Sendable {
     enum Event: Sendable {
-        /// This node is the DC, and all CIB replicas are equal.
+        /// This node has become the DC, and all members have the same CIB.
         case activated(transitionUUID: String)
         case deactivated
         /// The scheduler's input has changed. `isUrgent` means that the rest of the current transition may be wrong.
@@ -76,15 +76,17 @@ struct Controller: Sendable {
 
     /// All state that is valid only while this node is the DC; `nil` otherwise.
     private var active: ActiveController?
-    /// The number of the last scheduler run before this node's current or next term as DC.
+    /// The number of this node's last scheduler run, kept so that the numbering continues when it next becomes DC.
     private var lastSchedule: UInt64
 
+    /// Creates an inactive controller.
+    ///
     /// - Parameter lastSchedule: The number of the last scheduler run before the daemon restarted; 0 if unknown.
     init(lastSchedule: UInt64 = 0) { self.lastSchedule = lastSchedule }
 
     var isActive: Bool { active != nil }
 
-    /// The latest activity of this controller; `nil` unless this node is the DC.
+    /// What the controller is doing (idle, computing or running a transition); `nil` unless this node is the DC.
     var announced: ControllerActivity? { active?.announced }
 
     /// The scheduler run that is in progress, if any.

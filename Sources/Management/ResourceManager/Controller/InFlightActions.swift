@@ -8,16 +8,19 @@ import Executor
 struct InFlightActions: Sendable {
     struct Entry: Equatable, Sendable {
         var node: NodeID
-        /// The remote node on which the action runs, through the connection hosted by `node`.
+        /// The remote node on which the action runs, through the connection hosted by `node`; `nil` if it runs on
+        /// `node` itself.
         var remote: String?
         /// The DC that requested the action.
         var controller: NodeID
         var transition: Int64
         var action: Int64
         var request: OperationRequest
-        /// The operation. For a cancellation, this is the operation that is cancelled.
+        /// The resource, name and interval of the operation. For a cancellation, they are those of the operation being
+        /// cancelled.
         var key: OperationKey
-        /// False on the requesting DC until the request has been delivered back to it.
+        /// Whether the request has been delivered to the members. It is `false` only on the DC, between sending the
+        /// request and receiving it back.
         var isDelivered: Bool
 
         var place: OperationTarget { OperationTarget(member: node, remote: remote) }
@@ -47,7 +50,8 @@ struct InFlightActions: Sendable {
     /// All entries, in the order in which they were requested.
     var entries: [Entry] { table.values.sorted { $0.turn < $1.turn }.map(\.entry) }
 
-    /// Returns the entries of all other transitions. Takes constant time if there are none.
+    /// Returns all in-flight actions except those of the given transition and DC. Takes constant time if there are
+    /// none.
     func entries(exceptOf transition: Int, from controller: NodeID) -> [Entry] {
         let graph = Graph(controller: controller, transition: Int64(transition))
         if counts[graph, default: 0] == table.count { return [] }

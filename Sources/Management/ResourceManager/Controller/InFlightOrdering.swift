@@ -5,7 +5,7 @@ import TransitionGraph
 // actions that the old graph ordered after the start would begin too early.
 
 extension TransitionGraph {
-    /// An operation that is in flight.
+    /// An operation of an earlier transition that is still running, with the actions that must keep waiting for it.
     struct Begun {
         /// The operation's ID in this graph.
         var action: ActionID
@@ -13,7 +13,8 @@ extension TransitionGraph {
         var later: [Action]
     }
 
-    /// Identifies an action across graphs. Its key is unsuitable, because clone instance numbers can change.
+    /// Identifies the same action in different graphs. The operation key cannot be used, because clone instance numbers
+    /// can change.
     private struct Work: Hashable {
         var resource: String?
         var operation: String
@@ -26,8 +27,8 @@ extension TransitionGraph {
         }
     }
 
-    /// Makes actions wait for in-flight operations, as they did in the previous graph. Actions that this graph orders
-    /// before any of those operations are left unchanged.
+    /// Adds orderings so that actions wait for running operations as they did in the previous graph. An action that
+    /// this graph orders before any of those operations gets no new ordering.
     mutating func keepOrder(after operations: [Begun]) {
         var wanted: [Work: [ActionID]] = [:]
         for operation in operations {

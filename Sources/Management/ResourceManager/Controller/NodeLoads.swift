@@ -4,6 +4,8 @@
 enum LoadLevel: UInt8, Sendable {
     case negligible, noticeable, moderate, high
 
+    /// Classifies a node's load average relative to its CPU count and `load-threshold`.
+    ///
     /// - Parameters:
     ///   - average: The one-minute load average.
     ///   - threshold: `load-threshold`, as a fraction of the CPU capacity.
@@ -31,7 +33,8 @@ struct NodeLoads: Sendable {
         said = .negligible
     }
 
-    /// Records this node's load level, and returns it if it has changed and must be sent to the other nodes.
+    /// Records this node's load level. Returns it if it has changed and must be sent to the other nodes, and `nil`
+    /// otherwise.
     mutating func measured(_ level: LoadLevel) -> LoadLevel? {
         if level == said { return nil }
         said = level

@@ -4,27 +4,28 @@ struct ReadyActions: Sendable {
     /// The condition that the actions of a queue wait for.
     enum Queue: Hashable, Sendable {
         case nothing
-        /// A free action slot on the named node.
+        /// Waits until the limits allow another action on the node.
         case operation(node: String)
-        /// A free action slot and a free live migration slot on the node.
+        /// Waits until the limits allow both another action and another live migration on the node.
         case migration(node: String)
-        /// A free action slot that no other operation is waiting for. Monitoring a resource is less urgent than
-        /// recovering the next one.
+        /// Waits until the limits allow another action on the node and no other operation is queued there. Starting a
+        /// recurring monitor is less urgent than recovering the next resource.
         case monitor(node: String)
-        /// The node has no operations left, so it can shut down.
+        /// Waits until the node has no operations left, so that it can shut down.
         case departure(node: String)
-        /// No other transition has an action in flight for this component.
+        /// Waits until this set of related resources (a component of `ResourceDependencies`) is no longer held back,
+        /// for example by a running action of an earlier transition.
         case component(Int)
     }
 
     private struct Entry {
-        /// The position in the order in which the actions became ready.
+        /// A sequence number that records the order in which the actions became ready.
         var turn: Int
         /// An index into the graph's actions.
         var action: Int
     }
 
-    /// Empty queues are removed.
+    /// The waiting actions by condition, oldest first. Empty queues are removed.
     private var queues: [Queue: ArraySlice<Entry>] = [:]
     private var lastTurn = 0
 
@@ -34,7 +35,8 @@ struct ReadyActions: Sendable {
         queues[queue, default: []].append(Entry(turn: lastTurn, action: action))
     }
 
-    /// Returns the open queue whose first action has waited longest.
+    /// Among the queues for which `isOpen` is true, returns the one whose first action has waited longest, or `nil` if
+    /// there is none.
     func next(where isOpen: (Queue) -> Bool) -> Queue? {
         var next: (queue: Queue, turn: Int)?
         for (queue, entries) in queues {
@@ -63,7 +65,7 @@ struct ReadyActions: Sendable {
         queues[other, default: []].insert(entry, at: place ?? queues[other]?.endIndex ?? 0)
     }
 
-    /// The components that actions are waiting for.
+    /// The sets of related resources (components of `ResourceDependencies`) that have queued actions waiting for them.
     var components: [Int] {
         queues.keys.compactMap { if case .component(let component) = $0 { component } else { nil } }
     }

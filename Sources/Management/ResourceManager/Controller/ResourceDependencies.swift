@@ -17,7 +17,7 @@ struct ResourceDependencies: Sendable {
 
     init() {}
 
-    /// The configuration sections that the components depend on.
+    /// The configuration sections from which the dependencies between resources are read.
     static let sections = ["resources", "tags", "constraints"]
 
     init(configuration: XMLElement) {
@@ -33,8 +33,9 @@ struct ResourceDependencies: Sendable {
         for index in parents.indices { parents[index] = root(of: index) }
     }
 
-    /// Returns a resource's component. A clone instance (`web:0`) belongs to the component of its primitive, and a
-    /// container to that of its bundle. An orphaned resource has a component of its own.
+    /// Returns the number of a resource's component, which is the set of resources related to it. A clone instance
+    /// (`web:0`) belongs to the component of its primitive, and a container to that of its bundle. An orphaned resource
+    /// has a component of its own.
     func component(of resource: String) -> Int {
         if let index = componentOf[resource] { return parents[index] }
         if let index = componentOf[baseName(resource)] { return parents[index] }

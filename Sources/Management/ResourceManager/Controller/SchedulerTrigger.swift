@@ -10,7 +10,8 @@ struct SchedulerTrigger: Sendable {
     /// A scheduler run in progress, with the results that have arrived since its input was captured.
     struct PendingRun: Sendable {
         let id: ScheduleID
-        /// The components (see `ResourceDependencies`) that had an unexpected result.
+        /// The sets of related resources (components of `ResourceDependencies`) that had an unexpected result during
+        /// the scheduler run.
         fileprivate(set) var changedComponents: Set<Int> = []
         /// The actions that completed as expected.
         fileprivate(set) var completed: [InFlightActions.Entry] = []
@@ -22,7 +23,7 @@ struct SchedulerTrigger: Sendable {
     /// The number of the last scheduler run. Its transition has the same number.
     private(set) var lastNumber: UInt64
     private(set) var pending: PendingRun?
-    /// How urgently a run is needed, in addition to the pending one.
+    /// How urgently another scheduler run is needed, not counting the one in progress.
     private(set) var urgency = Urgency.none
     private var delay = Delay.over
     private var repetition = TransitionLoopDetector()
@@ -57,7 +58,7 @@ struct SchedulerTrigger: Sendable {
         effects.append(.compute(ScheduleID(lastNumber)))
     }
 
-    /// Ends the pending run and returns it. Returns `nil` if `id` belongs to an older run.
+    /// Marks the scheduler run in progress as finished and returns it. Returns `nil` if `id` belongs to an older run.
     mutating func finish(_ id: ScheduleID) -> PendingRun? { pending?.id == id ? pending.take() : nil }
 
     /// Returns whether a resource that was found running is still being probed on other nodes. Its recovery depends
@@ -95,7 +96,8 @@ struct SchedulerTrigger: Sendable {
         effects += [.arm(.pause, after: pause), .report(.warning, warning)]
     }
 
-    /// Ends the backoff after an event that can justify the same transition again.
+    /// Ends the delay between repeated transitions, after an event (such as a configuration change) that makes it
+    /// reasonable to plan the same actions again.
     mutating func resetBackoff(into effects: inout [Controller.Effect]) {
         repetition.forget()
         cancelBackoff(into: &effects)

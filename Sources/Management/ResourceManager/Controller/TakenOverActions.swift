@@ -25,8 +25,9 @@ struct TakenOverActions: Sendable {
 
     init() {}
 
-    /// Matches the operations to the actions of a graph. An action is taken over only if all earlier actions for the
-    /// same resource and node are too: a running start is not the start that the graph plans after a stop.
+    /// Matches operations of earlier transitions to the actions of a new graph. An action is taken over only if all
+    /// preceding actions for the same resource and node are too. For example, a start that is already running does not
+    /// replace a start that the graph plans after a stop.
     init(_ earlier: [Earlier], in graph: TransitionGraph) {
         if earlier.isEmpty { return }
         let places = Set(earlier.map { Place(node: $0.node, resource: $0.request.resource) })
@@ -51,8 +52,8 @@ struct TakenOverActions: Sendable {
         }
     }
 
-    /// Returns an action's position among the operations of one resource on one node. Returns 0 for an action that
-    /// cannot be taken over, because the rest of the graph determines which instances it affects.
+    /// Returns an action's rank in the sequence demote, stop, probe, start, promote, recurring monitor. Returns 0 for
+    /// an action that cannot be taken over, such as any action of a promotable clone or of a clone with notifications.
     private static func turn(of action: TransitionGraph.Action) -> Int {
         // Its notifications belong either to this transition or to the one that started it.
         if action["CRM_meta_notify"] == "true" { return 0 }
@@ -71,8 +72,9 @@ struct TakenOverActions: Sendable {
     /// Returns the current graph's ID for the operation that was started with this transition key.
     func action(_ transitionKey: String) -> TransitionGraph.ActionID? { actions[transitionKey] }
 
-    /// Returns `nil` if the action was not taken over. That holds for every notification: those of a replaced
-    /// transition are still sent, and their IDs may belong to other actions in the current graph.
+    /// Returns whether an action taken over from an earlier transition is still running or done, or `nil` if it was not
+    /// taken over. Notifications are never taken over: a replaced transition still sends its own, and their IDs may
+    /// belong to other actions in the current graph.
     func standing(of action: TransitionGraph.Action) -> Standing? {
         action.operation == "notify" ? nil : standings[action.id]
     }

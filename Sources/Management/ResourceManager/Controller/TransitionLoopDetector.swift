@@ -11,12 +11,13 @@ import TransitionGraph
 ///
 /// - Deviation: Pacemaker continues at full speed.
 struct TransitionLoopDetector: Sendable {
-    /// The number of repetitions that are tolerated as coincidence.
+    /// The number of repeated transitions at which the backoff begins. Fewer repetitions may be a coincidence.
     private static let allowance = 4
     /// The longest cycle of alternating transitions that is detected.
     private static let longestCycle = 4
     private static let longestPause = Duration.seconds(60)
-    /// A failing resource may recover at any time, so the backoff stays short.
+    /// The maximum backoff in a loop that involves failures. It is short because a failing resource may recover at any
+    /// time.
     private static let longestPauseAfterFailures = Duration.seconds(8)
     private static let rememberedFailures = 16
 
@@ -52,7 +53,8 @@ struct TransitionLoopDetector: Sendable {
         return min(.seconds(1 << min(count - Self.allowance, 6)), longest)
     }
 
-    /// Records a failure and returns whether it is new. A new failure can justify the same transition again.
+    /// Records a failure and returns whether it differs from the recent ones. A new failure resets the loop count,
+    /// because it is a valid reason to plan the same actions again.
     mutating func note(_ failure: Failure) -> Bool {
         if failures.contains(failure) { return false }
         failures = failures.suffix(Self.rememberedFailures - 1) + [failure]
@@ -60,7 +62,7 @@ struct TransitionLoopDetector: Sendable {
         return true
     }
 
-    /// Resets the detection after an event that can justify the same transition again.
+    /// Resets the loop detection, after an event that is a valid reason to plan the same actions again.
     mutating func forget() { self = TransitionLoopDetector() }
 
     /// Returns a hash of the graph's operations and their nodes; `nil` if the graph has only pseudo-actions.

@@ -19,7 +19,8 @@ struct TransitionRun: Sendable {
 
     let id: Int
     let graph: TransitionGraph
-    /// The DC that executes the graph, if any. It shuts down last, so that the other nodes still receive their actions.
+    /// The name of the DC that executes the graph, if known. It shuts down last, so that the other nodes still receive
+    /// their actions.
     private let conductor: String?
     /// The state of each action, indexed like the graph's actions.
     private(set) var states: [State]
@@ -31,14 +32,15 @@ struct TransitionRun: Sendable {
     private var openInputs: [Int]
     private var ready = ReadyActions()
     private var readyCount = 0
-    /// The post-notifications. They are "owed": they must be sent once the operations that they report have happened,
-    /// even if the transition is aborted. Empty if no clone uses notifications.
+    /// The graph's clone post-notifications, called "owed" actions because they must be sent once the operations that
+    /// they report have happened, even if the transition is aborted. Empty if no clone uses notifications.
     private let owed: Set<TransitionGraph.ActionID>
-    /// The indices of the owed actions that have become ready.
+    /// The indices of the post-notifications that have become ready.
     private var dueActions: [Int] = []
-    /// The indices of the owed actions that report a failed operation. Only other owed actions may follow them.
+    /// The indices of the post-notifications that report a failed operation. Completing one unblocks only other
+    /// post-notifications.
     private var afterFailure: Set<Int> = []
-    /// Keyed by node name.
+    /// The numbers of ready and running operations on each node, by node name.
     private var loads: [String: Load] = [:]
     private(set) var runningCount = 0
     private(set) var doneCount = 0
@@ -110,22 +112,24 @@ struct TransitionRun: Sendable {
     /// Whether no action is running and none can start.
     var isFinished: Bool { runningCount == 0 && readyCount == 0 }
 
-    /// Whether further notifications may become due.
+    /// Whether an action that is still running may lead to further clone post-notifications.
     var mayOwe: Bool { !owed.isEmpty && runningCount > 0 }
 
-    /// Whether notifications are owed for a failure, which blocks all other actions of the resource.
+    /// Whether a failed operation has clone post-notifications, which must be sent although the failure blocks the
+    /// resource's other actions.
     var owesForFailure: Bool { !afterFailure.isEmpty }
 }
 
 // MARK: - Starting actions
 
 extension TransitionRun {
-    /// Starts and returns the action that has been ready longest among those that may start. It counts as running until
-    /// it is confirmed or failed.
+    /// Starts and returns the action that has been ready longest among those that may start, or `nil` if none may. It
+    /// counts as running until `confirm` or `fail` is called.
     ///
     /// - Parameters:
     ///   - mayLeave: Returns whether a node with no remaining actions in this graph may shut down.
-    ///   - obstacle: Returns the component that an action must wait for, if any (see `release`).
+    ///   - obstacle: Returns the set of related resources (component) that an action must wait for, or `nil`. The
+    ///     action then stays queued until `release` frees it.
     mutating func takeNext(
         within limits: ActionLimits, mayLeave: (String) -> Bool = { _ in true },
         obstacle: (TransitionGraph.Action) -> Int? = { _ in nil }
@@ -161,7 +165,8 @@ extension TransitionRun {
         }
     }
 
-    /// Releases the actions that wait for any component other than `held`.
+    /// Requeues the actions that were waiting for a set of related resources (a component), unless that component is
+    /// still in `held`.
     mutating func release(except held: Set<Int>) {
         for component in ready.components where !held.contains(component) {
             while let index = ready.first(of: .component(component)) {
@@ -170,7 +175,7 @@ extension TransitionRun {
         }
     }
 
-    /// Starts and returns the owed actions that are ready.
+    /// Starts and returns the clone post-notifications that are ready.
     mutating func takeOwed() -> [TransitionGraph.Action] {
         let due = dueActions
         dueActions = []

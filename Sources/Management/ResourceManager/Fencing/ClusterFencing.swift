@@ -8,8 +8,8 @@ import XMLTree
 
 /// Connects this node's `Fencer` to the cluster: it passes on fencing messages, and reports and records the results.
 ///
-/// The fencers of all members follow every request. One of them coordinates, and all learn the result at the same
-/// point in the agreed order.
+/// The fencers of all members follow every request. One of them coordinates it, and all receive the result at the same
+/// point in the message order.
 struct ClusterFencing: Sendable {
     private(set) var fencer: Fencer
     /// The devices and levels that clients have registered outside the CIB.
@@ -73,7 +73,8 @@ struct ClusterFencing: Sendable {
         return avoidedNodes(of: devices, cluster.schedulerInput)
     }
 
-    /// Shortens the backoff after failed fencing if the resource is a fence device that works or was cleaned up.
+    /// Shortens the backoff after failed fencing if `resource` is a fence device. It is called when a resource has
+    /// started, passed a monitor or been cleaned up.
     func resourceMayHaveRecovered(_ resource: String) -> [ComponentEffect] {
         guard !fencer.pace.failures.isEmpty, fencer.isDevice(resource) else { return [] }
         let reason = "fence device \(resource) may be working again"
@@ -92,7 +93,8 @@ struct ClusterFencing: Sendable {
         unsettled.learn(accounts)
     }
 
-    /// Returns the effects that inform the fencer of the new membership, and the messages to receive after them.
+    /// Returns the effects that inform the fencer of a new membership, and the fencing messages that were deferred
+    /// during the change. The caller must handle those messages after the effects.
     mutating func membershipSettled(
         controller: NodeID, in cluster: ClusterView
     ) -> (effects: [ComponentEffect], deferred: [ManagerMessage]) {
@@ -106,7 +108,8 @@ struct ClusterFencing: Sendable {
 
     // MARK: - Requests
 
-    /// Returns the message that requests fencing of the target's current or most recent incarnation.
+    /// Returns the cluster message that requests fencing. The request is tied to the current or most recent run
+    /// (incarnation) of the target's daemon.
     func message(
         requesting request: FencingRequest, isConfirmation: Bool = false, in cluster: ClusterView
     ) -> ManagerMessage {
@@ -115,7 +118,8 @@ struct ClusterFencing: Sendable {
         return .fencingWanted(request, isConfirmation: isConfirmation)
     }
 
-    /// Handles a fencing message, or defers it until the membership has settled.
+    /// Handles a fencing message. During a membership change, the message is deferred until all members have the same
+    /// state.
     mutating func receive(_ message: ManagerMessage, in cluster: ClusterView) -> [ComponentEffect] {
         guard cluster.isSettled else {
             unsettled.hold(message)
@@ -171,7 +175,8 @@ struct ClusterFencing: Sendable {
 
     // MARK: - Results
 
-    /// Publishes and logs a result. Exits if this node itself was fenced, and otherwise sends alerts.
+    /// Publishes and logs a fencing result. If this node itself was fenced, the daemon exits; otherwise alerts are
+    /// sent.
     func announce(_ outcome: FencingOutcome, in cluster: ClusterView) -> [ComponentEffect] {
         let effects = outcome.isForegone ? [] : publish(outcome, in: cluster)
         // A fenced node is still running if the device only cuts it off from storage or the network. A result for an
@@ -203,7 +208,7 @@ struct ClusterFencing: Sendable {
         return [failed, .log(.error, "fencing of \(target) failed: \(outcome.result)\(retry)")]
     }
 
-    /// Returns the DC's CIB changes for a successful fencing test or a fenced remote node.
+    /// Returns the CIB changes with which the DC records a successful fencing test or a fenced remote node.
     func record(_ outcome: FencingOutcome, in cluster: ClusterView) -> [ComponentEffect] {
         guard let node = cluster.node(named: outcome.target) else {
             let isDown = outcome.result == .succeeded && outcome.action != .on

@@ -9,7 +9,8 @@ struct WatchdogFencingTimeout {
     private let limits: WatchdogLimits
     private let configured: Duration
 
-    /// Returns `nil` if the cluster does not rely on watchdog fencing.
+    /// Combines the cluster option with the limits from corosync.conf. Returns `nil` if the cluster does not use
+    /// watchdog fencing.
     init?(_ settings: ManagerSettings, _ options: ClusterOptions) {
         guard let limits = settings.watchdog, let configured = options.watchdogWait else { return nil }
         self.limits = limits
@@ -19,7 +20,8 @@ struct WatchdogFencingTimeout {
     /// The time after which a lost node counts as fenced by its watchdog.
     var wait: Duration { max(configured, limits.shortestWait) }
 
-    /// Logs the wait that is in effect, with a warning if the configured one is unsafe.
+    /// A log message that states the watchdog fencing timeout in effect. It is a warning if the configured value is too
+    /// short.
     var logEntry: [ComponentEffect] {
         let effect = "a lost node counts as fenced by its watchdog after \(wait.timeText)"
         guard configured > .zero, configured < limits.shortestSetting else { return [.log(.info, effect)] }
@@ -42,7 +44,8 @@ struct WatchdogFencingTimeout {
 }
 
 extension WatchdogLimits {
-    /// Returns the unsafe timeouts as `name=value`, from all sets of cluster options regardless of their rules.
+    /// Returns the `stonith-watchdog-timeout` settings that are too short, as `name=value`. All sets of cluster options
+    /// are examined, regardless of their rules.
     fileprivate func unsafeSettings(in document: CIBDocument) -> [String] {
         let sets = document.section(.clusterOptions)?.children("cluster_property_set") ?? []
         return sets.flatMap { $0.children("nvpair") }.compactMap { pair in

@@ -3,7 +3,7 @@ import Executor
 
 /// The output of an agent during an operation, prepared for the node's log.
 ///
-/// Standard output is included only if the operation failed. Otherwise it is the operation's answer and adds nothing.
+/// Standard error is always included, and standard output only if the operation had an unexpected result.
 struct AgentOutput {
     private static let lineLimit = 50
     private static let lengthLimit = 500

@@ -2,8 +2,8 @@ import Agents
 import XMLTree
 
 extension AgentReference {
-    /// Reads the agent that a resource had when its history began. Returns `nil` if the `lrm_resource` does not specify
-    /// one.
+    /// Reads the agent recorded in an `lrm_resource` element. Returns `nil` if the element has no valid class or no
+    /// type.
     init?(recordedIn entry: XMLElement) {
         guard let standard = entry["class"].flatMap({ AgentStandard(rawValue: $0) }), let type = entry["type"] else {
             return nil

@@ -11,7 +11,8 @@ import XMLTree
 enum FailCounts {
     private enum Increase { case none, one, infinity }
 
-    /// Returns the CIB operations that count a failure.
+    /// Returns the CIB operations that update the fail count and last-failure time for a result; none if it does not
+    /// count as a failure.
     static func changes(
         for report: ActionReport, in document: CIBDocument, startFailureIsFatal: Bool, wallTime: WallTime
     ) -> [CIBOperation] {
@@ -31,7 +32,8 @@ enum FailCounts {
         return [NodeStates.setAttribute(name(.count), to: count.description, of: report.place), time]
     }
 
-    /// Probes, notifications and migrations are not counted.
+    /// Returns how much a failure of this operation adds to the fail count. Probes, notifications and migrations add
+    /// nothing.
     private static func increase(for key: OperationKey, startFailureIsFatal: Bool) -> Increase {
         if key.interval > .zero { return .one }
         switch key.operation {
@@ -51,7 +53,8 @@ enum FailCounts {
         return names
     }
 
-    /// Also matches the names without an operation that older Pacemaker versions wrote.
+    /// Returns whether an attribute is a `fail-count` or `last-failure` attribute of the resource. The names without an
+    /// operation that older Pacemaker versions wrote also match.
     private static func concerns(_ attribute: String, _ resource: String) -> Bool {
         FailureAttribute.allCases.contains { $0.matches(attribute, resource: resource) }
     }

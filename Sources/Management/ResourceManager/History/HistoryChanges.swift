@@ -6,7 +6,7 @@ import XMLTree
 
 /// Builds the CIB operations that write and delete operation history: `lrm_resource` elements and their contents.
 enum HistoryChanges {
-    /// Writes the history entries of a result.
+    /// Returns the CIB operations that write an operation's result to the node's history (`lrm_rsc_op` entries).
     static func record(_ result: OperationResult, node: some NodeStateOwner, nodeName: String) -> [CIBOperation] {
         let entries = OperationRecord(result, node: nodeName).elements
         guard !entries.isEmpty else { return [] }
@@ -20,8 +20,8 @@ enum HistoryChanges {
         return [.modify(inNode(node, resource), in: .section(.status), allowsCreation: true)]
     }
 
-    /// Returns the new `shutdown-lock` value. A locked resource stays locked while it is stopped. `0` removes the lock,
-    /// and `nil` leaves it unchanged.
+    /// Returns the `shutdown-lock` value to record after an operation: the time of the lock if the resource is still
+    /// stopped, `0` to remove the lock, or `nil` to leave it unchanged.
     private static func shutdownLock(after result: OperationResult) -> String? {
         // A recurring monitor outlives the lock that was in effect when it was started.
         guard let since = result.request.shutdownLock, result.status != .pending, result.request.interval == .zero

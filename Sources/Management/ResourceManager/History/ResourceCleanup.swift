@@ -19,8 +19,9 @@ struct ResourceCleanup {
     /// Whether the next transition probes the cleared resources (`enable-startup-probes`).
     var isProbedAgain = true
 
-    /// Returns the resources to clear, ordered by node and then by resource as in the CIB. A resource that
-    /// `shutdown-lock` keeps for a node stays locked unless that node is named.
+    /// Returns the pairs of resource and node to clear, ordered by node and then by resource as in the CIB. A `nil`
+    /// argument selects all resources or all nodes. A resource locked by `shutdown-lock` is skipped unless its node is
+    /// named.
     ///
     /// - Throws: `.notFound` if the resource is in neither the configuration nor the history, or the node has no state.
     func places(resource: String?, node: String?) throws(ClientFailure) -> [Place] {
@@ -53,8 +54,8 @@ struct ResourceCleanup {
         return HistoryChanges.forget(resource: place.resource, node: place.node) + failCounts
     }
 
-    /// Clears a resource's fail counts on a node, and its last recorded failure. Without the latter, the scheduler
-    /// would request the same clearing again and again.
+    /// Returns the CIB operations that clear a resource's fail counts and its last recorded failure on a node. If that
+    /// record remained, the scheduler would keep asking for the fail count to be cleared.
     static func clearFailCounts(
         of resource: String, node: some NodeStateOwner, in document: CIBDocument
     ) -> [CIBOperation] {
@@ -109,8 +110,8 @@ struct ResourceCleanup {
         HistoryChanges.entries(of: resource, in: state).contains { OperationEvaluation(recorded: $0).isFailure }
     }
 
-    /// Whether a successful operation shows the resource's state, and the resource has not been found stopped since
-    /// (`on-fail=block`).
+    /// Returns whether the history has a successful non-recurring operation of the resource, and no later failure found
+    /// it stopped (as can remain recorded with `on-fail=block`).
     private func isAssumedRunning(_ resource: String, on state: XMLElement) -> Bool {
         let entries = HistoryChanges.entries(of: resource, in: state)
         func lastCall(_ isMeant: (XMLElement) -> Bool) -> Int32? {

@@ -6,7 +6,7 @@ package struct ClusterEvent: Sendable, Equatable {
         /// This node's daemon has started. Any state from earlier events may be outdated.
         case daemonStarted(node: String, version: String)
         case nodeJoined(node: String)
-        /// The node left the group without having shut down cleanly.
+        /// The node left the cluster without having shut down cleanly.
         case nodeLost(node: String)
         /// The node left after a clean shutdown.
         case nodeLeft(node: String)
@@ -26,7 +26,8 @@ package struct ClusterEvent: Sendable, Equatable {
         case schedulingFailed(reason: String)
         /// The DC has requested an operation, such as `web_start_0`.
         case actionStarted(operation: String, resource: String, node: String)
-        /// `resultCode` is the OCF exit code (0 for success, 7 for not running, and so on), and `outcome` describes it.
+        /// An operation that the DC requested has completed. `resultCode` is the OCF exit code (0 for success, 7 for
+        /// not running, and so on), and `outcome` describes it.
         case actionFinished(operation: String, resource: String, node: String, resultCode: Int, outcome: String)
         /// A recurring monitor returned an unexpected result.
         case resourceFailed(resource: String, node: String, resultCode: Int)

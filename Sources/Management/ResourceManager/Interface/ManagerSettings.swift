@@ -7,7 +7,7 @@ package import Replication
 
 /// The startup settings of a resource manager, including its own identity and the configured nodes.
 package struct ManagerSettings: Sendable, Equatable {
-    /// This node and process, as identified in the process group.
+    /// This daemon's node ID and process ID, which identify it in the resource managers' CPG group.
     package var member: GroupMember
     /// This node's name. It is one of `nodes`, unless the node list does not include this node.
     package var nodeName: String
@@ -28,10 +28,11 @@ package struct ManagerSettings: Sendable, Equatable {
     package var startWait: Duration
     /// The number of the last scheduler run that this node saved as DC. Numbering continues from there.
     package var lastSchedule: UInt64
-    /// The time zone, in seconds east of UTC, for rules that specify none and that this node evaluates outside the
-    /// scheduler. The default is 0.
+    /// This node's time zone, in seconds east of UTC; 0 by default. It applies to rules that specify no time zone, when
+    /// they are evaluated outside the scheduler.
     package var utcOffset: Int64 = 0
-    /// `nil` without `watchdog_fencing`.
+    /// The watchdog timeout and the minimum waits derived from it; `nil` if `watchdog_fencing` is not enabled in
+    /// corosync.conf.
     package var watchdog: WatchdogLimits?
     /// The number of CPUs, at least 1 (the default). It scales the load measurement and the number of concurrent
     /// actions.

@@ -10,9 +10,9 @@ package import XMLTree
 extension ResourceManagerNode {
     /// An input to the resource manager of one node.
     package enum Event: Sendable, Equatable {
-        /// The first event. `document` is the newest undamaged stored CIB, or `nil` on a new node, and `lineage` was
-        /// stored with it. `incarnation` must differ at every start of the daemon; the wall clock in nanoseconds will
-        /// do.
+        /// The daemon has started; this must be the first event. `document` is the newest undamaged CIB on disk, or
+        /// `nil` on a new node, and `lineage` was stored with it. `incarnation` must differ at every start of the
+        /// daemon, as the wall clock time in nanoseconds does.
         case started(document: CIBDocument?, lineage: CIBLineage = .none, incarnation: UInt64)
         case messaging(MessagingEvent)
         case timerFired(Timer)
@@ -26,9 +26,10 @@ extension ResourceManagerNode {
         case remoteLineChanged(RemoteSocketEvent)
         /// A message to deliver to a client on a remote node.
         case remoteClientReply(XMLElement, of: String)
-        /// The answer to `.readSecrets`, if this node has any secrets.
+        /// This node's stored secrets, as requested by `.readSecrets`. The event is omitted if there are none.
         case secretsRead([Secret])
-        /// The answer to `.changeFiles`: `nil` on success, or the reason why this node cannot make the change.
+        /// The result of a `.changeFiles` effect on corosync.conf or the key. `refusal` is the reason why this node
+        /// cannot make the change, or `nil` on success.
         case filesChanged(ClusterFileRequest, refusal: String?)
         case clientRequested(RequestID, ClientRequest, by: ClientIdentity)
         /// The node list was reloaded; it is sorted by ID. Removed nodes stay in the CIB until an administrator deletes
@@ -49,29 +50,30 @@ extension ResourceManagerNode {
         /// Arms a timer, replacing an equal one that is already armed.
         case arm(Timer, after: Duration)
         case cancel(Timer)
-        /// Durably writes the CIB (if given) and then its lineage. It is answered by `.documentStored` or
+        /// Durably writes the CIB (unless `nil`) and then its lineage. The result arrives as `.documentStored` or
         /// `.storeFailed`. Only one write is in progress at a time.
         case store(CIBStoreID, CIBDocument?, CIBLineage)
-        /// Runs an agent. It is always answered by `.agentFinished`.
+        /// Runs a resource, fence or alert agent. Its result always arrives as `.agentFinished`.
         case runAgent(AgentRun, AgentInvocation)
         /// Terminates an agent early. `.agentFinished` still follows.
         case terminateAgent(AgentRun)
         /// Controls the connection to a remote node. Its state changes arrive as `.remoteLineChanged`.
         case remoteLine(RemoteSocketRequest)
-        /// A message from a client on a remote node, forwarded by the daemon there. It is answered by
-        /// `.remoteClientReply`.
+        /// Handles a request from a client on the named remote node, which the daemon there has forwarded. The reply
+        /// arrives as `.remoteClientReply`.
         case remoteClientMessage(XMLElement, of: String)
         /// The connection to a remote node has ended, and so have the connections of its clients.
         case remoteClientsDisconnected(of: String)
-        /// Runs the scheduler on a snapshot. It is answered by `.scheduleComputed`. A newer request supersedes an older
-        /// one, whose answer is then ignored and may be omitted.
+        /// Runs the scheduler on a snapshot of the CIB. The result arrives as `.scheduleComputed`. A newer request
+        /// supersedes an older one, whose result is then ignored and may be omitted.
         case computeSchedule(ScheduleID, snapshot: XMLElement, now: WallTime)
-        /// Stores a secret on this node and answers the waiting request. With `isCopy`, it is stored only if the
-        /// existing one is older.
+        /// Stores a secret on this node and answers the client request, if one is given. With `isCopy`, a stored secret
+        /// is replaced only if it is older.
         case storeSecret(Secret, isCopy: Bool, for: RequestID?)
-        /// Reads this node's secrets. It is answered by `.secretsRead` if there are any.
+        /// Reads this node's stored secrets. If there are any, they arrive as `.secretsRead`.
         case readSecrets
-        /// Changes and reloads this node's files, or does a dry run. It is answered by `.filesChanged`.
+        /// Changes corosync.conf or the key on this node and reloads it, or does a dry run. The result arrives as
+        /// `.filesChanged`.
         case changeFiles(ClusterFileRequest)
         case respond(RequestID, ClientResponse)
         case publish(ClusterEvent)
@@ -90,9 +92,11 @@ extension ResourceManagerNode {
         case action(key: String)
         /// The next heartbeat to the other members is due.
         case heartbeat
-        /// Pacemaker stopped on a node and has not restarted.
+        /// The grace period after Pacemaker stopped on another node is over, so that node no longer counts as running
+        /// Pacemaker.
         case pacemakerGrace
-        /// This node asked to leave the group and has not received confirmation.
+        /// A shutdown has waited too long, either to join the cluster first or for confirmation that this node has left
+        /// the CPG group. The daemon exits.
         case departure
         /// A timer of this node's executor, or of the executor for a connected remote node.
         case executor(OperationExecutor.Timer, remote: String? = nil)
@@ -157,7 +161,7 @@ package enum ExitReason: Sendable, Equatable, CustomStringConvertible {
     /// A clean shutdown is complete. The exit status is 0, and the service manager must not restart the daemon.
     case shutDown
     /// This node was fenced by a peer but is still running. The daemon must stop at once and must not restart
-    /// automatically. With `resetsMachine`, the node must be reset before anything else.
+    /// automatically. If `resetsMachine` is set, the node must be reset immediately.
     case fenced(by: String, resetsMachine: Bool)
     /// This node cannot continue, for example because it cannot store the CIB or has violated the protocol. The daemon
     /// may be restarted.

@@ -11,7 +11,8 @@ package enum ScheduleOutcome: Sendable, Equatable {
 /// The parts of the scheduler's output that the controller needs.
 package struct ComputedSchedule: Sendable, Equatable {
     package var graph: TransitionGraph
-    /// When the scheduler must run again because a failure expires or a time-based rule changes, if ever.
+    /// When the scheduler must run again because a failure expires or a time-based rule changes; `nil` if neither will
+    /// happen.
     package var recheckAt: WallTime?
     /// Log lines that describe the planned changes to each resource.
     package var summary: [String]

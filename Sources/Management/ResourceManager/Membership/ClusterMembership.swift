@@ -15,13 +15,14 @@ struct ClusterMembership: Sendable {
     private var roster: Roster
     private var nodesKnownOff = NodesKnownDown()
     private var startWait = StartWait.pending
-    /// The nodes that have left the group since the last established membership, even if they are back.
+    /// The nodes that have left the CPG group since all members last exchanged their `Hello` messages, even if they
+    /// have rejoined.
     private var parted: [NodeID] = []
-    /// Whether a node asked to be put into standby or out of it when it joins.
+    /// For each node that requested a state on joining: `true` for standby, `false` for online.
     private var startStates: [NodeID: Bool] = [:]
     /// The changes that have not been published as events yet.
     private var unpublished = MembershipChanges()
-    /// The changes that this node has not recorded in the CIB as DC.
+    /// The membership changes that this node must still record in the CIB if it is or becomes the DC.
     private var unwritten = MembershipChanges()
 
     init(own: GroupMember) { roster = Roster(own: own, incarnation: 0) }
@@ -47,7 +48,8 @@ struct ClusterMembership: Sendable {
 
     // MARK: - Joining
 
-    /// Returns the `Hello` to send in the new view. The other components still have to add their state to it.
+    /// Handles a change of the CPG group's membership. Returns the `Hello` message to send, to which the other
+    /// components must still add their state, or `nil` if this node is not in the group.
     mutating func viewChanged(_ view: GroupView?, settings: ManagerSettings) -> Hello? {
         if let view {
             nodesKnownOff.viewChanged(view)
@@ -65,7 +67,8 @@ struct ClusterMembership: Sendable {
         !unwritten.joined.isEmpty || cluster.groupMembers.contains { !cluster.isMember($0.node) }
     }
 
-    /// Returns the new membership if this was the last missing `Hello`. `record` must follow.
+    /// Records a member's `Hello`. If it was the last one missing, returns the new membership, which the caller must
+    /// pass to `record`; otherwise returns `nil`.
     mutating func helloDelivered(_ hello: Hello, from sender: GroupMember) -> Roster.Establishment? {
         startStates[sender.node] = hello.startsInStandby
         guard case .established(let change)? = roster.receive(.helloDelivered(sender, hello)).first else { return nil }
@@ -89,10 +92,13 @@ struct ClusterMembership: Sendable {
         return change.lost + returned
     }
 
-    /// - Parameter holders: The members whose CIB all members have now.
+    /// Chooses the DC and returns its node ID.
+    ///
+    /// - Parameter holders: The members whose copy of the CIB the cluster continues with. The DC is chosen from them.
     mutating func chooseController(among holders: [GroupMember]) -> NodeID { roster.chooseController(among: holders) }
 
-    /// Returns the events, log lines and alerts for the changes since the last settled membership.
+    /// Returns the events, log lines and alerts for the nodes that have joined or left, and for a change of DC, since
+    /// the last call.
     mutating func publishChanges(controller: NodeID, in cluster: ClusterView) -> [ComponentEffect] {
         let changes = unpublished
         let names = members.map { cluster.name(of: $0.node) }
@@ -121,7 +127,7 @@ struct ClusterMembership: Sendable {
 
     // MARK: - The DC
 
-    /// Accepts another node as DC.
+    /// Records that another node is the DC, and deactivates this node's controller.
     mutating func follow(controller: NodeID) -> [ComponentEffect] {
         // The joined nodes are kept because the DC may fail before it has recorded them. A restarted node would then
         // keep the operation history of its previous incarnation.
@@ -154,7 +160,7 @@ struct ClusterMembership: Sendable {
     /// Brings the `node_state` of members and absent nodes up to date.
     ///
     /// - Parameter fenced: The names of the nodes that have been fenced and have not rejoined.
-    /// - Returns: The CIB changes, and the members whose transient attributes they erase.
+    /// - Returns: The CIB changes, and the members whose transient attributes those changes erase.
     mutating func recordNodeStates(
         fenced: Set<String>, in cluster: ClusterView
     ) -> (effects: [ComponentEffect], renewed: [NodeID]) {
@@ -182,7 +188,8 @@ struct ClusterMembership: Sendable {
         )
     }
 
-    /// Handles a node whose join reached the CIB only after it had left again and the absent nodes had been recorded.
+    /// On the DC, records as absent any node that the CIB still shows as a member. This happens when the update for a
+    /// node's join is applied only after the node has left again.
     func recordLateDepartures(fenced: Set<String>, in cluster: ClusterView) -> [ComponentEffect] {
         guard cluster.isControllerActive, cluster.isSettledController, !Self.staleMembers(in: cluster).isEmpty else {
             return []

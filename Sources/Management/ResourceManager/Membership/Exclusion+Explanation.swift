@@ -2,7 +2,8 @@ import ClusterTypes
 import Replication
 
 extension Exclusion {
-    /// Logs the exclusion of another node, or exits if this node was excluded.
+    /// Returns the reaction to a member's exclusion from the cluster: an error in the log if it is another node, or the
+    /// daemon's exit if it is this node.
     func effect(in cluster: ClusterView) -> ComponentEffect {
         let text = explanation(in: cluster)
         guard member == cluster.settings.member else { return .log(.error, text) }
@@ -12,7 +13,7 @@ extension Exclusion {
         }
     }
 
-    /// Describes what happened and what to do, for the logs of all nodes and for the status.
+    /// Explains why a node was excluded from the cluster and what to do about it, for the logs and the status output.
     func explanation(in cluster: ClusterView) -> String {
         let (node, timeout) = (cluster.name(of: member.node), cluster.settings.replication.memberTimeout)
         let advice = "For details, run on \(node): journalctl -u lockstepd"

@@ -2,19 +2,20 @@ import ClusterTypes
 
 /// Keeps a newly started node from acting until it has compared its CIB with another node's.
 ///
-/// `wait_for_all` keeps a node that starts alone from acting until it has seen the others, which may have changes that
-/// it lacks. Quorum is granted as soon as they have been in one ring. If the others leave again before the CIBs were
-/// compared, the node still lacks those changes. It must then keep waiting, either for one of them or for an
-/// administrator to confirm that they are down.
+/// `wait_for_all` keeps a node that starts alone from acting until it has seen the other nodes, which may have CIB
+/// changes that it lacks. However, quorum is granted as soon as the nodes have been in one ring. If the others leave
+/// again before the CIBs are compared, the node still lacks those changes. It must then keep waiting until one of them
+/// returns or an administrator confirms that they are down.
 ///
-/// This matters only if half of the votes or fewer are enough for quorum, as in a two-node cluster. Otherwise any
-/// quorate partition shares a node with the one that made a change.
+/// This matters only if half of the votes or fewer are enough for quorum, as in a two-node cluster. Otherwise every
+/// quorate partition has a node in common with the partition that made a change.
 struct InitialSyncGate: Sendable {
     private enum Stage {
         case alone
-        /// Other nodes were in the ring. With `inGroup`, their resource managers were also in the process group.
+        /// This node has been in a ring with other nodes. `inGroup` is true if their resource managers were also in the
+        /// CPG group.
         case met(inGroup: Bool)
-        /// The CIBs were compared, or this node was allowed to act without that.
+        /// The wait is over: the CIBs have been compared, or this node was allowed to act without comparing them.
         case made
     }
     private var stage = Stage.alone

@@ -12,13 +12,15 @@ struct MemberClocks: Sendable {
     private var leads: [NodeID: Int64] = [:]
     private var reportedOffset: Int64?
 
-    /// Discards all reports. Every member reports again, because a new member has received none.
+    /// Discards the clock reports after a membership change. Every member then reports again, because new members have
+    /// missed the earlier reports.
     mutating func groupChanged() {
         leads = [:]
         reportedOffset = nil
     }
 
-    /// Returns whether this node must report its time to the other members.
+    /// Takes a reading of this node's wall clock. Returns whether it must be sent to the other members, because it has
+    /// not been sent yet or the clock has been set since.
     mutating func read(_ time: WallTime, at now: Instant) -> Bool {
         let lead = Self.lead(time, now)
         if let reportedOffset, abs(lead - reportedOffset) < Self.tolerance / 2 { return false }

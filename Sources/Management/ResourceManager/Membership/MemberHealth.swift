@@ -4,7 +4,8 @@ import ClusterTypes
 struct MemberHealth: Sendable {
     private(set) var loads = NodeLoads()
     private var clocks = MemberClocks()
-    /// When packets last arrived from each node that uses a different key.
+    /// When a packet that could not be authenticated last arrived from each node. Such a node probably uses a different
+    /// key.
     private var unreadable: [NodeID: Instant] = [:]
 
     mutating func groupChanged() {
@@ -37,7 +38,8 @@ struct MemberHealth: Sendable {
         return Dictionary(differences.map { (cluster.name(of: $0.key), $0.value) }) { $1 }
     }
 
-    /// Returns the nodes that use a different key. The messaging layer reports each of them once a minute.
+    /// Returns the non-member nodes whose packets failed authentication in the last 90 seconds. The messaging layer
+    /// reports each such node once a minute.
     func unreadableNodes(in cluster: ClusterView) -> [String] {
         let recent = unreadable.filter { cluster.now - $0.value < .seconds(90) }.keys.sorted()
         return recent.filter { !cluster.isMember($0) }.map { cluster.name(of: $0) }

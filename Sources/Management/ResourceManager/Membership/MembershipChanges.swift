@@ -6,11 +6,11 @@ struct MembershipChanges: Sendable {
     var lost: [NodeID] = []
     /// The nodes that were lost with actions in flight and have not rejoined.
     var interrupted: [NodeID] = []
-    /// Whether the CIB was replaced by another node's, so that its history of the members' resources may be outdated.
+    /// Whether the local CIB was replaced by another node's, whose operation history for the members may be outdated.
     var documentWasReplaced = false
-    /// The DC of the last settled membership.
+    /// The DC before these changes, or `nil` if there was none.
     var formerController: NodeID?
-    /// The names of the members of the last settled membership.
+    /// The names of the members before these changes.
     var formerMembers: [String] = []
 
     mutating func add(_ establishment: Roster.Establishment) {

@@ -4,10 +4,10 @@ import XMLTree
 
 /// Builds the CIB operations that write `node_state` elements, in the format of Pacemaker 2.1.5.
 enum NodeStates {
-    /// Records a node as a member. Resources without history on the node will be probed.
+    /// Returns the CIB operations that record a node as a member. Resources without history on the node will be probed.
     ///
     /// - Parameters:
-    ///   - told: The history and attributes that the node reported (see `LocalHistory`).
+    ///   - told: The operation history and transient attributes that the node reported when it joined.
     ///   - reserved: The `lrm_resource` elements that `shutdown-lock` kept for the node while it was down.
     static func member(
         _ node: NamedNode, told: [XMLElement] = [], reserved: [XMLElement] = [], origin: String

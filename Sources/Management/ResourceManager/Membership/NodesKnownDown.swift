@@ -6,8 +6,8 @@ import Replication
 struct NodesKnownDown: Sendable {
     private var nodes: Set<NodeID> = []
 
-    /// A node that left the group voluntarily has stopped its resources and makes no more changes. A lost node may
-    /// continue on its own.
+    /// Adds the nodes that left the CPG group voluntarily, and removes the current members. A node that left
+    /// voluntarily has stopped its resources and makes no more changes, whereas a lost node may continue on its own.
     mutating func viewChanged(_ view: GroupView) {
         for change in view.left where change.reason == .left { nodes.insert(change.member.node) }
         for member in view.members { nodes.remove(member.node) }

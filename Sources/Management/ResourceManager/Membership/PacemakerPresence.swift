@@ -4,11 +4,12 @@ import XMLTree
 
 /// The nodes of the ring that run Pacemaker, for example during a node-by-node migration.
 ///
-/// Such a node looks unclean to the scheduler, but it is healthy and may be running resources. So while there is one, no node is fenced
-/// and no resource is started. Pacemaker is just as careful with a ring member that does not join its controllers.
+/// Such a node looks unclean to the scheduler, but it is healthy and may be running resources. While any such node
+/// exists, no node is fenced and no resource is started. Pacemaker is similarly cautious about a ring member that does
+/// not join its controller group.
 struct PacemakerPresence: Sendable {
-    /// How long a node still counts after Pacemaker has stopped on it. This covers a restart of Pacemaker, and the moment between
-    /// stopping Pacemaker and stopping Corosync.
+    /// How long a node still counts as running Pacemaker after Pacemaker has stopped on it. This covers a restart of
+    /// Pacemaker, and the time between stopping Pacemaker and stopping Corosync.
     private static let grace = Duration.seconds(10)
 
     private var running: Set<NodeID> = []
@@ -27,7 +28,7 @@ struct PacemakerPresence: Sendable {
     private mutating func update(_ new: [NodeID], in cluster: ClusterView) -> [ComponentEffect] {
         guard new != nodes else { return [] }
         var effects: [ComponentEffect] = new.filter { !nodes.contains($0) }.map { node in
-            let consequence = "no node is fenced and no resource is started until it stops"
+            let consequence = "no node will be fenced and no resource started until Pacemaker is stopped there"
             return .log(.error, "\(cluster.name(of: node)) is running Pacemaker: \(consequence)")
         }
         if new.isEmpty {
@@ -40,9 +41,9 @@ struct PacemakerPresence: Sendable {
         ]
     }
 
-    /// Makes the scheduler behave as it does without quorum under `no-quorum-policy=freeze`: it keeps active resources
-    /// running, and can still stop resources and shut down nodes. The controller withholds the few starts that this
-    /// policy allows.
+    /// While any node runs Pacemaker, edits the scheduler's input to have no quorum and `no-quorum-policy=freeze`. The
+    /// scheduler then keeps active resources running, and can still stop resources and shut down nodes. The controller
+    /// blocks the few starts that this policy allows.
     func restrain(_ snapshot: inout XMLElement) {
         guard !nodes.isEmpty else { return }
         snapshot["have-quorum"] = "0"

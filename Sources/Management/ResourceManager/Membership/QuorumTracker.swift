@@ -16,7 +16,7 @@ struct QuorumTracker: Sendable {
     /// Notes that the members have compared their CIBs, or that all absent nodes are known to be down.
     mutating func endInitialWait() { initialSync.make() }
 
-    /// Recomputes `view` from the ring's quorum and the members of the process group.
+    /// Recomputes this node's effective quorum state (`view`) from the ring's quorum and the members of the CPG group.
     mutating func update(in cluster: ClusterView) -> [ComponentEffect] {
         initialSync.learn(ringView, cluster.groupMembers)
         guard var current = ringView else { return [] }
@@ -36,8 +36,8 @@ struct QuorumTracker: Sendable {
         let names = missing.joined(separator: " and ")
         return .log(
             .warning,
-            "\(names) left before the CIBs were compared and may have a newer configuration, so this node will not "
-                + "start resources until then (wait_for_all). If you have confirmed that the absent nodes are powered "
+            "\(names) left before the CIBs were compared and may have a newer CIB. Until that comparison, this "
+                + "node will not start resources (wait_for_all). If you are sure that the absent nodes are powered "
                 + "off, run: " + missing.map { "stonith_admin --confirm=\($0)" }.joined(separator: "; "))
     }
 
@@ -57,8 +57,8 @@ struct QuorumTracker: Sendable {
         return effects + [.abortTransition("quorum changed")]
     }
 
-    /// Sets the quorum attributes of the scheduler's input. The CIB's own may be outdated, because a change that a
-    /// network partition delayed can overwrite them.
+    /// Sets `have-quorum` and `no-quorum-panic` in the scheduler's input from the current quorum state. The values in
+    /// the CIB may be outdated, because a change delayed by a network partition can overwrite them.
     func annotate(_ snapshot: inout XMLElement) {
         snapshot["have-quorum"] = isQuorate ? "1" : "0"
         // A node fences itself only if it has lost quorum, not if it has just started and never had it.

@@ -2,15 +2,15 @@ import ClusterTypes
 import Replication
 import XMLTree
 
-/// Tracks the members of the group with their incarnations, and chooses the DC (designated controller).
+/// Chooses the DC (designated controller), and tracks the members that it is chosen from.
 ///
-/// No election is needed. After every membership change each member sends a `Hello`. Once all have, every member knows
-/// the same facts at the same point in the agreed order.
+/// There is no voting. After every membership change each member sends a `Hello` message. Once all have, every member
+/// has the same information and makes the same choice.
 ///
-/// The current DC keeps its role. If merging partitions have one each, or there is none, the DC is chosen from the
+/// The current DC keeps its role. If there is none, or merging partitions have one each, the DC is chosen from the
 /// members whose CIB the cluster continues with, because only they know the history behind it. Among those, the member
-/// that joined in the oldest ring wins, and then the lowest node ID. A restarted daemon has a new incarnation and
-/// counts as a new member.
+/// that joined in the oldest ring wins, and then the lowest node ID. A restarted daemon has a new incarnation number
+/// and counts as a new member.
 struct Roster: Sendable {
     enum Event: Equatable {
         case viewChanged(GroupView?)
@@ -24,11 +24,11 @@ struct Roster: Sendable {
 
     /// The membership that all members agree on once each has sent its `Hello`.
     struct Establishment: Equatable {
-        /// Sorted by node ID.
+        /// The members, sorted by node ID.
         var members: [Member]
-        /// The members that are new or have a new incarnation.
+        /// The nodes that have joined, including those whose daemon has restarted.
         var joined: [NodeID]
-        /// The previous members that have left or have a new incarnation.
+        /// The nodes that have left, including those whose daemon has restarted.
         var lost: [NodeID]
     }
 
@@ -39,11 +39,11 @@ struct Roster: Sendable {
 
     private let own: GroupMember
     private let incarnation: UInt64
-    /// The ring in which this incarnation joined, or `nil` until it has.
+    /// The ring in which this daemon first joined the CPG group, or `nil` until it has joined.
     private var joinedRing: RingID?
     private var reports = MemberReports<Hello>()
     private var hellos: [(member: GroupMember, hello: Hello)] { reports.all.map { ($0.member, $0.report) } }
-    /// The members of the last established membership.
+    /// The members, as of the last time that all of them had sent their `Hello` message.
     private(set) var members: [Member] = []
     /// The most recently chosen DC, or `nil` before the first choice.
     private(set) var controller: NodeID?

@@ -41,8 +41,8 @@ enum ClusterMessage: ReplicatedMessage, Equatable {
 }
 
 extension ManagerMessage {
-    /// Announcements are meaningless in a later view. A DC's requests were made for the members of the current view,
-    /// and the next transition replaces them.
+    /// How long an undelivered message remains valid. Status announcements and the DC's requests are dropped at the
+    /// next membership change, because they apply only to the current members and a new transition replaces them.
     fileprivate var lifetime: MessageLifetime {
         switch self {
         case .hello: .state
@@ -54,7 +54,8 @@ extension ManagerMessage {
         }
     }
 
-    /// The number under which a client waits for this message to be delivered (see `ClientRequests`).
+    /// The number that identifies the client request waiting for this message to be delivered, or `nil` if this type of
+    /// message has none.
     var clientNumber: UInt64? {
         switch self {
         case .attribute(let order): order.number

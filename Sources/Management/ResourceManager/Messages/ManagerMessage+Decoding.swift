@@ -7,6 +7,8 @@ import Fencing
 import XMLTree
 
 extension ManagerMessage {
+    /// Decodes a message from another resource manager.
+    ///
     /// - Throws: `DecodingFailure` for an unknown message type or an invalid length.
     init(from reader: inout ByteReader) throws(DecodingFailure) {
         self = try Self.read(Kind(from: &reader), from: &reader)

@@ -13,7 +13,8 @@ enum ManagerMessage: Sendable, Equatable {
     case execute(ActionRequest)
     /// A node reports the result of an operation. The DC may report it on behalf of a node that does not respond.
     case reported(ActionReport)
-    /// The executor for a node must drop its state of a resource's recurring operations.
+    /// A resource's operation history on a node was deleted, so that node's executor must forget the resource's
+    /// recurring operations.
     case forget(resource: String, node: NodeStateID)
     /// The DC permits a node to shut down.
     case shutDown(NodeID)
@@ -25,24 +26,26 @@ enum ManagerMessage: Sendable, Equatable {
     /// The sender's wall clock time.
     case clock(WallTime)
     case attribute(AttributeUpdate)
-    /// All members store this note. `number` identifies the request on the sender, or is 0 if there is none.
+    /// A deleted attribute, or an attribute of an unknown node, for all members to remember. `number` identifies the
+    /// client request on the sender, or is 0 if there is none.
     case attributeNoted(AttributeNotes.Note, number: UInt64)
     /// Requests fencing of a node. With `isConfirmation`, an administrator confirms that the node is already down.
     case fencingWanted(FencingRequest, isConfirmation: Bool)
     case fencingStepRequested(FencingStep, executor: String)
     case fencingStepFinished(FencingStep.ID, FencingStep.Result)
     case fencingFinished(FencingOutcome)
-    /// Clears the fencing history of one node, or of all nodes.
+    /// Clears the fencing history of `target`, or of all nodes if it is `nil`.
     case fencingForgotten(target: String?)
     /// Registers or unregisters a fence device or level. `number` identifies the request on the sender.
     case fencingRegistered(XMLElement, number: UInt64)
-    /// Asks a member to check a fence device. `deviceChecked` answers with the problem, or `nil` if there is none.
+    /// Asks a member to check a fence device. The member replies with `deviceChecked`, whose `complaint` describes the
+    /// problem or is `nil` if the device works.
     case deviceCheckRequested(DeviceCheck)
     case deviceChecked(DeviceCheck, complaint: String?)
     /// Every member stores this secret. `number` identifies the request on the sender, or is 0 for a copy of an
     /// existing secret.
     case secret(Secret, number: UInt64)
-    /// Every member changes its files, or does a dry run of the change.
+    /// Every member changes corosync.conf or the authentication key, or does a dry run of the change.
     case changeFiles(ClusterFileRequest)
     /// The sender's result of `changeFiles`: `nil` on success, or the reason for the failure.
     case changedFiles(ClusterFileRequest, refusal: String?)
@@ -50,9 +53,9 @@ enum ManagerMessage: Sendable, Equatable {
 
 /// The state that each member sends after every membership change. The membership is established once all have sent it.
 struct Hello: Equatable {
-    /// Differs at every start of the daemon.
+    /// A number that identifies this run of the sender's daemon. It differs at every start.
     var incarnation: UInt64
-    /// The ring in which this incarnation joined the group. The longest-standing member has the smallest.
+    /// The ring in which the sender's daemon joined the group. The longest-standing member has the lowest ring ID.
     var joined: RingID
     /// Whether the member was the DC when the group changed.
     var isController: Bool
@@ -85,7 +88,8 @@ struct AttributeUpdate: Equatable {
 /// A request to run an operation on a node.
 struct ActionRequest: Equatable {
     var node: NodeID
-    /// The remote node to run the operation on, through the connection that `node` holds.
+    /// The remote node to run the operation on, through the connection that `node` hosts; `nil` to run it on `node`
+    /// itself.
     var remote: String?
     var transition: Int64
     var action: Int64
@@ -102,7 +106,8 @@ struct ActionRequest: Equatable {
 /// The result of an operation.
 struct ActionReport: Equatable {
     var node: NodeID
-    /// The remote node that the operation ran on, through the connection that `node` holds.
+    /// The remote node that the operation ran on, through the connection that `node` hosts; `nil` if it ran on `node`
+    /// itself.
     var remote: String?
     var transitionKey: String
     var key: OperationKey
@@ -110,7 +115,7 @@ struct ActionReport: Equatable {
     var code: ResultCode
     var expectedCode: ResultCode
     var exitReason: String
-    /// With `on-fail=ignore`, the failure is recorded but not counted.
+    /// Whether the operation has `on-fail=ignore`, so that a failure is recorded but does not increase the fail count.
     var ignoresFailure: Bool
     /// Whether this is the result of a cancellation rather than of the operation itself.
     var isCancellation: Bool
@@ -145,9 +150,10 @@ struct ActionReport: Equatable {
 /// The DC's announcement of its current activity.
 struct ActivityAnnouncement: Equatable {
     var activity: ControllerActivity
-    /// The version of the CIB that an `.idle` applies to.
+    /// The DC's CIB version at the time of the announcement. An idle announcement is valid only for that configuration.
     var version: CIBVersion
-    /// The number of `reconsider` messages in the current view that the announcement takes into account.
+    /// How many requests for a new transition (`reconsider` messages) the DC had received since the last membership
+    /// change.
     var considered: UInt64
 
     /// Counts a completed action. The DC announces only the start and end of a transition, so the members track its

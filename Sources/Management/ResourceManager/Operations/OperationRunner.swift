@@ -21,9 +21,9 @@ struct OperationRunner: Sendable {
         executor.receive(event, at: now, wallTime: wallTime)
     }
 
-    /// Interprets an effect of this node's executor, or of a remote node's.
+    /// Translates an effect of this node's executor, or of a remote node's, into agent runs, CIB changes and reports.
     ///
-    /// - Parameter isConnected: Whether the connection to `remote` is open. It is `true` for this node.
+    /// - Parameter isConnected: Whether the connection to `remote` is open; `true` if `remote` is `nil`.
     mutating func handle(
         _ effect: OperationExecutor.Effect, on remote: String?, isConnected: Bool, hasAlerts: Bool,
         in cluster: ClusterView

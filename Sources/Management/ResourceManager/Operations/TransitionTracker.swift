@@ -7,8 +7,8 @@ import Executor
 struct TransitionTracker: Sendable {
     private(set) var inFlight = InFlightActions()
     private var announcement: ActivityAnnouncement?
-    /// The number of `reconsider` messages in the current view. At any point in the agreed order it is the same on all
-    /// members, whatever happened to them before.
+    /// The number of requests for a new transition (`reconsider` messages) delivered since the last membership change.
+    /// All members count the same messages.
     private var requestCount: UInt64 = 0
 
     /// Returns the UUID in this node's transition keys. It differs at every start of the daemon.
@@ -29,6 +29,8 @@ struct TransitionTracker: Sendable {
         inFlight.removeUndelivered()
     }
 
+    /// Discards the DC's last announcement and the actions of lost nodes after a membership change.
+    ///
     /// - Parameter nodes: The nodes whose actions in flight will never be reported.
     mutating func membershipEstablished(abandoning nodes: [NodeID]) {
         for node in nodes { abandonActions(on: node) }
@@ -48,7 +50,8 @@ struct TransitionTracker: Sendable {
         .activity(ActivityAnnouncement(activity: activity, version: version, considered: requestCount))
     }
 
-    /// Publishes the start and end of another node's transitions. The DC itself publishes more detailed events.
+    /// Records the DC's announcement of its activity, and publishes events for the start and end of a transition. On
+    /// the DC (`isOwn`) nothing is published, because its controller publishes more detailed events.
     mutating func announced(_ new: ActivityAnnouncement, isOwn: Bool) -> [ComponentEffect] {
         defer { announcement = new }
         if isOwn { return [] }
@@ -60,10 +63,11 @@ struct TransitionTracker: Sendable {
         }
     }
 
-    /// Returns the announced activity. The cluster counts as idle only if the announcement covers this node's
-    /// configuration and every request for a new transition.
+    /// Returns the DC's last announced activity. An idle announcement is reported as `.computing` if it predates a
+    /// configuration change or a request for a new transition.
     ///
-    /// - Parameter hasUndeliveredRequest: Whether this node has sent such a request that has not been delivered yet.
+    /// - Parameter hasUndeliveredRequest: Whether this node has sent a request for a new transition that has not been
+    ///   delivered yet.
     func activity(at version: CIBVersion, hasUndeliveredRequest: Bool) -> ControllerActivity {
         guard let announcement else { return .computing }
         guard announcement.activity == .idle else { return announcement.activity }

@@ -49,6 +49,8 @@ struct RemoteNodes: Sendable {
             connection: RemoteConnection(node: name, usualPort: defaultPort), executor: Self.executor(of: name))
     }
 
+    /// Creates the executor for the operations of a remote node.
+    ///
     /// - Parameter lastCall: The highest call ID in the remote node's operation history.
     private static func executor(of name: String, lastCall: Int32 = 0) -> OperationExecutor {
         var settings = ExecutorSettings(nodeName: name)
@@ -56,7 +58,7 @@ struct RemoteNodes: Sendable {
         return OperationExecutor(settings: settings, lastCall: lastCall)
     }
 
-    /// Interprets an effect of the connection to a remote node.
+    /// Translates an effect of the connection to a remote node into socket requests, CIB changes and executor events.
     ///
     /// - Parameter operations: This node's own operations, which include the monitors of the connection resource.
     mutating func handle(
