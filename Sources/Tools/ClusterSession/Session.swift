@@ -195,8 +195,8 @@ extension Session {
         try settle()
     }
 
-    /// Applies a raw CIB operation. Settings that have no effect are stored anyway, with a warning if
-    /// `warnsAboutIneffectiveSettings` is true.
+    /// Applies a raw CIB operation. If `warnsAboutIneffectiveSettings` is true, warns about settings that have no
+    /// effect; they are stored in either case.
     package func store(
         _ operation: CIBOperation, consequences: ImpactNotice = .asked, warnsAboutIneffectiveSettings: Bool = true
     ) throws(CommandFailure) {

@@ -3,7 +3,8 @@ package import CommandLineSupport
 internal import ToolReports
 
 extension Session {
-    /// Polls this node until its activity satisfies `isWanted`, ignoring connection errors. Returns `nil` on timeout.
+    /// Polls the local daemon until its status satisfies `isWanted`, ignoring connection errors. Returns that status,
+    /// or `nil` on timeout.
     package func activity(within seconds: Int, where isWanted: (NodeStatus) -> Bool) -> NodeStatus? {
         for _ in 0..<seconds * 5 {
             if let activity = try? connection().activity(), isWanted(activity) { return activity }

@@ -10,7 +10,7 @@ struct CommandHistory {
     /// The earlier lines of a command that continues on the next line.
     private var unfinished = ""
 
-    /// Returns `nil` if the user has no home directory.
+    /// Locates the history file under `XDG_CACHE_HOME` or `HOME`. Returns `nil` if neither is set.
     init?(_ environment: [String: String]) {
         if let caches = environment["XDG_CACHE_HOME"], caches.hasPrefix("/") {
             path = caches + "/crm/history"

@@ -16,7 +16,7 @@ let completionCommand = Command(
         zsh:   source <(lockstep completion zsh)
         fish:  lockstep completion fish | source
 
-        The script applies to the command name that printed it. For crm, use "crm completion bash".
+        Each script completes only the program that printed it. For crm, use "crm completion bash".
         """,
     words: [.choice(["bash", "zsh", "fish"])]
 ) { session, arguments in

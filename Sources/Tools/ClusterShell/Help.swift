@@ -5,7 +5,7 @@ internal import ToolReports
 /// The one-line description of the program.
 let programSummary = "high availability for Linux services"
 
-/// `help [TOPIC …]`.
+/// `help [TOPIC …]`: shows the help for a command, or an overview of all commands.
 let helpCommand = Command(
     "help", ["?"], "Show help for a command", usage: ["[COMMAND]"], words: [.choice([])]
 ) { session, arguments in

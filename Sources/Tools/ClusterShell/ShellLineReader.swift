@@ -7,7 +7,7 @@ final class ShellLineReader {
     /// The remaining lines of a multi-line paste.
     private var pasted: ArraySlice<String> = []
 
-    /// Created lazily, because most runs never read a line.
+    /// The line editor. It is created lazily, because most runs never read a line.
     private lazy var editor: LineEditor? = {
         do throws(LineEditor.Unavailable) {
             let editor = try LineEditor(name: "crm")
@@ -19,7 +19,7 @@ final class ShellLineReader {
         }
     }()
 
-    /// - Parameter history: The history file to load and append to.
+    /// Creates a reader that loads earlier commands from `history` and appends new ones to it.
     init(history: CommandHistory?, write: @escaping (String) -> Void) {
         self.history = history
         self.write = write

@@ -19,6 +19,8 @@ package final class Console {
     /// Reads a line without echoing it. `nil` if input is not interactive.
     private let hiddenSource: ((_ prompt: String) -> String?)?
 
+    /// Creates a console that reads from `source` and writes to `sink`.
+    ///
     /// - Parameters:
     ///   - messageWidth: The width of the terminal on standard error, or `nil` if it is not a terminal.
     ///   - source: Returns the next line of standard input without its newline, or `nil` at end of file.

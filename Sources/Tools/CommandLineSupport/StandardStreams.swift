@@ -5,7 +5,8 @@ internal import ToolReports
 ///
 /// As with any filter, a closed pipe exits the program quietly, except while interruptions are deferred.
 package final class StandardStreams {
-    /// While held, the milliseconds that a terminal or pipe may block before it is treated as closed.
+    /// How long a terminal or pipe may block a write, in milliseconds, before it is treated as closed. This applies
+    /// only between `hold()` and `release()`.
     private let patience: Int32
     private var isCleaningUp = false
     private var isGone = false

@@ -4,14 +4,14 @@ package struct ConvertedConfiguration: Sendable, Equatable {
     package struct Node: Sendable, Equatable {
         package var id: UInt32
         package var name: String
-        /// Indexed by link number.
+        /// The node's addresses, indexed by link number.
         package var addresses: [String]
         package var votes = 1
     }
 
     /// A note about a setting in the old file that was dropped or changed.
     package struct Note: Sendable, Equatable, CustomStringConvertible {
-        /// One-based; 0 if the note is about the whole file.
+        /// The line number in the old file, starting at 1, or 0 if the note is about the whole file.
         package var line: Int
         package var text: String
 
@@ -24,7 +24,7 @@ package struct ConvertedConfiguration: Sendable, Equatable {
     }
 
     package internal(set) var nodes: [Node] = []
-    /// In order of discovery.
+    /// The notes on settings that were dropped or changed, in the order in which they were found.
     package internal(set) var notes: [Note] = []
     var totem: [Entry] = []
     var quorum: [Entry] = []

@@ -31,7 +31,7 @@ extension ConvertedConfiguration {
             let names = networks.sorted().joined(separator: ", ")
             result.note(
                 0,
-                "the cluster used several media (\(names)); add ring1_addr, ring2_addr, … to each node for the others")
+                "ha.cf uses several networks (\(names)); add ring1_addr, … to each node for the additional ones")
         }
         result.note(0, "ring0_addr is set to each node's name; you can replace it with an IP address")
         return result
@@ -61,7 +61,7 @@ extension ConvertedConfiguration {
             if let bytes, !bytes.overflow {
                 totem.append(.init(key: "knet_compression_threshold", value: String(bytes.partialValue)))
             } else {
-                note(line, "\(directive) \(value): is not a valid number of kilobytes")
+                note(line, "\(directive) \(value): not a valid number of kilobytes")
             }
         default: note(line, "\(directive) \(value): \(Self.remedy(for: directive, value))")
         }

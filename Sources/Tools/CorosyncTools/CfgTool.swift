@@ -50,6 +50,8 @@ private struct CfgTool {
         return 0
     }
 
+    /// Connects to the daemon's cfg service, or reports the error and exits.
+    ///
     /// - Parameter named: whether to report an error by name instead of by number.
     private func connect(named: Bool = false) throws -> AdministrationClient {
         do { return try AdministrationClient(at: streams.place) } catch {

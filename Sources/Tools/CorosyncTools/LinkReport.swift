@@ -6,14 +6,14 @@ internal import LocalServices
 struct LinkObservations {
     struct Node {
         var id: UInt32
-        /// `nil` if the daemon returned an error.
+        /// The node's link status, or `nil` if the daemon returned `error` instead.
         var status: AdministrationClient.NodeStatus?
         var error = ServiceError.ok
     }
 
     var local: UInt32
     var transport: String
-    /// Sorted by node ID.
+    /// The status of each node, sorted by node ID.
     var nodes: [Node]
     /// The configured `knet_transport` of each link, by link number.
     var linkTransports: [Int: String]

@@ -61,7 +61,7 @@ enum MapFileLine: Equatable {
     /// A key without type or value.
     case incomplete(String)
 
-    /// Returns `nil` for empty lines and comments.
+    /// Parses one line of the file. Returns `nil` for empty lines and comments.
     init?(_ line: String) {
         let text = line.drop { $0 == " " || $0 == "\t" }
         if text.first == "#" { return nil }

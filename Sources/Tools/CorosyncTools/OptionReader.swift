@@ -5,7 +5,7 @@
 struct OptionReader {
     struct LongOption {
         var name: String
-        /// The letter that the option is returned as.
+        /// The short option letter that `next()` returns for this long option.
         var letter: Character
         var takesValue = false
     }

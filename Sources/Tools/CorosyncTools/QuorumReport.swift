@@ -5,7 +5,7 @@ internal import LocalServices
 /// Formats the output of `corosync-quorumtool`.
 struct QuorumReport {
     let order: QuorumToolOptions
-    /// `nil` when no quorum is configured.
+    /// The name of the quorum provider, or `nil` if none is configured.
     let provider: String?
     let localNode: UInt32
     let notice: QuorumClient.Notice

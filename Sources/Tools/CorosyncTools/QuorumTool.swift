@@ -24,7 +24,7 @@ private struct QuorumTool {
     let quorum: QuorumClient
     let administration: AdministrationClient
     let provider: String?
-    /// `nil` if the quorum provider is not votequorum.
+    /// The connection to the votequorum service, or `nil` if the quorum provider is not votequorum.
     let votes: VoteClient?
     var localNode: UInt32 = 0
 

@@ -241,6 +241,8 @@ private func locate(
     output.end()
 }
 
+/// Prints a resource's status line and XML definition.
+///
 /// - Parameter raw: The XML to show, or `nil` for the definition with its template expanded.
 private func showDefinition(
     _ id: String, raw: XMLElement?, _ session: Session, _ output: inout ToolOutput

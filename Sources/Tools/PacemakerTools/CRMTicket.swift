@@ -102,7 +102,8 @@ private func showTickets(_ session: Session, _ arguments: Arguments) throws {
     }
 }
 
-/// Formats an attribute value. Two attributes hold seconds since the epoch, where a non-numeric value counts as 0.
+/// Formats a ticket attribute for display. `last-granted` and `expires` are shown as local times; a non-numeric value
+/// counts as 0.
 private func detail(_ name: String, _ value: String) -> String {
     ["last-granted", "expires"].contains(name) ? "'\(TimeText.local.local(Int64(value) ?? 0))'" : value
 }
@@ -164,7 +165,9 @@ private struct TicketChange {
         throw .notAllowed
     }
 
-    /// - Returns: `nil` if nothing changes.
+    /// Returns the CIB operation that applies these changes to a ticket, or `nil` if nothing changes.
+    ///
+    /// - Parameter former: The current `ticket_state` element, or `nil` if there is none.
     func edit(of ticket: String, _ former: XMLElement?, at time: WallTime) -> CIBOperation? {
         var state = former ?? XMLElement("ticket_state", ["id": ticket])
         for name in deletions where name != "id" { state[name] = nil }

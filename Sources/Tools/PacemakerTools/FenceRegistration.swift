@@ -53,7 +53,9 @@ func deviceParameters(
     return parameters
 }
 
-/// - Parameter target: `NAME`, `@PATTERN` or `ATTRIBUTE=VALUE`.
+/// Returns the fencing topology level given by `--index`, as an XML element.
+///
+/// - Parameter target: The nodes that the level applies to: `NAME`, `@PATTERN` or `ATTRIBUTE=VALUE`.
 private func level(
     for target: String, _ arguments: Arguments, devices: String?
 ) throws(CommandFailure) -> XMLElement {

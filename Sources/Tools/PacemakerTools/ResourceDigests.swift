@@ -18,7 +18,9 @@ struct ResourceDigests {
     /// The history entry of the resource's last start on the node.
     private let entry: XMLElement?
 
-    /// - Parameter overrides: `NAME=VALUE` for parameters, `CRM_meta_interval` and `CRM_meta_timeout`.
+    /// Calculates the digests of resource `id` on `node`.
+    ///
+    /// - Parameter overrides: `NAME=VALUE` words that override parameters, `CRM_meta_interval` or `CRM_meta_timeout`.
     init(of id: String, on node: String, in input: SchedulerInput, overrides: [String]) throws(CommandFailure) {
         self.id = id
         self.node = node

@@ -22,6 +22,8 @@ enum Children {
         }
     }
 
+    /// Returns the PID of a process's parent, or `nil` if it cannot be read.
+    ///
     /// - Source: proc(5), /proc/PID/stat. The command name is in parentheses and may contain any character.
     private static func parent(of process: pid_t) -> pid_t? {
         guard let bytes = try? File.read("/proc/\(process)/stat", limit: 4096),

@@ -25,6 +25,8 @@ final class SupervisedInstance {
     private var state = State.over
     private var heartbeats: Int32 = -1
 
+    /// Creates an instance that has not been started yet.
+    ///
     /// - Parameter commandEnded: called before leftover children are killed, so that the caller can stop its own
     ///   children first.
     init(loop: EventLoop, commandEnded: @escaping () -> Void, report: @escaping (SupervisorEvent) -> Void) {
@@ -36,6 +38,8 @@ final class SupervisedInstance {
     /// The command's PID, until it is reaped.
     var process: pid_t? { if case .running(let process, _) = state { process } else { nil } }
 
+    /// Starts the command.
+    ///
     /// - Returns: `nil` on success, or the reason for the failure and the status that a shell would report.
     func start(_ command: [String], environment: [String: String], hasHeartbeat: Bool) -> (
         reason: String, status: Int32

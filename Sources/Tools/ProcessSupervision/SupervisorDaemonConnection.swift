@@ -18,7 +18,7 @@ final class SupervisorDaemonConnection {
         case publish(PublishedState)
         case publishHealth
         case withdraw
-        /// Acknowledged by `ended` once all earlier messages have been processed.
+        /// Ends the connection. `ended` acknowledges this once all earlier messages have been processed.
         case end
     }
 

@@ -31,7 +31,7 @@ package struct SupervisionSettings: Sendable, Equatable {
     package var grace = Duration.seconds(10)
     /// The signal that asks the command to exit.
     package var warningSignal: Int32
-    /// `nil` for no limit, as in SAM.
+    /// How often the command may be restarted, or `nil` for no limit, as in Corosync's SAM library.
     package var restartLimit: RestartLimit? = RestartLimit(count: 5, window: .seconds(60))
     /// The delay before a restart.
     package var pause = Duration.milliseconds(100)

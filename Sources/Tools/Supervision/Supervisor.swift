@@ -84,7 +84,7 @@ package struct Supervisor: Sendable {
         }
     }
 
-    /// Gives up without retrying, because a command that cannot be executed now will not work later either.
+    /// Handles a command that could not be executed: reports the reason and finishes, because a retry would fail too.
     private mutating func instanceNotStarted(_ reason: String, _ status: Int32) {
         effects.append(.say(reason))
         finish(status, .failed)

@@ -10,7 +10,7 @@ package enum SupervisorEvent: Sendable, Equatable {
     case heartbeatCame
     /// The health check has finished. `failure` is `nil` if it succeeded.
     case checkEnded(failure: String?)
-    /// An unreachable daemon is reported as a loss of quorum.
+    /// This node gained or lost quorum. An unreachable daemon counts as a loss of quorum.
     case quorumChanged(isQuorate: Bool)
     /// A signal has asked the supervisor and the command to exit.
     ///

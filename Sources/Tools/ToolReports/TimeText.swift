@@ -45,7 +45,7 @@ private struct CalendarDate {
     let year: Int
     let month: Int
     let day: Int
-    /// 0 is Sunday.
+    /// The day of the week, where 0 is Sunday.
     let weekday: Int
     let clock: String
 

@@ -39,6 +39,8 @@ package struct ToolOutput: Sendable {
 
     private let saysHowItEnded: Bool
 
+    /// Creates an empty output in the given format.
+    ///
     /// - Parameters:
     ///   - request: the command line to include in XML output.
     ///   - root: a root element to use instead of `pacemaker-result`. The output then has no `status` element.

@@ -221,7 +221,8 @@ final class ClusterWebBackend: WebBackend {
 
     func metrics(for request: WebRequest) -> WebResponse {
         guard request.values("authorization").contains("Bearer \(metricsToken)") else {
-            return .failure(401, "the metrics require a bearer token. To find its file, run: \(programName) web status")
+            return .failure(
+                401, "the metrics require a bearer token. To locate it, run: \(programName) web status")
         }
         do {
             let session = session(for: nil, Said())

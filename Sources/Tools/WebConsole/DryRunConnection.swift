@@ -14,6 +14,8 @@ final class DryRunConnection: ClusterConnection {
     /// The complete CIB, including the parts that are hidden from the user, because those contain the ACLs.
     private var whole: CIBDocument
 
+    /// Creates a connection that works on a copy of the CIB `whole`.
+    ///
     /// - Parameters:
     ///   - live: the user's connection to the live cluster.
     ///   - subject: the user whose ACLs apply, or `nil` for unrestricted access.

@@ -2,8 +2,8 @@
 struct MetricsText {
     enum Kind: String {
         case gauge, histogram
-        /// Called `untyped` in one format and `unknown` in the other. The `TYPE` line is omitted, which means the same
-        /// in both.
+        /// A metric without a type: `untyped` in Prometheus, `unknown` in OpenMetrics. Its `TYPE` line is omitted,
+        /// which both formats accept.
         case unknown
     }
 

@@ -104,7 +104,7 @@ private func printWebStatus(_ session: Session, _ directory: WebDirectory, _ set
     if !isServing(settings) {
         throw CommandFailure(
             .unavailable, "the web UI is enabled, but nothing is listening on port \(settings.port)",
-            advice: "To start it, run: \(session.programName) web enable. If that fails, the reason is printed by: "
+            advice: "To start it, run: \(session.programName) web enable. If that fails, see the error by running: "
                 + "\(session.programName) web serve")
     }
 }

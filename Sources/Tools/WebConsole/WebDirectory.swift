@@ -10,7 +10,7 @@ internal import ToolReports
 struct WebDirectory {
     /// The listening address and the certificate of the web UI.
     struct Settings: Equatable {
-        /// The same port as Hawk, which administrators already know.
+        /// The default HTTPS port. It is the same as Hawk's, which administrators already know.
         static let standardPort: UInt16 = 7630
 
         /// The local address to listen on, or `nil` for all addresses.

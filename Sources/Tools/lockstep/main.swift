@@ -40,7 +40,7 @@ var console = ToolConsole.ofLocalHost { [environment] in
         }
 }
 console.program = CommandLine.arguments.first ?? ""
-/// Read when a hosted program runs, because `--root` sets the variable.
+/// Returns `LOCKSTEP_ROOT`. It is read on each call, because `--root` sets the variable after startup.
 @Sendable func root() -> String? { getenv("LOCKSTEP_ROOT").map { String(cString: $0) } }
 @Sendable func place() -> ServiceSocketLocation { root().map { .directory(NodeDirectory(root: $0).run) } ?? .machine }
 let hosted = [

@@ -100,7 +100,7 @@ private let heartbeat = """
             "line 3: keepalive 500ms", "line 6: initdead 60", "line 8: bcast eth0", "line 9: ucast eth1 10.1.0.2",
             "line 10: auto_failback off", "line 13: ping 10.0.0.254",
             "line 16: crm no: recreate the haresources entries",
-            "the cluster used several media (eth0, eth1)",
+            "ha.cf uses several networks (eth0, eth1)",
         ] {
             #expect(notes.contains { $0.hasPrefix(start) }, "\(start)")
         }

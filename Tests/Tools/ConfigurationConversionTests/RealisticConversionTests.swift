@@ -155,6 +155,6 @@ import Testing
             frobnicate yes
             """#, used: [2, 3, 4, 10, 11, 15, 16, 21])
         #expect(try ClusterSettings.parse(converted.text, file: "c").settings.nodes.count == 3)
-        #expect(converted.notes.contains { $0.text.hasPrefix("the cluster used several media (bond0, eth1)") })
+        #expect(converted.notes.contains { $0.text.hasPrefix("ha.cf uses several networks (bond0, eth1)") })
     }
 }

@@ -60,7 +60,8 @@ package struct AnnotatedCIB {
 }
 
 extension AccessTree {
-    /// Returns whether access changes to `level` at this element or any descendant.
+    /// Returns whether access changes to `level` at this element or any descendant. `around` is the parent's access
+    /// level.
     fileprivate func marks(_ level: AccessLevel, around: AccessLevel?) -> Bool {
         self.level == level && around != level || children.contains { $0.marks(level, around: self.level) }
     }

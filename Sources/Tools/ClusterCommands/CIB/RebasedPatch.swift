@@ -11,8 +11,7 @@ extension CIBPatch {
         return patch
     }
 
-    /// Rebases this patch onto another patch for the same CIB that was applied first. Changes that both make are
-    /// dropped.
+    /// Returns the changes in this patch that remain after `other`, a patch for the same CIB, has been applied.
     ///
     /// - Returns: The remaining patch and the paths that the two patches change differently. The patch is unusable if
     ///   there are any conflicts.

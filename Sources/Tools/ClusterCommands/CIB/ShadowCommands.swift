@@ -33,7 +33,7 @@ let shadowCommands: [Command] = [
     Command(
         "commit", "Apply the changes in a shadow CIB to the cluster", usage: ["[SHADOW] [force]"],
         details: """
-            Changes made to the live CIB in the meantime are kept. If both changed the same element, the commit fails.
+            Changes made to the live CIB in the meantime are kept. The commit fails if they conflict with the shadow.
             With "force", the shadow CIB replaces the live configuration entirely.
             """, words: [.copy, .choice(["force"])]
     ) { session, arguments in

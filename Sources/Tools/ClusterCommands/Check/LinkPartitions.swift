@@ -4,7 +4,8 @@ internal import ClusterTypes
 internal import CorosyncClient
 
 extension Session {
-    /// Returns one loss for each link in corosync.conf, or none if the file is unreadable or there is only one member.
+    /// Returns one failure scenario for each link in corosync.conf, or none if the file is unreadable or there is only
+    /// one member.
     func lostLinks(among members: [String], _ settings: ClusterSettings?) -> [Survival.Loss] {
         guard let settings, members.count > 1 else { return [] }
         return settings.links.map { .link($0.number, parts: parts(without: $0.number, among: members, settings)) }

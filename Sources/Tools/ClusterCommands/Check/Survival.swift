@@ -46,7 +46,7 @@ struct Survival: Equatable {
 
     var loss: Loss
     var ends: [End]
-    /// The reason why no recovery would happen, or `nil` if the surviving nodes can recover resources.
+    /// The reason why the cluster would not recover any resources, such as lost quorum, or `nil` if it would.
     var obstacle: String?
 
     /// Whether every resource would keep running, and none twice.
@@ -64,7 +64,8 @@ struct FailureSimulation {
     private let before: [String: Places]
     /// Fence devices that have failed and are not running anywhere, and so cannot be relied on.
     private let failedDevices: Set<String>
-    /// Calculates the votes of a partition, given the other partitions that stay up.
+    /// Returns whether the partition `part` has quorum and a majority, given the other partitions (`rivals`) that stay
+    /// up.
     private let votes: (_ part: [String], _ rivals: [[String]]) -> Votes
 
     /// The nodes where a resource is active, and where it is promoted.
@@ -84,7 +85,8 @@ struct FailureSimulation {
         }
     }
 
-    /// Uses the quorum rules in corosync.conf. Without settings, every partition is assumed to have quorum.
+    /// Creates a simulation that uses the quorum rules in `settings` (corosync.conf). If `settings` is `nil`, every
+    /// partition is assumed to have quorum.
     init(_ present: ClusterSnapshot, _ settings: ClusterSettings?) {
         let members = present.status.nodes.filter { $0.kind == .member && $0.isMember }.map(\.name)
         self.init(present) { settings?.votes(of: $0, among: members, against: $1) ?? Votes() }
@@ -194,7 +196,7 @@ struct FailureSimulation {
         }
     }
 
-    /// Returns where each resource is running, excluding fence devices.
+    /// Returns where each resource is running, by resource name, ignoring the `lost` nodes. Fence devices are excluded.
     private static func places(_ status: ClusterStatus, without lost: Set<String>) -> [String: Places] {
         var found: [String: Places] = [:]
         for instance in status.instances where instance.role > .stopped && !instance.isOrphaned {

@@ -3,11 +3,12 @@ internal import CommandLineSupport
 internal import Scheduler
 
 extension Session {
-    /// Returns the status warnings for failures that `check survive` would report, one sentence per kind of damage.
+    /// Returns the warnings that `crm status` shows for failures that resources would not survive, one per kind of
+    /// damage.
     ///
-    /// Two cases are left to `check survive`. One is the obvious outage when the only network of three or more nodes
-    /// fails. The other is clusters that are too large to simulate quickly: more than 250 resources on two nodes, 40 on
-    /// five nodes, or more than eight nodes.
+    /// Unlike `check survive`, it does not report the failure of the only link of three or more nodes, because that
+    /// outage is obvious. It also skips clusters that are too large to simulate quickly: more than 250 resources on two
+    /// nodes, 40 on five nodes, or more than eight nodes.
     func survivalWarnings(_ present: ClusterSnapshot) -> [String] {
         let count = present.status.nodes.count { $0.kind == .member && $0.isOnline }
         guard (2...8).contains(count), count * count * present.status.instances.count <= 1000,
@@ -38,6 +39,7 @@ extension Session {
 }
 
 extension Survival.Service {
-    /// Names the promoted instance specifically, because the other instances may survive.
+    /// The resource's name in a warning: `the promoted instance of NAME` if it is promoted, because other instances may
+    /// survive.
     fileprivate var title: String { isPromoted ? "the promoted instance of \(name)" : name }
 }

@@ -6,7 +6,7 @@ internal import VoteSimulation
 package struct Votes: Equatable {
     /// Whether the partition has quorum.
     package var isQuorate = true
-    /// Whether it has more than half of all votes, so that no other partition can have quorum.
+    /// Whether the partition has more than half of all votes, so that no other partition can have quorum.
     var isMajority = true
 }
 
@@ -36,8 +36,8 @@ extension ClusterSettings {
 }
 
 extension QuorumDeviceSettings {
-    /// Returns whether the device votes for this partition. It chooses the largest one, and uses the tie breaker among
-    /// partitions of equal size.
+    /// Returns whether the quorum device votes for the partition `part` rather than one of `rivals`. It chooses the
+    /// largest partition, and uses the tie breaker among partitions of equal size.
     ///
     /// - Source: corosync-qdevice(8), `ffsplit` and `lms`.
     fileprivate func chooses(_ part: [NodeID], among rivals: [[NodeID]]) -> Bool {

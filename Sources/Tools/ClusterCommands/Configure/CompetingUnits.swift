@@ -27,7 +27,7 @@ extension AgentReference {
 }
 
 extension ConfigurationDraft {
-    /// The systemd units that compete with the configured resources.
+    /// The systemd units that start the same services as the configured resources.
     package var competingUnits: [String] {
         resourceIDs.compactMap(resource).filter { $0.name == "primitive" }.compactMap(agent).flatMap(\.competingUnits)
             .uniqued
@@ -44,8 +44,8 @@ extension Session {
         }
     }
 
-    /// Compares the output, because `is-enabled` also exits with 0 for static and alias units, which cannot be
-    /// disabled.
+    /// Returns whether systemd starts the unit at boot. It checks the output of `systemctl is-enabled`, whose exit
+    /// status is also 0 for static and alias units, which cannot be disabled.
     private func isEnabledAtBoot(_ unit: String) -> Bool {
         runShellLine("[ \"$(systemctl is-enabled \"$1\" 2>/dev/null)\" = enabled ]", unit)
     }

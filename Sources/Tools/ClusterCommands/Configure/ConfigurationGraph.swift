@@ -5,7 +5,7 @@ internal import Glibc
 internal import ToolReports
 internal import XMLTree
 
-/// `configure graph [dot [FILE [FORMAT]]]`.
+/// `configure graph [dot [FILE [FORMAT]]]`: prints or renders the resources and constraints as a Graphviz graph.
 func drawConfiguration(_ session: Session, _ arguments: Arguments) throws {
     guard arguments.word(0) ?? "dot" == "dot", arguments.words.count <= 3 else {
         throw CommandFailure.usage("configure graph: expected dot [FILE [FORMAT]]")

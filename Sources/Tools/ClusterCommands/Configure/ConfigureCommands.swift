@@ -119,11 +119,12 @@ package let configureLevel = CommandLevel(
             "To validate the parameters, run: crm configure validate-all RESOURCE. To test a start, run: "
             + "crm resource start RESOURCE --wait",
         "assist":
-            "For shared settings, use \"crm configure rsc_template\". For a weak bond, use a colocation with a finite score.",
+            "For shared settings, use \"crm configure rsc_template\". To make resources prefer the same node, use a colocation with a finite score.",
         "template": "To share settings between resources, use \"crm configure rsc_template\".",
     ])
 
-/// One command per object type. Each passes its arguments to the statement parser.
+/// The `configure` subcommands that define an object, such as `primitive` and `group`. Each passes its arguments to the
+/// statement parser.
 private let objectCommands: [Command] = [
     objectCommand(
         "primitive", "Define a resource",
@@ -185,7 +186,7 @@ private let objectCommands: [Command] = [
         "ID PATH [attributes NAME=VALUE …] [meta NAME=VALUE …] [select {nodes|fencing|resources|attributes { [NAME …] }} …] [to RECIPIENT [attributes …] [meta …]] …",
         details: """
               configure alert mail /usr/local/bin/mail.sh select nodes fencing to admin@example.com to /var/log/alerts
-            Settings after a recipient apply to that recipient only. To end them, use braces: to { RECIPIENT meta
+            Settings after a recipient apply to that recipient only. To limit their scope, use braces: to { RECIPIENT meta
             timeout=9s }.
             """,
         [.anything, .file]),
@@ -254,7 +255,9 @@ extension Session {
         try edit(consequences: isHarmless ? .none : .told) { draft throws(CommandFailure) in try draft.add(finished) }
     }
 
-    /// Fails if any of the resources is active in a live cluster, unless forced.
+    /// Throws if any of the resources is active in a live cluster, unless `--force` was given.
+    ///
+    /// - Parameter what: The intended action as a past participle, such as `deleted`.
     func requireStopped(_ ids: [String], for what: String) throws(CommandFailure) {
         guard !options.forces, try connection().isLive else { return }
         let status = try self.status()

@@ -5,7 +5,7 @@ internal import Glibc
 internal import ToolReports
 internal import XMLTree
 
-/// `configure save [xml] [ID …] FILE`.
+/// `configure save [xml] [ID …] FILE`: writes the configuration, or the selected objects, to a file.
 func saveConfiguration(_ session: Session, _ arguments: Arguments) throws {
     var words = arguments.words
     let isXML = words.first == "xml"
@@ -20,7 +20,7 @@ func saveConfiguration(_ session: Session, _ arguments: Arguments) throws {
     try path == "-" ? session.console.write(text) : writeFile(path, Array(text.utf8), mode: nil)
 }
 
-/// `configure edit [xml] [ID …]`.
+/// `configure edit [xml] [ID …]`: opens the objects in `$EDITOR` and applies the result.
 func editConfiguration(_ session: Session, _ arguments: Arguments) throws {
     var words = arguments.words
     let isXML = words.first == "xml"

@@ -99,7 +99,7 @@ extension ConfigurationDraft {
     }
 }
 
-/// `configure default-timeouts ID …`.
+/// `configure default-timeouts ID …`: sets the resources' operation timeouts to their agents' advised values.
 func applyDefaultTimeouts(_ session: Session, _ arguments: Arguments) throws {
     guard !arguments.words.isEmpty else {
         throw CommandFailure.usage("configure default-timeouts: no resources specified")
@@ -149,7 +149,7 @@ func validate(_ agent: AgentReference, _ values: [NameValue], _ subject: String,
     }
 }
 
-/// `configure get_property [-t] [NAME …]`.
+/// `configure get_property [-t] [NAME …]`: prints the named cluster options, or lists all of them.
 func showProperties(_ session: Session, _ arguments: Arguments) throws {
     let table = OptionTable.cluster
     guard !arguments.words.isEmpty else {

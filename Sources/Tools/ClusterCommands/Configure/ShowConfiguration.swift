@@ -95,7 +95,7 @@ extension XMLElement {
         for index in children.indices { children[index].obscure(isHidden) }
     }
 
-    /// Returns whether this element or a descendant has an attribute with this value.
+    /// Returns whether this element or a descendant has an attribute whose value is `id`.
     fileprivate func mentions(_ id: String) -> Bool {
         attributes.contains { $0.value == id } || children.contains { $0.mentions(id) }
     }

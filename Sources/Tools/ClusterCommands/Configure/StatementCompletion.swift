@@ -80,7 +80,8 @@ private func isGiven(_ beginning: String, in words: some Sequence<String>) -> Bo
 }
 
 extension OptionTable {
-    /// Returns `name=` for each option that is not yet given or, after `name=`, the option's allowed values.
+    /// Returns the completions of `word`: `NAME=` for each option that is not yet in `words` or, if `word` already
+    /// contains `=`, that option's allowed values.
     fileprivate func completions(of word: String, after words: some Sequence<String>) -> [String] {
         guard let (name, _) = splitPair(word) else {
             return names.map { $0 + "=" }.filter { !isGiven($0, in: words) }

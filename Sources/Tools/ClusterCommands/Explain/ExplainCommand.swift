@@ -20,7 +20,7 @@ package let explainCommand = Command(
           explain web
           explain web --why-not n2        why it is not on n2, and how to change that
           explain web -x cib.xml          in a saved CIB
-          explain web --transition 12     in a past transition (run on the DC of that time)
+          explain web --transition 12     in a past transition (on the node that was DC)
           explain web --at 03:15          at a given time
         """,
     options: [
@@ -28,7 +28,7 @@ package let explainCommand = Command(
         CommandOption("why-not", value: "NODE", "Explain why it is not on NODE, and how to change that"),
     ] + documentOptions + [
         CommandOption("output-as", value: "FORMAT", choices: ["text", "json"], "Output format: text or json"),
-        CommandOption("no-search", "Skip the search for changes that alter the decision"),
+        CommandOption("no-search", "Do not look for changes that would alter the placement"),
     ],
     words: [.resource], run: showExplanation)
 

@@ -48,7 +48,7 @@ func undoChange(_ session: Session, _ arguments: Arguments) throws {
     }
     guard let change else {
         throw CommandFailure(
-            .noSuchObject, "no such configuration change was found",
+            .noSuchObject, "the configuration change to revert is not in this node's history",
             advice: "To list the changes, run: crm history changes")
     }
     try revertChange(change, session)

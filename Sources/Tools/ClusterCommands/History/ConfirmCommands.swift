@@ -19,13 +19,14 @@ let confirmCommand = Command(
     session.console.note(count == 1 ? "confirmed the change" : "confirmed \(count) changes")
 }
 
-/// The background process that waits and then rolls a change back.
+/// The hidden command that implements `--confirm-within`: it waits in the background, then rolls back an unconfirmed
+/// change.
 package let rollbackCommand = Command(
     PendingRollbacks.revertCommandName, "Roll a change back after a delay", usage: ["ADMIN-EPOCH EPOCH SECONDS"]
 ) {
     session, arguments in
     let numbers = arguments.words.compactMap { UInt32($0) }
-    guard numbers.count == 3 else { throw CommandFailure.usage("__take-back: expected three numbers") }
+    guard numbers.count == 3 else { throw CommandFailure.usage("__take-back: expected ADMIN-EPOCH EPOCH SECONDS") }
     let version = CIBVersion(adminEpoch: numbers[0], epoch: numbers[1], updates: 0)
     let trials = PendingRollbacks(root: session.root)
     for _ in 0..<numbers[2] {

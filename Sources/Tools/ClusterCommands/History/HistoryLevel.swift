@@ -107,7 +107,7 @@ private func showOutages(_ session: Session, _ arguments: Arguments) throws {
     for outage in outages { session.console.printLines(String(outage.text(now: now).dropLast())) }
 }
 
-/// Notes the periods when this node was down and so recorded no events.
+/// Prints a note if this node was down at any time since `begin`, because it recorded no events while it was down.
 private func noteDowntime(_ events: [TimelineEvent], since begin: Double, _ console: Console) {
     let absences = zip(events, events.dropFirst()).filter { $1.name == "daemon-started" && $1.seconds >= begin }
     guard let (last, start) = absences.last else { return }

@@ -32,7 +32,8 @@ struct ObjectDifference {
         }
     }
 
-    /// Returns at most one line with the clauses and values in `parts` that are not in `others`.
+    /// Describes the clauses and values that one version of an object (`parts`) has and the other (`others`) lacks.
+    /// Returns one line, or none if there are no such clauses.
     private static func line(_ name: String, _ parts: [String], without others: [String]) -> [String] {
         guard parts.first == others.first else { return [parts.joined(separator: " ")] }
         let news = parts.filter { !others.contains($0) }.compactMap { part -> String? in

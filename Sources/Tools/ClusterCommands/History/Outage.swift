@@ -19,7 +19,7 @@ package struct Outage: Equatable {
         case runs(on: String)
     }
 
-    /// The time from the previous milestone to this one.
+    /// One phase of an outage: the time between two consecutive milestones.
     package struct Span: Equatable {
         package var milestone: Milestone
         package var seconds: Double
@@ -27,7 +27,7 @@ package struct Outage: Equatable {
 
     package var resource: String
     var cause: Cause
-    /// The start in seconds since the epoch. For a node failure, this is when the node was last reachable.
+    /// When the outage began, in seconds since the epoch. For a node failure, this is when the node was last reachable.
     package var begin: Double
     /// The phases, which add up to the whole outage.
     package var spans: [Span] = []
@@ -35,7 +35,7 @@ package struct Outage: Equatable {
 
     package var seconds: Double { spans.reduce(0) { $0 + $1.seconds } }
 
-    /// Records the phase from the previous milestone to this one.
+    /// Appends a phase that ends with `milestone` at `time`, in seconds since the epoch.
     mutating func reach(_ milestone: Milestone, at time: Double) {
         spans.append(Span(milestone: milestone, seconds: max(0, time - begin - seconds)))
     }

@@ -53,15 +53,15 @@ package struct OutageReader {
         }
     }
 
-    /// Discards the tracked state, which is stale because this node was down. Only other nodes have events for that
-    /// period.
+    /// Discards the tracked resource states after this node was down, because it missed the events of that period.
     private mutating func forget() {
         services = [:]
         outages.removeAll { !$0.isOver }
         lastRing = nil
     }
 
-    /// Adopts placements such as `web on n1` or `db promoted on n1` for resources that this node has no events for.
+    /// Records where resources are running, from phrases such as `web on n1` or `db promoted on n1`. Resources that are
+    /// already tracked are skipped.
     private mutating func learn(_ places: [String]) {
         let known = Set(services.keys)
         for words in places.map({ $0.split(separator: " ").map(String.init) }) {

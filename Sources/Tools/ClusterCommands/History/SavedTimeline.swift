@@ -9,6 +9,8 @@ internal import ToolReports
 struct SavedTimeline {
     let events: [TimelineEvent]
 
+    /// Reads the event history of the node with this root directory (`nil` for the system paths).
+    ///
     /// - Throws: `.noInput` if the file does not exist or the user may not read it.
     init(root: String?) throws(CommandFailure) {
         let path = NodeDirectory(root: root).timeline

@@ -13,6 +13,8 @@ package final class Redaction {
     private let secretNames: Set<String>
     private var values: Set<String>
 
+    /// Creates a redactor for one report.
+    ///
     /// - Parameters:
     ///   - extraNames: A regular expression for additional names whose values are hidden.
     ///   - secrets: The stored secrets. Older CIBs may contain them in plain text, and agents may have logged them.
@@ -83,7 +85,7 @@ package final class Redaction {
         return String(decoding: Array(cut.joined(separator: [UInt8(ascii: "\n")])), as: UTF8.self)
     }
 
-    /// Replaces only the known values, so that a line of JSON remains valid.
+    /// Hides the known sensitive values in `text` and leaves the rest of each line intact, so that JSON remains valid.
     func conceal(_ text: String) -> String {
         let present = text.withCString { text in values.filter { strstr(text, $0) != nil } }
         return Secret.conceal(Array(present), in: text)

@@ -5,7 +5,7 @@ internal import CommandLineSupport
 internal import ConfigurationLanguage
 internal import XMLTree
 
-/// `resource failcount RESOURCE show|set|delete NODE [VALUE [OPERATION [SECONDS]]]`.
+/// `resource failcount RESOURCE show|set|delete NODE [VALUE [OPERATION [SECONDS]]]`: shows or changes a fail count.
 func manageFailCount(_ session: Session, _ arguments: Arguments) throws {
     let words = arguments.words
     let verbs = ["set", "delete", "show"]

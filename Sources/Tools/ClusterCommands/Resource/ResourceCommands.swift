@@ -307,7 +307,7 @@ private func startAgain(
     return failure
 }
 
-/// Parses `[RESOURCE [NODE]] [force]`.
+/// Clears the failures or the whole history selected by `words`, which have the form `[RESOURCE [NODE]] [force]`.
 private func forgetHistory(_ kind: HistoryKind, _ session: Session, _ words: [String]) throws {
     let names = words.filter { $0 != "force" }
     try forgetHistory(

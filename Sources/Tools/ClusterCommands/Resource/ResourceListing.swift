@@ -79,7 +79,8 @@ func showConstraints(_ session: Session, _ arguments: Arguments) throws {
     }
 }
 
-/// `resource meta|param|utilization RESOURCE set|show|delete NAME [VALUE]`.
+/// Returns the command `resource meta|param|utilization RESOURCE set|show|delete NAME [VALUE]` for one kind of
+/// attribute set.
 func valueCommand(_ name: String, _ setName: String, _ what: String) -> Command {
     Command(
         name, "Show, set or delete \(what) of a resource",
@@ -103,8 +104,8 @@ func valueCommand(_ name: String, _ setName: String, _ what: String) -> Command 
     }
 }
 
-/// The output formats for showing, setting and deleting a value, as in crm_resource(8) and crm_attribute(8). A `nil`
-/// result prints nothing.
+/// The lines to print when a value is shown, set or deleted, as in crm_resource(8) and crm_attribute(8). If a closure
+/// returns `nil`, nothing is printed.
 struct ValueWording: Sendable {
     var shown: @Sendable (NameValue) -> String
     var set: @Sendable (_ owner: String, NameValue) -> String?
@@ -176,7 +177,7 @@ extension ConfigurationDraft {
         return tag.children("obj_ref").compactMap(\.id)
     }
 
-    /// Removes a meta attribute from every resource inside this one.
+    /// Removes the meta attribute `name` from every resource inside `element`.
     mutating func removeInside(_ element: XMLElement, _ name: String) throws(CommandFailure) {
         for child in element.children where isResource(child) {
             try setValue(name, nil, in: "meta_attributes", ofResource: child.id ?? "")

@@ -58,7 +58,7 @@ package func moveResource(_ session: Session, _ arguments: Arguments) throws {
     }
     let clear = "\(session.programName) resource clear \(request.resource)"
     if let obstacle = status.nodes.first(where: { $0.name == node })?.obstacle {
-        session.console.note("\(node) \(obstacle); \(request.resource) will prefer it \(request.end): \(clear)")
+        session.console.note("\(node) \(obstacle); \(request.resource) will prefer that node \(request.end): \(clear)")
     } else {
         session.console.note("a location constraint keeps \(request.resource) on \(node) \(request.end): \(clear)")
     }

@@ -87,8 +87,8 @@ package struct ResourceValue {
         init(_ id: String) { self.id = id }
     }
 
-    /// Chooses between a clone and its child. A meta attribute or utilization value is changed where it is already set,
-    /// and otherwise on the clone.
+    /// Returns the resource on which to make the change: a clone or its child. A meta attribute or utilization value is
+    /// changed where it is already set, and otherwise on the clone.
     private func holder(
         _ id: String, isDeleting: Bool, _ draft: ConfigurationDraft
     ) throws(CommandFailure) -> Holder {

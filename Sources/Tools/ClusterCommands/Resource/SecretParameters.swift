@@ -13,7 +13,7 @@ internal import XMLTree
 package func runSecretCommand(_ words: [String], usesCIB: Bool = true, _ session: Session) throws {
     guard let verb = words.first, words.count == 3 || words.count == 4 && verb == "set" else {
         throw CommandFailure.usage(
-            "expected set, get, check, stash, unstash or delete with RESOURCE PARAMETER, or sync")
+            "expected {set|get|check|stash|unstash|delete} RESOURCE PARAMETER, or sync")
     }
     if verb != "get", verb != "check" { try session.refuseConfirmWithin(of: "changes to secrets") }
     let parameter = SecretParameter(session: session, resource: words[1], name: words[2], usesCIB: usesCIB)
@@ -89,7 +89,7 @@ private struct SecretParameter {
     func stash() throws(CommandFailure) {
         try requireCIB("stash")
         guard let present = try configured(), !present.isEmpty else {
-            throw .noSuchObject("nothing to stash for parameter \(name) of \(resource)")
+            throw .noSuchObject("cannot stash parameter \(name) of \(resource): it has no value in the CIB")
         }
         guard present != Secret.placeholder else {
             throw CommandFailure(.exists, "parameter \(name) of \(resource) is already a secret")

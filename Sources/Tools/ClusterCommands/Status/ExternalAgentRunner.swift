@@ -14,7 +14,8 @@ struct ExternalAgentRunner {
     let path: String
     let recipient: String?
     let watchesFencing: Bool
-    /// The results seen at the previous check, or `nil` before the first check, which reports nothing.
+    /// The operation results that have already been seen; `nil` until the CIB is first read. The agent is not run for
+    /// the results found on that first read.
     private var operations: [String: String]?
     private var fencing: [FencingEvent]?
 
@@ -89,7 +90,8 @@ struct ExternalAgentRunner {
 }
 
 extension ExternalAgentRunner.Notice {
-    /// Returns `nil` for a pending operation, and for one that found the resource stopped as expected.
+    /// Creates a notice from an `lrm_rsc_op` element. Returns `nil` for a pending operation, and for one that found the
+    /// resource stopped as expected.
     init?(_ record: XMLElement, node: String) {
         let judgement = OperationEvaluation(recorded: record)
         guard judgement.status != .pending, let name = OperationName(record["operation_key"] ?? record.id ?? "") else {

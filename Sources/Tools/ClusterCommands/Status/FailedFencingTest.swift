@@ -8,8 +8,8 @@ extension FencingTestRecord {
 }
 
 extension FencingConfiguration {
-    /// Returns when the node's current devices last failed a fencing test, in seconds since the epoch, or `nil` if they
-    /// never failed or have passed since.
+    /// Returns when the node's current fence devices last failed a fencing test, in seconds since the epoch, or `nil`
+    /// if they never failed or have passed since.
     func failedFencingTest(of node: String) -> Int64? {
         let text = nodes.first { $0.name == node }?.attributes.first { $0.name == FencingTestRecord.failureAttribute }?
             .value

@@ -18,8 +18,8 @@ package struct StatusWarnings {
 
     package init(_ session: Session) { self.session = session }
 
-    /// Returns the warnings for the "Attention" section of the status: current problems or, if there are none, risks in
-    /// a future failure, followed by reminders.
+    /// Returns the warnings for the "Attention" section of the status. Current problems come first; if there are none,
+    /// it lists what would go wrong in a future failure. Reminders come last.
     func attention(_ present: ClusterSnapshot, _ activity: NodeStatus) throws(CommandFailure) -> [String] {
         var lines = obstacles(present.status, activity)
         if lines.isEmpty {
@@ -71,7 +71,8 @@ package struct StatusWarnings {
         ] + obstacles(among: status.nodes, activity)
     }
 
-    /// Returns the membership problems, which the scheduler cannot know about.
+    /// Returns warnings about cluster membership, such as nodes that `wait_for_all` is waiting for. These cannot be
+    /// derived from the CIB.
     package func obstacles(among nodes: [NodeCondition], _ activity: NodeStatus) -> [String] {
         if !activity.pacemakerNodes.isEmpty { return [pacemakerWarning(activity.pacemakerNodes)] }
         var obstacles = activity.excludedNodes.sorted { $0.key < $1.key }.map(\.value) + otherKeys(activity)
@@ -190,14 +191,14 @@ package struct StatusWarnings {
     func otherKeys(_ activity: NodeStatus) -> [String] {
         activity.unreadableNodes.map { name in
             "\(name) is using a different cluster key. \(nodeDirectory.authKey) must be identical on "
-                + "all nodes. Copy it from one node to the others, then run on those: \(programName) corosync reload"
+                + "all nodes. Copy it from one node to the others, then run on each of the others: \(programName) corosync reload"
         }
     }
 }
 
 extension NodeStatus {
-    /// A phrase for each node whose clock differs from the responding node's, or a single phrase if that node differs
-    /// from all others. Unlisted nodes either agree or have not reported their time yet.
+    /// Describes the clock differences, with one phrase for each node whose clock differs from that of the queried
+    /// node. If the queried node differs from all others by the same amount, a single phrase says so.
     fileprivate var wrongClocks: [String] {
         func sentence(_ subject: String, _ lead: Int64, _ other: String) -> String {
             "\(subject) is \(roughly(lead)) \(lead > 0 ? "ahead of" : "behind") \(other)"
@@ -211,7 +212,7 @@ extension NodeStatus {
         return leads.map { sentence($0.node, $0.seconds, node) }
     }
 
-    /// Returns whether the responding node is still joining, or the DC has not yet recorded it as online in the CIB.
+    /// Returns whether the queried node is still joining, or the DC has not yet recorded it as online in the CIB.
     func isJoining(_ nodes: [NodeCondition]) -> Bool {
         let isRecordedOnline = nodes.contains { $0.name == node && $0.isOnline }
         return phase == .joining || nodes.isEmpty || phase == .member && activity == .computing && !isRecordedOnline

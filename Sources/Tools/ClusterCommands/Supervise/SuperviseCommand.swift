@@ -17,7 +17,7 @@ package let superviseCommand = Command(
         status 0 means that the command has finished; any other exit, or a failed health check, is a failure. SIGTERM or
         SIGINT stops the command and the supervisor, and a second signal stops them immediately. SIGHUP, SIGUSR1 and
         SIGUSR2 are forwarded to the command. Any processes that it leaves behind are killed. The exit status is that of
-        the command, or 1 if it was stopped as unhealthy and exited with 0.
+        the command, except that 0 becomes 1 if it was stopped for failing a health check.
 
         Health checks: --check runs a shell command, with the PID of COMMAND in LOCKSTEP_PID. With --heartbeat, COMMAND
         must write to the file descriptor in LOCKSTEP_HEARTBEAT_FD at least every LOCKSTEP_HEARTBEAT_MS milliseconds.

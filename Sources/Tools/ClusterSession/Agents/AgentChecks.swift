@@ -127,8 +127,8 @@ extension ConfigurationDraft {
 }
 
 extension ConfigurationDraft {
-    /// Returns a warning for each unique parameter (such as an address or mount point) whose value another resource of
-    /// the same agent also uses.
+    /// Returns a warning for each parameter that must be unique, such as an IP address or mount point, but has the same
+    /// value in another resource of the same agent.
     fileprivate func sharedValues(
         of element: XMLElement, _ agent: AgentReference, _ metadata: AgentMetadata
     ) -> [String] {

@@ -8,7 +8,7 @@ internal import SystemAccess
 package final class InstalledAgents: AgentSource {
     private let directories: AgentDirectories
     private var known: [AgentReference: AgentMetadata?] = [:]
-    /// Loaded lazily, because most commands need no agents.
+    /// The list of installed agents. It is loaded lazily, because most commands do not need it.
     package private(set) lazy var catalogue = readCatalogue()
 
     package init(directories: AgentDirectories) { self.directories = directories }

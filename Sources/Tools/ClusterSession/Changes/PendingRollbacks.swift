@@ -30,12 +30,12 @@ package struct PendingRollbacks {
         _ = try ConfigurationChange.all(root: root)
     }
 
-    /// - Parameter end: The time of the rollback, in seconds since the epoch.
+    /// Records that the change which produced `version` will be rolled back at `end`, in seconds since the epoch.
     package func begin(_ version: CIBVersion, until end: Int64) throws(CommandFailure) {
         try writeFile(file(of: version), Array("\(end)".utf8), mode: 0o600)
     }
 
-    /// The time of the next rollback.
+    /// The time of the next rollback in seconds since the epoch, or `nil` if none is pending.
     var nextEnd: Int64? {
         directoryEntries(directory).compactMap { name in
             (try? readFile("\(directory)/\(name)")).flatMap { Int64(String(decoding: $0, as: UTF8.self)) }

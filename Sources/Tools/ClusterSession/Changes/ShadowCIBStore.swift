@@ -46,9 +46,12 @@ package struct ShadowCIBStore {
         return try? CIBDocument(parsing: text)
     }
 
-    /// A hidden file in the shadow directory, so that no tool mistakes it for a shadow CIB.
+    /// Returns the path of the file that stores the CIB from which a shadow was created. The file is hidden, so that no
+    /// tool mistakes it for a shadow CIB.
     private func originFile(of name: String) -> String { "\(directory.path)/.origin.\(name)" }
 
+    /// Saves `document` as the shadow CIB `name`.
+    ///
     /// - Parameter origin: The live CIB that it was copied from, or `nil` if it has another source.
     package func write(_ document: CIBDocument, to name: String, from origin: CIBDocument?) throws(CommandFailure) {
         guard !name.isEmpty, !name.contains("/") else {
@@ -59,7 +62,8 @@ package struct ShadowCIBStore {
         try remember(origin, of: name)
     }
 
-    /// Records the live CIB as of the last time that it matched the shadow.
+    /// Saves `origin` as the base against which the shadow's changes are calculated, or removes the base if `origin` is
+    /// `nil`.
     package func remember(_ origin: CIBDocument?, of name: String) throws(CommandFailure) {
         let path = originFile(of: name)
         if let origin {

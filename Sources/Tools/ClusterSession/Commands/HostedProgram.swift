@@ -12,11 +12,11 @@ package struct HostedProgram: Sendable {
     package var summary: String
     /// The tool that it implements when the executable is invoked under that name, such as `crm_simulate`.
     package var tool: CompatibleTool?
-    /// Whether it reads a CIB file given with `-x`, which allows passing it the session's CIB.
+    /// Whether the program reads a CIB file given with `-x`, which allows passing it the session's CIB.
     package var readsCIB: Bool
-    /// Used only for help and completion.
+    /// The program's options, for help and completion only.
     package var options: [CommandOption]
-    /// Takes the arguments after the name and returns the exit status.
+    /// Runs the program with the arguments that follow its name, and returns the exit status.
     package var run: @Sendable ([String]) -> Int32
 
     package init(

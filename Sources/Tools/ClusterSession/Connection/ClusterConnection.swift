@@ -23,8 +23,8 @@ package protocol ClusterConnection: AnyObject {
     /// - Parameter version: If set, the change fails with `.outdated` unless the CIB is at this version.
     func change(_ operations: [CIBOperation], expecting version: CIBVersion?) throws(CommandFailure) -> CIBVersion
 
-    /// Prints the disk warnings that `change` would print, for a change that is skipped because it is already in
-    /// effect.
+    /// Warns about nodes that cannot write the CIB to disk. `change` does this itself; call this method when a change
+    /// is skipped because it is already in effect.
     func warnOfFailingDisks()
 
     /// Returns the cluster's current activity, or `nil` for a file.
@@ -64,7 +64,8 @@ extension ClusterConnection {
         try perform(.setAttribute(NodeAttributeChange(node: node, name: name, value: value, lifetime: lifetime)))
     }
 
-    /// Without a running cluster, the CIB's status section has all transient attributes.
+    /// Returns the `node_state` elements of the CIB, which hold all transient attributes when there is no running
+    /// cluster.
     package func transientAttributes() throws(CommandFailure) -> [XMLElement] {
         try query(xpath: "/cib/status/node_state")
     }

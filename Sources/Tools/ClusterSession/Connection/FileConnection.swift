@@ -14,6 +14,8 @@ package final class FileConnection: ClusterConnection {
     /// The CIB read from standard input, cached because it can be read only once.
     private var received: CIBDocument?
 
+    /// Creates a connection to the CIB file at `path`.
+    ///
     /// - Parameters:
     ///   - origin: The author information that changes record in the root element.
     ///   - subject: The user whose ACLs apply if the CIB enables them, or `nil` for full access.

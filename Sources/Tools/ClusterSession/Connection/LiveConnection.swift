@@ -14,9 +14,11 @@ package final class LiveConnection: ClusterConnection {
     private let silence: DaemonDownAdvice
     private let warn: (String) -> Void
 
+    /// Creates a connection that sends its requests through `client`.
+    ///
     /// - Parameters:
     ///   - silence: The advice to show if the daemon does not respond.
-    ///   - warn: Shows a warning about a reply to the user.
+    ///   - warn: Shows the user a warning about a reply.
     package init(client: NodeClient, silence: DaemonDownAdvice, warn: @escaping (String) -> Void) {
         self.client = client
         self.silence = silence
@@ -55,7 +57,7 @@ package final class LiveConnection: ClusterConnection {
         if !isLasting, diskFailures.isEmpty {
             warn(
                 "the change is in effect but may be lost: some nodes are unreachable and not confirmed down, "
-                    + "and the cluster could later continue from their CIB"
+                    + "and their copy of the CIB could later replace this one"
             )
         }
         return version

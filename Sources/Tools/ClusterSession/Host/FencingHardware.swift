@@ -57,6 +57,8 @@ package struct FencingHardware: Sendable, Equatable {
         var assetTag: String?
     }
 
+    /// The virtualization and cloud platforms that can be detected, each with its fence agent.
+    ///
     /// - Source: the strings that these platforms write to their guests' DMI tables.
     private static let hosts = [
         Host(name: "Amazon EC2", agent: "fence_aws", signs: ["amazon ec2"]),

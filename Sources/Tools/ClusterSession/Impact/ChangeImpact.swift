@@ -10,10 +10,13 @@ package struct ChangeImpact: Equatable {
     /// For each resource, the nodes where it stops without moving elsewhere.
     package private(set) var stops: [String: Set<String>] = [:]
 
+    /// Runs the scheduler with and without the change, and compares the planned actions.
+    ///
     /// - Parameters:
     ///   - new: The cluster with the change.
     ///   - old: The cluster as it is now.
-    ///   - isBlockedByFencing: Whether missing fencing currently blocks all actions, so that none is in progress.
+    ///   - isBlockedByFencing: Whether the actions must wait because fencing is enabled but no fence device is
+    ///     configured.
     ///   - includesStarts: Whether to also report resources that only start.
     package init(
         of new: SchedulerInput, insteadOf old: SchedulerInput, isBlockedByFencing: Bool = false,
@@ -94,7 +97,7 @@ private struct Effect: Hashable {
     var from: String?
     var to: String?
 
-    /// Returns `nil` for blocked actions and node actions.
+    /// Parses an action in the scheduler's transition summary. Returns `nil` for blocked actions and node actions.
     init?(_ element: XMLElement) {
         guard element.name == "rsc_action", element["blocked"] == nil, let action = element["action"],
             let id = element["resource"]

@@ -52,6 +52,8 @@ extension Session {
         guard console.confirms("Continue?") else { throw CommandFailure(.failure, "nothing was changed") }
     }
 
+    /// Returns the effects on running resources and nodes of replacing the CIB `old` with `new`.
+    ///
     /// - Parameter includesStarts: Whether to also report resources that only start.
     package func consequences(
         of new: CIBDocument, insteadOf old: CIBDocument, includesStarts: Bool = false

@@ -9,7 +9,7 @@ package struct MessagingSnapshotReader {
     private var map: [String: MapValue] = [:]
     private var statistics: [String: MapValue] = [:]
 
-    /// - Parameter root: The node's root directory, or `nil` for the system paths.
+    /// Creates a reader for the messaging layer of the node with this root directory (`nil` for the system paths).
     package init(root: String?) {
         place = root.map { ServiceSocketLocation.directory(NodeDirectory(root: $0).run) } ?? .machine
     }

@@ -53,7 +53,7 @@ extension Session {
 }
 
 extension StatusView {
-    /// Creates a view that uses colours if the console supports them.
+    /// Creates status display settings that use colours if the console supports them.
     package init(_ console: Console) {
         self.init()
         guard console.usesColour else { return }

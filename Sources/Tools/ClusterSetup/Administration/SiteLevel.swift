@@ -13,7 +13,7 @@ package let siteLevel = CommandLevel(
             usage: ["grant|revoke|standby|activate|show|time|delete TICKET"],
             details: """
                 Resources with a ticket constraint run only at the site where the ticket is granted. This command cannot
-                check other sites, so make sure that the ticket is revoked there, and then grant it with --force.
+                check other sites, so make sure that no other site holds the ticket before granting it with --force.
                   site ticket show payment
                 """,
             words: [.choice(["grant", "revoke", "standby", "activate", "show", "time", "delete"]), .anything],
@@ -23,7 +23,7 @@ package let siteLevel = CommandLevel(
 private func manageTicket(_ session: Session, _ arguments: Arguments) throws {
     guard let verb = arguments.word(0), let id = arguments.word(1), arguments.words.count == 2 else {
         throw CommandFailure.usage(
-            "site ticket: expected grant, revoke, standby, activate, show, time or delete, and a ticket")
+            "site ticket: expected {grant|revoke|standby|activate|show|time|delete} TICKET")
     }
     switch verb {
     case "grant", "revoke", "standby", "activate", "delete":

@@ -55,7 +55,8 @@ struct FenceAgentPrompts: Sendable {
         ("fence_aws", "Amazon EC2"), ("fence_gce", "Google Compute Engine"), ("fence_azure_arm", "Microsoft Azure"),
     ]
 
-    /// Prompts and defaults for agents whose metadata does not show what users need.
+    /// The parameters to prompt for, and their defaults, for agents whose metadata does not mark the ones that users
+    /// need.
     private static let particular: [String: (asks: [String], usual: [String: String])] = [
         "fence_ipmilan": (["ip", "username", "password"], ["lanplus": "1"]),
         "fence_vmware_rest": (["ip", "username", "password"], ["ssl": "1"]),

@@ -332,7 +332,7 @@ private struct FencingSetup {
         for device in devices { console.note("added fence device \(device.id) for \(device.node)") }
         if isPair, devices.count == 2 {
             console.note(
-                "in a network partition, \(devices[0].node) will survive because fencing it is delayed by 2 s (pcmk_delay_base)"
+                "in a network partition, \(devices[0].node) should win the fencing race because fencing it is delayed by 2 s (pcmk_delay_base)"
             )
         }
     }

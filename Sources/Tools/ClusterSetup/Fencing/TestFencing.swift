@@ -97,7 +97,7 @@ struct FencingTest {
     private let fencing: FencingConfiguration
     private let activity: NodeStatus
 
-    /// Returns `nil` if there is no running cluster.
+    /// Prepares a test of fencing `node`. Returns `nil` if there is no running cluster.
     init?(_ session: Session, of node: String) throws(CommandFailure) {
         guard let activity = try session.connection().activity() else { return nil }
         self.session = session
@@ -108,6 +108,8 @@ struct FencingTest {
         (status, fencing) = (present.status, present.fencing())
     }
 
+    /// Fences the node, waits for it to rejoin, and throws if the test fails.
+    ///
     /// - Parameters:
     ///   - limit: How long the node may take to rejoin, in seconds.
     ///   - agree: Called with a warning before fencing. It throws to cancel the test.
@@ -150,7 +152,9 @@ struct FencingTest {
         throw wrongHostFailure("is still running now")
     }
 
-    /// Records the failed test in the cluster, so that status stops suggesting the same test, and returns the error.
+    /// Records the failed test in the cluster, so that `crm status` reports it, and returns the error.
+    ///
+    /// - Parameter conduct: What the node did after it was reported as fenced; it completes the error message.
     private func wrongHostFailure(_ conduct: String) -> CommandFailure {
         // Report the test failure even if recording it fails, because the device may have powered off this node's
         // daemon.

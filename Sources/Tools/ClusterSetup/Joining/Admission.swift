@@ -8,6 +8,8 @@ enum Admission: Sendable, Equatable {
     case known
     case new(ClusterFileChange)
 
+    /// Decides how to admit the host that sent `request`, or throws the reason for refusing it.
+    ///
     /// - Parameters:
     ///   - settings: The corosync.conf settings of a member.
     ///   - online: The names of the online nodes.
@@ -66,7 +68,7 @@ enum Admission: Sendable, Equatable {
             let addresses = request.addresses.prefix(request.isChosen ? request.addresses.count : 1).map(\.address)
             guard addresses.count == max(1, links.count) else {
                 throw JoinRefusal(
-                    "each node needs \(links.count) links, but \(request.name) offered \(addresses.count). "
+                    "each node needs \(links.count) addresses (one per link), but \(request.name) offered \(addresses.count). "
                         + "Specify one interface per link, for example: -i eth0 -i eth1")
             }
             return addresses

@@ -17,12 +17,12 @@ let addressCommand = Command(
         several links, specify one address per link, in link order.
           cluster address beta 192.168.7.2
 
-        If the node was moved while it was down, run this command on a cluster node, and again on the moved node before
+        If the address changed while NODE was down, run this command on an online node, and again on NODE before
         starting it.
         """, words: [.node]
 ) { session, arguments in
     guard let name = arguments.word(0), arguments.words.count > 1 else {
-        throw CommandFailure.usage("cluster address: expected a node and its new address")
+        throw CommandFailure.usage("cluster address: expected NODE ADDRESS …")
     }
     let addresses = Array(arguments.words.dropFirst())
     let settings = try LocalCorosyncConfiguration(session).settings

@@ -4,7 +4,9 @@ internal import NetworkAddresses
 
 /// Opens TCP connections and listening sockets for joining a cluster.
 enum Connections {
-    /// - Throws: The last error, if no address of the host accepts the connection.
+    /// Opens a TCP connection, trying each address of `host`, and returns the socket.
+    ///
+    /// - Throws: The last error, if no address accepts the connection.
     static func open(to host: String, port: UInt16) throws(JoinConnectionError) -> Int32 {
         var reason = "the host name has no address"
         for address in try addresses(of: host, port: port) {

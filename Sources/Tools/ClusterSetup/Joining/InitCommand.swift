@@ -101,7 +101,7 @@ private func beginCluster(_ session: Session, _ arguments: Arguments) throws(Com
     let others = known.filter { !addresses.contains($0) }
     if selection.isEmpty, !others.isEmpty {
         let words = others.map { "\($0.address) (\($0.interface))" }.joined(separator: ", ")
-        session.console.note("this host also has \(words); use --address to choose a different address")
+        session.console.note("other addresses of this host: \(words); use --address to choose one of them")
     }
 }
 

@@ -8,7 +8,7 @@ internal import XMLTree
 struct InvitationToken: Sendable, Equatable {
     /// The port that pcsd uses, which the firewall service `high-availability` already opens.
     static let standardPort: UInt16 = 2224
-    /// 120 random bits.
+    /// The number of characters in a secret. At 5 bits each, they hold 120 random bits.
     static let secretLength = 24
     private static let groupLength = 5
     private static let letters = Array("0123456789abcdefghjkmnpqrstvwxyz")
@@ -26,10 +26,11 @@ struct InvitationToken: Sendable, Equatable {
         self.port = port
     }
 
-    /// - Parameter random: One random byte per character of the secret.
+    /// Returns a secret with one character for each byte of `random`.
     static func secret(from random: [UInt8]) -> String { String(random.map { letters[Int($0 % 32)] }) }
 
-    /// Identifies the invitation in the TLS handshake, unencrypted, and in logs: a short digest, so that it contains no part of the secret.
+    /// Returns the name that identifies an invitation in logs and, unencrypted, in the TLS handshake. It is a short
+    /// digest, so it contains no part of the secret.
     static func name(of secret: String) -> String { String(md5Digest(of: Array(secret.utf8)).prefix(8)) }
 
     /// The token as it is passed to `crm cluster join`.
@@ -42,6 +43,8 @@ struct InvitationToken: Sendable, Equatable {
         return groups.joined(separator: "-") + "@" + place + (port == Self.standardPort ? "" : ":\(port)")
     }
 
+    /// Parses a token of the form `SECRET@ADDRESS`.
+    ///
     /// - Throws: `.usage` with the reason why the token is invalid.
     init(reading text: String) throws(CommandFailure) {
         func wrong(_ reason: String) -> CommandFailure {
@@ -82,7 +85,8 @@ struct InvitationToken: Sendable, Equatable {
     /// Returns a check character that detects any single wrong character or swapped adjacent pair, or `nil` if the
     /// secret has an invalid character.
     ///
-    /// Together with it, the characters are the coefficients of a polynomial over GF(32) that is 0 at 2.
+    /// The secret and its check character are the coefficients of a polynomial over GF(32) that evaluates to 0 at x =
+    /// 2.
     private static func checkLetter(of secret: String) -> Character? {
         var sum = 0
         for letter in secret {

@@ -212,7 +212,7 @@ private func receive(_ line: JoinConnection, _ session: Session, authorize: (Str
         }
         try line.send(JoinAnswer.welcome.json)
         guard try line.receive(within: .seconds(30))["done"]?.bool == true else {
-            throw JoinConnectionError("the joining host did not install its files")
+            throw JoinConnectionError("the joining host did not confirm that it installed the configuration")
         }
         return
     }

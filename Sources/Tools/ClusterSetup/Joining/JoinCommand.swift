@@ -88,7 +88,7 @@ private func join(
                 try machine.prepare(files)
                 try line.send(.object(["ready": .bool(true)]))
             case .welcome:
-                guard let prepared else { throw JoinConnectionError("received replies in an unexpected order") }
+                guard let prepared else { throw JoinConnectionError("the inviting node did not send corosync.conf") }
                 // The cluster now counts this host as a node, so finish even if interrupted.
                 session.facilities.interruptions.hold()
                 defer { session.facilities.interruptions.release() }

@@ -6,7 +6,8 @@ internal import NetworkAddresses
 ///
 /// A connection gets a process only after it has sent data, and only a few are served at a time.
 struct JoinListener {
-    /// The maximum number of waiting connections. Beyond it, the oldest one from the address with the most is closed.
+    /// The maximum number of waiting connections. When it is exceeded, the address with the most connections loses its
+    /// oldest one.
     static let waitingLimit = 64
     /// The maximum number of concurrent processes, in total and per address.
     static let (processLimit, processLimitPerAddress) = (6, 2)

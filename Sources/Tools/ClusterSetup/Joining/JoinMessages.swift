@@ -4,7 +4,7 @@ internal import ToolReports
 
 /// The request that a joining host sends.
 struct JoinRequest: Sendable, Equatable {
-    /// Increment this for incompatible protocol changes.
+    /// The version of the join protocol. Increment it for incompatible changes.
     static let protocolVersion: Int64 = 1
 
     var version = lockstepVersion
@@ -33,7 +33,9 @@ struct JoinRequest: Sendable, Equatable {
         self.isChosen = isChosen
     }
 
-    /// - Throws: The refusal to send to the host.
+    /// Parses a request received from a joining host.
+    ///
+    /// - Throws: The refusal to send back if the request is malformed or from an incompatible version.
     init(_ json: JSON) throws(JoinRefusal) {
         version = json["version"]?.string ?? "unknown"
         guard json["protocol"] == .integer(Self.protocolVersion) else {

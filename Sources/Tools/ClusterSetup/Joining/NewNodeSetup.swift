@@ -10,7 +10,9 @@ internal import ToolReports
 struct NewNodeSetup {
     private let directory: NodeDirectory
 
-    /// - Throws: `.exists` if this host is running, or is configured for, a cluster that must not be disturbed.
+    /// Checks that this host is free to create or join a cluster.
+    ///
+    /// - Throws: `.exists` if it is already running a cluster daemon or is configured for a cluster.
     init(_ session: Session) throws(CommandFailure) {
         directory = NodeDirectory(root: session.root)
         let program = session.programName

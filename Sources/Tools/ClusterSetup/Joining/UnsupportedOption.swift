@@ -14,7 +14,7 @@ struct UnsupportedOption: Sendable {
 }
 
 extension Arguments {
-    /// - Throws: `.unavailable` for the first of these options that was given.
+    /// Throws `.unavailable`, with advice, if any of the unsupported options in `foreign` was given.
     func refuse(_ foreign: [UnsupportedOption], of command: String) throws(CommandFailure) {
         guard let given = foreign.first(where: { has($0.option.long) }) else { return }
         throw CommandFailure(

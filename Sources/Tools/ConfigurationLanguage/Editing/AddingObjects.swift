@@ -63,8 +63,8 @@ extension ConfigurationDraft {
         if old == nil { for member in members { _ = redirectConstraints(on: member, to: id) } }
     }
 
-    /// Converts `op start requires=nothing`, which older guides use but the schema no longer allows, to a parameter, as
-    /// crmsh does.
+    /// Converts the operation attribute `requires` (as in `op start requires=nothing`) to an operation parameter, as
+    /// crmsh does. Older guides use it, but the schema no longer allows it.
     private mutating func convertOperationRequires(of resource: inout XMLElement) {
         guard let place = resource.children.firstIndex(where: { $0.name == "operations" }) else { return }
         for (index, operation) in resource.children[place].children.enumerated() {

@@ -6,7 +6,7 @@ package import XMLTree
 package struct IDGenerator {
     private var used: Set<String> = []
 
-    /// - Parameter configuration: The configuration whose IDs are already in use.
+    /// Creates a generator that avoids the IDs already used in `configuration`.
     package init(_ configuration: XMLElement) {
         configuration.forEachDescendant { element in
             if let id = element.id, !isReference(element) { used.insert(id) }

@@ -31,7 +31,8 @@ extension ConfigurationDraft {
         }
     }
 
-    /// Also updates any alias under which an option is already set, because the alias may take precedence.
+    /// Gives each option in `given` the same value under any alias that is already set, because the alias may take
+    /// precedence.
     private mutating func updateOtherNames(of given: XMLElement, inSet id: String, of section: CIBSection) {
         let table = section == .clusterOptions ? OptionTable.cluster : .resourceMeta
         guard let place = configuration.child(section.rawValue)?.childIndex(given.name, id: id) else { return }

@@ -37,6 +37,8 @@ package struct ConfigurationText {
     /// Returns whether an agent type resolves to `ocf:heartbeat` when its provider is omitted.
     private let isFound: (String) -> Bool
 
+    /// Creates a renderer for the objects of one configuration.
+    ///
     /// - Parameters:
     ///   - configuration: The `configuration` element that contains the objects.
     ///   - breaksLines: Whether to put each clause on its own line.

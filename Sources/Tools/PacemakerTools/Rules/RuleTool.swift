@@ -39,7 +39,7 @@ private struct RuleTool {
 
     private struct Refusal: Error {
         var code: ExitCode
-        /// `nil` if the error has already been reported.
+        /// The error message, or `nil` if it has already been printed.
         var message: String?
     }
 

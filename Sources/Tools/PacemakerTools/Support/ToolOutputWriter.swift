@@ -7,7 +7,7 @@ struct ToolOutputWriter {
     private let console: ToolConsole
     private let destination: String?
 
-    /// Reports an error and returns `nil` if the output format is unknown.
+    /// Sets up the output that the arguments request. Reports an error and returns `nil` if the format is unknown.
     init?(_ name: String, _ words: [String], _ arguments: ToolArguments, _ console: ToolConsole) {
         let form: ToolOutput.Form
         switch arguments.value("output-as") {

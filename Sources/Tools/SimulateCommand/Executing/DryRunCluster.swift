@@ -20,6 +20,8 @@ package struct DryRunCluster: Sendable {
     /// The maximum number of scheduler runs, in case the cluster never becomes stable.
     private static let limit = 12
 
+    /// Creates a dry run that starts from `input`.
+    ///
     /// - Parameter unfenceable: the nodes that no device can fence, regardless of what the scheduler assumes.
     package init(_ input: SchedulerInput, unfenceable: Set<String> = []) {
         self.input = input

@@ -13,7 +13,8 @@ struct HistoryIndex: Sendable {
 
     /// The positions of the `node_state` entries, by node name.
     private var states: [String: [Int]] = [:]
-    /// Keyed by the position of the `node_state` entry, and then by history ID.
+    /// The positions of the resource histories, keyed by the position of their `node_state` entry and then by history
+    /// ID.
     private var histories: [Int: [String: Place]] = [:]
 
     init(_ status: XMLElement?) {

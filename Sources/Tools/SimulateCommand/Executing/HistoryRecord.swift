@@ -7,7 +7,7 @@ struct HistoryRecord: Sendable {
     /// The resource name used in operation keys.
     var resource: String
     var task: String
-    /// In milliseconds.
+    /// The operation's interval, in milliseconds.
     var interval: UInt32
     var status: Int32
     /// The expected exit status.
@@ -16,7 +16,7 @@ struct HistoryRecord: Sendable {
     /// The agent's parameters and the action's meta-attributes; `nil` if they are unknown.
     var attributes: [String: String]?
     var node: String
-    /// Seconds since the epoch.
+    /// When the operation ran, in seconds since the epoch.
     var time: Int64
     var featureSet: String
 

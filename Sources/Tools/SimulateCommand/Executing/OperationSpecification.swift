@@ -4,7 +4,7 @@ internal import Agents
 struct OperationSpecification: Sendable, Equatable {
     var resource: String
     var task: String
-    /// In milliseconds.
+    /// The operation's interval, in milliseconds.
     var interval: UInt32
     var node: String
     /// The exit status of the agent.

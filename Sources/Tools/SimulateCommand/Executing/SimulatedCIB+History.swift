@@ -34,10 +34,10 @@ struct ResourceHistoryName: Sendable {
 struct FailureCounter: Sendable {
     var resource: String
     var task: String
-    /// In milliseconds.
+    /// The interval of the failed operation, in milliseconds.
     var interval: UInt32
     var status: Int32
-    /// Seconds since the epoch.
+    /// The time of the failure, in seconds since the epoch.
     var time: Int64
     /// Whether this failure sets the fail count to INFINITY.
     var isFatal: Bool

@@ -6,7 +6,7 @@ struct SimulatedCIB: Sendable {
     private(set) var document: XMLElement
     /// Whether to add a configuration entry for a modified node that has none.
     var makesNodeEntries = false
-    /// Built on demand, and discarded whenever the status section's entries may have changed.
+    /// The index of the status section. It is built on demand, and discarded whenever the entries may have changed.
     private var places: HistoryIndex?
 
     /// The reason why an edit cannot be made.

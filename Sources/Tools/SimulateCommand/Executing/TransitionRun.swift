@@ -10,11 +10,12 @@ struct TransitionRun {
     /// The resource names that appear in the history, used to distinguish an instance from its clone.
     private let recordedNames: Set<String>
     private let failures: [String]
-    /// Seconds since the epoch.
+    /// The time recorded for simulated operations, in seconds since the epoch.
     private let time: Int64
     /// The failed actions. They count as complete only for synapses that cannot be aborted.
     private var failed: Set<TransitionGraph.ActionID> = []
-    /// After an abort, only pseudo-actions and synapses that cannot be aborted are started.
+    /// Whether the transition was aborted. From then on, only pseudo-actions and synapses that cannot be aborted are
+    /// started.
     private var isAborted = false
     /// The nodes that cannot be fenced. Actions that wait for their fencing never run.
     var unfenceable: Set<String> = []

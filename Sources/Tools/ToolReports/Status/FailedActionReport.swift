@@ -58,8 +58,8 @@ extension FailedAction {
     private func filled(_ text: String?) -> String? { text.flatMap { $0.isEmpty ? nil : $0 } }
 }
 
-/// Formats an interval such as `1h30m`, `10s`, `1.500s` or `20ms`. Exactly one of a unit is written in the next smaller
-/// unit.
+/// Formats an interval such as `1h30m`, `10s`, `1.500s` or `20ms`. An interval of exactly one unit uses the next
+/// smaller unit, so one minute is `60s`.
 ///
 /// - Parameter milliseconds: at least 1.
 func readableInterval(_ milliseconds: UInt32) -> String {

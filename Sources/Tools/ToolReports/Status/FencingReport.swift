@@ -36,7 +36,8 @@ package struct FencingEvent: Sendable, Equatable {
 
     var hasFailed: Bool { if case .failed = state { true } else { false } }
 
-    /// The executor. If fencing succeeded without one, an administrator must have confirmed it manually.
+    /// The node that executed the action, or `a human` if it succeeded without one, which means that it was confirmed
+    /// manually.
     var delegate: String? { executor ?? (state == .succeeded ? "a human" : nil) }
 }
 

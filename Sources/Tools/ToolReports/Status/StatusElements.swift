@@ -23,7 +23,7 @@ struct StatusElements {
         return element
     }
 
-    /// Returns `nil` if the view excludes the resource or all its members.
+    /// Returns the XML element for a resource, or `nil` if the display filters exclude the resource or all its members.
     func element(_ resource: ResourceCondition) -> XMLElement? {
         guard view.shows(resource) else { return nil }
         switch resource.kind {

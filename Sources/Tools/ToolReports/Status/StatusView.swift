@@ -53,11 +53,11 @@ package struct StatusSections: OptionSet, Sendable {
 package struct StatusView: Sendable {
     /// Which Pacemaker version's wording to use.
     package enum Wording: Sendable {
-        /// The wording of the release that distributions ship and `ToolVersion` reports. Scripts expect it.
+        /// The wording of the Pacemaker release that distributions ship and `ToolVersion` reports. Scripts expect it.
         case packaged
         /// Like `packaged`, but more precise where that helps: for example, it shows maintenance instead of unmanaged.
         case exact
-        /// The wording of the newest release.
+        /// The wording of the newest Pacemaker release.
         case newest
     }
 

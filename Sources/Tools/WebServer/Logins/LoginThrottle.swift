@@ -6,7 +6,7 @@ package struct LoginThrottle: Sendable {
     private enum Key: Hashable {
         case address(String)
         case user(String)
-        /// Not cleared when the address logs in as another user.
+        /// The failures of one user from one address. A login as another user from that address does not clear them.
         case userAtAddress(String, String)
     }
 

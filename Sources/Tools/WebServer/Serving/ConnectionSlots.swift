@@ -17,9 +17,11 @@ struct ConnectionSlots: Sendable {
 
     private let limit: Int
     private let limitEach: Int
-    /// The connections that are waiting for a process, oldest first.
+    /// The connections that currently have a slot, oldest first.
     private var slots: [Slot] = []
 
+    /// Creates a set of slots, all of them free.
+    ///
     /// - Parameters:
     ///   - limit: the maximum number of connections.
     ///   - limitEach: the maximum number of connections per client address.

@@ -9,7 +9,7 @@ struct HTTPDaemon {
 
     private let daemon: OpaquePointer
 
-    /// - Parameter certificate: `nil` for plain HTTP.
+    /// Starts an HTTPS server or, if `certificate` is `nil`, a plain HTTP server.
     init(certificate: ServerCertificate?, _ handler: RequestHandler) throws(WebServerError) {
         // The library keeps these pointers, so they are never freed.
         let pem = [certificate?.certificate, certificate?.key].map { bytes in

@@ -9,7 +9,7 @@ final class OpenConnections: Sendable {
         /// A duplicate of the socket, which remains safe to shut down even if the owner has closed the original.
         let duplicate: Int32
         let address: String
-        /// `nil` while the client is waiting for the server.
+        /// When the connection times out, or `nil` while the client is waiting for the server.
         var deadline: ContinuousClock.Instant?
     }
 

@@ -3,7 +3,7 @@ internal import ClusterTypes
 /// A request that is still being received. Confined to the thread of its connection.
 final class PendingRequest {
     fileprivate let target: String
-    /// `nil` until the header is complete.
+    /// The request received so far, or `nil` until its header is complete.
     fileprivate var request: WebRequest?
 
     init(target: String) { self.target = target }

@@ -7,7 +7,7 @@ package struct ServerSentEvent: Sendable {
 
     private init(text: String) { self.text = text }
 
-    /// - Parameter data: must not contain line breaks.
+    /// Creates a named event. `data` must not contain line breaks.
     package init(_ name: String, data: String) { text = "event: \(name)\ndata: \(data)\n\n" }
 }
 
@@ -15,9 +15,11 @@ package struct ServerSentEvent: Sendable {
 final class EventStreamBody {
     private let isAllowed: () -> Bool
     private let nextEvents: () -> [ServerSentEvent]?
-    /// The stream begins with the delay, in milliseconds, after which a browser reconnects.
+    /// The bytes that have not been sent yet. Initially, they set the browser's reconnection delay to 300 ms.
     private var unsent = Array("retry: 300\n\n".utf8)[...]
 
+    /// Creates a body that sends the events from `nextEvents`.
+    ///
     /// - Parameters:
     ///   - isAllowed: returns whether the client is still authorized.
     ///   - nextEvents: may block and may return no events. It returns `nil` at the end of the stream.

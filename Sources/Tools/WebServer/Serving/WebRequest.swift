@@ -4,7 +4,7 @@ typealias HeaderField = (name: String, value: String)
 
 /// An HTTP request.
 package struct WebRequest: Sendable {
-    /// `HEAD` is reported as `GET`; the server omits the body of the response.
+    /// The request method. `HEAD` is reported as `GET`; the server omits the body of the response.
     package let method: String
     /// The path and the query, still percent-encoded.
     let target: String

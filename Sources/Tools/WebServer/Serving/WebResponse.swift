@@ -10,7 +10,7 @@ package struct WebResponse: Sendable {
     var fields: [HeaderField] = []
     /// Creates the source of an event stream, which replaces the body.
     var events: (@Sendable () -> any IteratorProtocol<[ServerSentEvent]>)?
-    /// Checked before events are sent. The stream ends when it returns false.
+    /// Returns whether the client may still receive events. The stream ends when it returns false.
     var isStreamAllowed: @Sendable () -> Bool = { true }
     /// Whether the request had a valid session or token.
     var isAuthenticated = false
